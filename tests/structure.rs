@@ -129,6 +129,21 @@ fn no_crate_names_a_catalogue_system() {
     }
 }
 
+/// A guard that depends on the subject belongs in `Subject`, which every subject must then implement.
+#[test]
+fn the_runner_and_the_servers_know_no_subject_and_no_command_line() {
+    let source = Path::new("crates/harness/src");
+    let is_above_runner = |_: &Path, word: &str| {
+        let is_identifier = !word.contains('"');
+        is_identifier && word.to_lowercase().contains("application")
+            || ["Workers", "Options", "report"].contains(&word)
+    };
+    assert_never_mentions(&source.join("runner"), &is_above_runner);
+    assert_never_mentions(&source.join("server"), &|path, word| {
+        is_above_runner(path, word) || ["runner", "subject"].contains(&word)
+    });
+}
+
 /// These targets have `test = false`, which saves compiling them twice.
 #[test]
 fn no_unit_test_is_in_a_target_that_runs_none() {

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use fencepost_audit::{Event, Property as Audited};
+use fencepost_document::wording::truncated;
 
-use crate::application::{Baseline, Failure};
+use crate::application::Baseline;
 use crate::defect::{Defect, Evidence};
 use crate::property::{Cause, Property};
 use crate::schedule::{Kind, Millis, Schedule};
@@ -91,6 +92,31 @@ impl Class {
     }
 }
 
+/// What a failing run shows about its cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Symptom {
+    /// There is no fault.
+    Race,
+    /// After the fault, one copy goes on writing although another has written in between.
+    LateWrite,
+    /// It needs a fault, and then another order.
+    RaceAfterFault,
+    /// The work is never finished.
+    NoProgress,
+    /// Any other failure.
+    Interruption,
+}
+
+/// A check that has failed after a run.
+#[derive(Clone, Debug)]
+pub(crate) struct Failure {
+    /// Its output or exit code, for a report.
+    pub(crate) seen: String,
+    pub(crate) symptom: Symptom,
+    /// What happened, in a sentence or two.
+    pub(crate) cause: String,
+}
+
 /// A violation in a schedule that has shown it twice, unless the search was stopped in between.
 #[derive(Clone, Debug)]
 pub(crate) struct Example {
@@ -114,8 +140,6 @@ impl Example {
 /// What the runs without rivals and faults have shown about the workers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traits {
-    /// For an application, which has none of the other traits.
-    pub(crate) baseline: Baseline,
     /// The key whose owner has the grant. Without one, nothing is known about grants.
     pub(crate) lock_key: Option<Vec<u8>>,
     /// The candidates that fit less well.
@@ -247,6 +271,17 @@ impl Observations {
     }
 }
 
+/// How far a test is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Progress {
+    /// The schedules that have run.
+    pub done: usize,
+    /// Those known so far. It grows, because a run shows where the next faults can go.
+    pub planned: usize,
+    /// The defects and properties that fail the test so far.
+    pub violated: usize,
+}
+
 /// The whole run of `--schedule`.
 #[derive(Clone, Debug)]
 pub(crate) struct SingleRun {
@@ -258,6 +293,7 @@ pub(crate) struct SingleRun {
 pub(crate) struct Findings {
     pub(crate) server: String,
     pub(crate) traits: Traits,
+    pub(crate) baseline: Baseline,
     pub(crate) observations: Observations,
     /// For each class, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
     pub(crate) examples: BTreeMap<Class, BTreeMap<String, Example>>,
@@ -277,7 +313,8 @@ pub(crate) struct Findings {
     pub(crate) seen_values: BTreeMap<(Property, String), Schedule>,
     /// The addresses outside the test that an application tried to connect to.
     pub(crate) refused: BTreeSet<SocketAddr>,
-    /// How many of the schedules were planned from an earlier run, and so could diverge from it.
+    /// How many of the schedules were planned from an earlier run, and so could diverge from it. Only a subject that
+    /// must repeat most of them counts them.
     pub(crate) planned_schedules: usize,
     /// Schedules that did not repeat the steps before their last fault.
     pub(crate) diverged: Vec<Schedule>,
@@ -293,7 +330,31 @@ pub(crate) struct Findings {
     pub(crate) added_worker_obstacle: Option<String>,
     /// The entries of the server file that were applied. One that matches the acquisition is not.
     pub(crate) ignored_requests: Vec<String>,
+    /// The texts of the ignored requests in which an entry may have matched only data, by pattern.
+    pub(crate) loose_matches: BTreeMap<String, String>,
+    pub(crate) loose_match_warning: Option<String>,
+    /// Whether the test has chosen the order of sessions that waited together.
+    pub(crate) has_ordered_waiters: bool,
     /// Whether a timeout or Ctrl-C ended the search.
     pub(crate) was_stopped: bool,
     pub(crate) single_run: Option<SingleRun>,
+}
+
+impl Findings {
+    pub(crate) fn shown_loose_matches(&self) -> String {
+        let texts = Vec::from_iter(self.loose_matches.values().map(|it| format!("`{it}`")));
+        truncated(&texts.join(", "), 400)
+    }
+
+    /// Does nothing if there are none.
+    pub(crate) fn warn_of_loose_matches(&mut self, consequence: &str) {
+        self.loose_match_warning = (!self.loose_matches.is_empty()).then(|| {
+            format!(
+                "Warning: an ignored text was found within these requests, where it may be data: {}. {consequence}. \
+                 Match handshakes and heartbeats from their start, with `^` in `ignored-patterns`.",
+                self.shown_loose_matches()
+            )
+})
+;
+    }
 }

@@ -21,6 +21,8 @@ pub(crate) struct IgnoredRequests {
     entries: Vec<Entry>,
     /// Whether a message that ends with a newline has a command on each line.
     pub(crate) has_lines: bool,
+    /// Whether a request gets faults after all, if an entry may match only its data.
+    pub(crate) excludes_loose_matches: bool,
 }
 
 impl IgnoredRequests {
@@ -55,6 +57,19 @@ impl IgnoredRequests {
     pub(crate) fn matches(&self, bytes: &[u8]) -> bool {
         self.commands(bytes)
             .all(|command| self.entries.iter().any(|it| it.pattern.is_match(command)))
+    }
+
+    /// Whether each command has an entry that matches at its start, and not somewhere within it, as `PING` does in
+    /// `SET SHIPPING`. Behind padding, such an entry matches where the command starts, or not at all. `^.*PING` does neither.
+    pub(crate) fn matches_from_start(&self, bytes: &[u8]) -> bool {
+        const PADDING: &[u8] = &[b'~'; 64];
+        self.commands(bytes).all(|command| {
+            let padded = [PADDING, command].concat();
+            self.entries.iter().any(|Entry { pattern, .. }| {
+                let start = pattern.find(&padded).map(|it| it.start());
+                pattern.is_match(command) && start.is_none_or(|it| it == PADDING.len())
+            })
+        })
     }
 
     /// Removes the entries because of which this request is ignored, if it is.

@@ -1,7 +1,7 @@
 //! `fencepost test`: runs lock clients and applications against real servers, under schedules of faults and in virtual time.
 //!
-//! `docs/reference/test.md` is the manual. `simulation` runs and judges the schedules, `report` decides and words the
-//! result, and [`server`] starts the servers.
+//! `docs/reference/test.md` is the manual. Each of these modules uses those before it: [`server`] starts the servers and
+//! reads their protocols, `runner` runs schedules, and `subject` plans and judges them. `report` decides and words the result.
 
 #![cfg_attr(
     not(virtual_time),
@@ -18,6 +18,8 @@ mod options;
 mod policy;
 mod property;
 mod report;
+#[cfg(virtual_time)]
+mod runner;
 mod runtime;
 mod schedule;
 #[cfg(unix)]
@@ -25,8 +27,7 @@ pub mod server;
 mod server_file;
 mod server_kind;
 #[cfg(virtual_time)]
-mod simulation;
-mod template;
+mod subject;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -34,25 +35,13 @@ use std::sync::atomic::AtomicBool;
 pub use application::APPLICATION_TEMPLATE;
 pub use defect::{DefectText, defects};
 pub use error::{Error, Result};
-pub use findings::Action;
+pub use findings::{Action, Progress};
 pub use options::Options;
 pub use report::closing::Diagnosis;
 pub use report::rows::Row;
 pub use report::{Case, Report, Status};
 pub use runtime::Runtime;
 pub use server_file::SERVER_TEMPLATE;
-pub use template::Template;
-
-/// How far a test is.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
-    /// The schedules that have run.
-    pub done: usize,
-    /// Those known so far. It grows, because a run shows where the next faults can go.
-    pub planned: usize,
-    /// The defects and properties that fail the test so far.
-    pub violated: usize,
-}
 
 /// Runs a test. Setting `stop` ends it early, with the findings so far. No process outlives the call.
 ///
@@ -64,32 +53,25 @@ pub fn run(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Report> {
     options.validate()?;
-    let (policy, expectations) = options
-        .expect
-        .as_deref()
-        .map(|it| expectations::read(it, &options.properties()))
-        .transpose()?
-        .unzip();
     let mut options = options.clone();
-    // No older format has described an application.
-    options.policy = policy
-        .filter(|_| options.application.is_none())
-        .unwrap_or(options.policy);
-    let expectations = expectations.unwrap_or_default();
-    Ok(Report {
-        findings: search(&options, &expectations, stop, progress)?,
-        options,
-        expectations,
-    })
+    if let Some(file) = &options.expect {
+        let (policy, expectations) = expectations::read(file, &options.properties())?;
+        options.expectations = expectations;
+        // No older format has described an application.
+        if options.application.is_none() {
+            options.policy = policy;
+        }
+    }
+    let findings = test(&options, stop, progress)?;
+    Ok(Report { options, findings })
 }
 
 #[cfg(virtual_time)]
-use simulation::search;
+use subject::test;
 
 #[cfg(not(virtual_time))]
-fn search(
+fn test(
     _: &Options,
-    _: &expectations::Expectations,
     _: &Arc<AtomicBool>,
     _: &mut dyn FnMut(Progress),
 ) -> Result<findings::Findings> {

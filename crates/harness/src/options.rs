@@ -12,12 +12,12 @@ use fencepost_document::wording::for_a_shell;
 use crate::application::Application;
 use crate::defect::Defect;
 use crate::error::{Error, Result};
+use crate::expectations::Expectations;
 use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, name_of};
 use crate::server_file::ServerFile;
-pub(crate) use crate::server_kind::ServerKind;
-use crate::server_kind::ServerParser;
+use crate::server_kind::{ServerKind, ServerParser};
 
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
@@ -183,7 +183,9 @@ pub struct Options {
     #[arg(skip)]
     pub(crate) application: Option<&'static Application>,
 
-    /// That of the file that `expect` names.
+    /// The content and the format of the file that `expect` names.
+    #[arg(skip)]
+    pub(crate) expectations: Expectations,
     #[arg(skip = Policy::CURRENT)]
     pub(crate) policy: Policy,
 
@@ -508,9 +510,7 @@ impl Options {
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
             (self.permits != 1).then(|| format!("--permits {}", self.permits)),
             (self.rounds != 1).then(|| format!("--rounds {}", self.rounds)),
-            (self.lock_key.as_ref())
-                .and_then(|it| shlex::try_quote(it).ok())
-                .map(|it| format!("--lock-key={it}")),
+            (self.lock_key.as_ref()).map(|it| format!("--lock-key={}", for_a_shell(it))),
             (!self.accept.is_empty()).then(|| {
                 format!(
                     "--accept {}",
@@ -531,6 +531,15 @@ impl Options {
                 "fencepost test {settings}--schedule {schedule} -- {}",
                 self.quoted_command()
             ),
+        }
+    }
+
+    /// Adds that command to the error of a run.
+    pub(crate) fn with_repeat_command(&self, error: Error, schedule: &Schedule) -> Error {
+        let command = self.repeat_command(schedule);
+        match error {
+            Error::Failed(message) => Error::new(format!("{message}\n  Repeat it:  {command}")),
+            Error::Interrupted => error,
         }
     }
 

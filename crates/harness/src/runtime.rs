@@ -33,7 +33,7 @@ pub struct Runtime {
     settings: &'static [Setting],
 }
 
-pub(crate) const PYTHON: Runtime = Runtime {
+const PYTHON: Runtime = Runtime {
     name: "python",
     description: "A Python script",
     extension: "py",
@@ -52,7 +52,7 @@ pub(crate) const PYTHON: Runtime = Runtime {
     ],
 };
 
-pub(crate) const NODE: Runtime = Runtime {
+const NODE: Runtime = Runtime {
     name: "node",
     description: "A Node module",
     extension: "mjs",

@@ -371,6 +371,18 @@ pub(crate) struct Fault {
 
 const UNTIL: &str = "-until-";
 
+impl Fault {
+    /// One that no event ends.
+    pub(crate) fn new(worker: usize, request: u32, kind: Kind) -> Fault {
+        Fault {
+            worker,
+            request,
+            kind,
+            until: None,
+        }
+    }
+}
+
 impl FromStr for Fault {
     type Err = String;
 

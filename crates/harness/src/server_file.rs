@@ -337,6 +337,27 @@ mod tests {
     }
 
     #[test]
+    fn only_a_match_from_the_start_cannot_be_one_of_data() {
+        for (pattern, request, is_from_start) in [
+            ("PING", "PING\n", true),
+            ("^.PING", "\0PING", true),
+            ("PING", "INCR SHIPPING\n", false),
+            ("PING", "PING\nINCR SHIPPING\n", false),
+            ("^.*PING", "INCR SHIPPING\n", false),
+            ("^PONG|PING", "INCR SHIPPING\n", false),
+        ] {
+            let text = format!("start = 'x'\nignored-patterns.a = '{pattern}'");
+            let ignored = ServerFile::parse("a", &text).unwrap().ignored;
+            assert!(ignored.matches(request.as_bytes()));
+            assert_eq!(
+                ignored.matches_from_start(request.as_bytes()),
+                is_from_start,
+                "{pattern}, {request}"
+            );
+        }
+    }
+
+    #[test]
     fn the_shipped_files_ignore_commands_and_not_their_arguments() {
         let sql = |text: &str| ("mariadb", format!("\n\0\0\0\x03{text}").into_bytes());
         let bson = |fields: &str| {
@@ -372,8 +393,11 @@ mod tests {
             let (_, text) = SHIPPED.iter().find(|it| it.0 == server).unwrap();
             let file = ServerFile::parse(server, text).unwrap();
             assert_eq!(
-                file.ignored.matches(&request),
-                is_ignored,
+                [
+                    file.ignored.matches(&request),
+                    file.ignored.matches_from_start(&request)
+                ],
+                [is_ignored; 2],
                 "{}",
                 request.escape_ascii()
             );

@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};
+use fencepost_document::wording::for_a_shell;
 
 use crate::schedule::{Kind, name_of};
 use crate::server_file::{SHIPPED, ServerFile};
@@ -72,9 +73,7 @@ impl ServerKind {
     /// The argument that selects it, quoted for a shell.
     pub(crate) fn argument(self) -> String {
         match self.file() {
-            Some(ServerFile { path, .. }) => {
-                shlex::try_quote(path).map_or_else(|_| path.clone(), String::from)
-            }
+            Some(file) => for_a_shell(&file.path),
             None => name_of(&self),
         }
     }

@@ -5,6 +5,8 @@ mod file;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use fencepost_document::wording::truncated;
+
 use crate::schedule::Millis;
 use crate::server_kind::ServerKind;
 
@@ -82,10 +84,10 @@ pub(crate) fn trimmed(output: &str) -> String {
 pub(crate) fn shown_output(output: &str) -> String {
     const LONGEST: usize = 500;
     let text = output.replace('\n', "\\n").replace(char::is_control, " ");
-    match text.char_indices().nth(LONGEST) {
-        Some((end, _)) => format!("{}… ({} bytes in all)", &text[..end], output.len()),
-        None if text.is_empty() => "no output".to_owned(),
-        None => text,
+    match truncated(&text, LONGEST) {
+        _ if text.is_empty() => "no output".to_owned(),
+        shown if shown == text => text,
+        shown => format!("{shown} ({} bytes in all)", output.len()),
     }
 }
 
@@ -125,29 +127,4 @@ pub(crate) struct ExpectedRequest {
     pub(crate) words: BTreeSet<String>,
     /// When it should long have been sent.
     pub(crate) due: Millis,
-}
-
-/// What a failing run shows about its cause.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Symptom {
-    /// There is no fault.
-    Race,
-    /// After the fault, one copy goes on writing although another has written in between.
-    LateWrite,
-    /// It needs a fault, and then another order.
-    RaceAfterFault,
-    /// The work is never finished.
-    NoProgress,
-    /// Any other failure.
-    Interruption,
-}
-
-/// A check that has failed after a run.
-#[derive(Clone, Debug)]
-pub(crate) struct Failure {
-    /// Its output or exit code, for a report.
-    pub(crate) seen: String,
-    pub(crate) symptom: Symptom,
-    /// What happened, in a sentence or two.
-    pub(crate) cause: String,
 }

@@ -1,12 +1,10 @@
 //! The parts of a report that differ for an application.
 
-use std::collections::BTreeSet;
-
 use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
-use super::{Report, Status, timeline};
-use crate::application::{Application, Check, Symptom};
-use crate::findings::Example;
+use super::{Report, timeline};
+use crate::application::{Application, Check};
+use crate::findings::{Example, Symptom};
 use crate::property::Property;
 use crate::schedule::{Kind, name_of, shown_duration};
 
@@ -76,26 +74,6 @@ impl Report {
         ];
         sections.push(lines.concat().iter().map(|it| paragraph(it)).collect());
         sections.join("\n")
-    }
-
-    pub(super) fn application_outcome(&self) -> String {
-        let mut text = match (self.status(), &self.options.expect) {
-            (Status::Passed, None) => format!(
-                "Passed: every check held in {}.",
-                count(self.schedules(), "schedule")
-            ),
-            _ => self.outcome(),
-        };
-        if self.findings.was_stopped {
-            text += " The search was stopped early.";
-        }
-        if !self.findings.refused.is_empty() {
-            text += &format!(
-                " Connections to {} were refused.",
-                joined(&self.findings.refused, ", ")
-            );
-        }
-        text
     }
 
     fn application_title(&self, application: &Application) -> String {
@@ -177,7 +155,7 @@ impl Report {
     }
 
     fn evidence(&self) -> Vec<String> {
-        let baseline = &self.findings.traits.baseline;
+        let baseline = &self.findings.baseline;
         let text = format!(
             "A lone copy passes all checks within {}. Without a copy, these fail, as they should: {}.",
             shown_duration(baseline.work),
@@ -192,7 +170,7 @@ impl Report {
             self.findings.diverged.len(),
             self.findings.planned_schedules,
         );
-        (self.options.application.is_some() && 2 * diverged > planned).then(|| {
+        (planned > 0 && 2 * diverged > planned).then(|| {
             format!(
                 "the program did not repeat its steps before the fault in {diverged} of {}",
                 count(planned, "schedule")
@@ -230,8 +208,8 @@ impl Report {
         }
     }
 
-    pub(super) fn application_bounds(&self, application: &Application) -> String {
-        let baseline = &self.findings.traits.baseline;
+    pub(super) fn application_bounds(&self) -> String {
+        let baseline = &self.findings.baseline;
         let mut text = format!("Bounds: {}.", self.application_schedules());
         if self.schedules() > 0 {
             text += &format!(
@@ -240,9 +218,6 @@ impl Report {
                 shown_duration(baseline.recovery)
             );
         }
-        let files = application.servers.iter().filter_map(|it| it.kind.file());
-        let ignored = BTreeSet::from_iter(files.flat_map(|it| it.ignored.names()));
-        text + " Races between a copy's threads are not explored."
-            + &super::scope::ignored(&Vec::from_iter(ignored))
+        text + " Races between a copy's threads are not explored." + &self.server_bounds()
     }
 }

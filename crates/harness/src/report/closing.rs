@@ -2,7 +2,7 @@
 
 use super::rules::Standing;
 use super::wording::{FENCE, count, joined};
-use super::{Case, Report, Status, scope, text};
+use super::{Case, Report, Status, text};
 use crate::defect::Defect;
 use crate::findings::Example;
 use crate::property::Cause;
@@ -68,7 +68,7 @@ impl Report {
             "{}: {}.{}{caveat}",
             count(self.schedules(), "schedule"),
             self.searched(),
-            scope::ignored(&self.findings.ignored_requests)
+            self.server_bounds()
         )
     }
 

@@ -31,9 +31,6 @@ fn similar_design(class: &Class) -> Option<&'static str> {
 impl Report {
     /// It starts with the status, and has all names, so it is never wrapped.
     pub(super) fn first_line(&self) -> String {
-        if self.options.application.is_some() {
-            return self.application_outcome();
-        }
         let rules = self.rules();
         let stopped = if self.findings.was_stopped {
             " The search was stopped early."
@@ -46,8 +43,12 @@ impl Report {
             }
             _ => "",
         };
+        let refused = match joined(&self.findings.refused, ", ").as_str() {
+            "" => String::new(),
+            addresses => format!(" Connections to {addresses} were refused."),
+        };
         format!(
-            "{}{}{}{uncontested}{stopped}",
+            "{}{}{}{uncontested}{stopped}{refused}",
             self.outcome(),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
             labelled("Notes", rules.defects_with(Standing::Note)),
@@ -63,11 +64,15 @@ impl Report {
         format!("{}\n{rest}", self.first_line())
     }
 
-    pub(super) fn outcome(&self) -> String {
+    fn outcome(&self) -> String {
         let (rules, findings) = (self.rules(), &self.findings);
         let mut classes = findings.examples.keys();
         let loses_data = classes.any(|it| it.property.is_effect() && it.cause == Cause::Lease);
         match (self.status(), &self.options.expect) {
+            (Status::Passed, None) if self.options.application.is_some() => {
+                let schedules = self.contested_schedules();
+                format!("Passed: every check held in {schedules}.")
+            }
             (Status::Passed, None) if findings.examples.is_empty() => {
                 "Passed: nothing was found.".to_owned()
             }
@@ -122,16 +127,21 @@ impl Report {
                 self.unexpected(it)?
             ))
         });
-        let gone = self.expectations.properties.keys().filter_map(|&it| {
-            let what = match self.verdict(it) {
-                Verdict::NotAsked(reason) => format!("is not asked, because {reason}"),
-                _ => format!(
-                    "with {}",
-                    self.missing(it).filter(|_| self.doubt(it).is_none())?
-                ),
-            };
-            Some(format!("  Gone: {} {what}", it.name()))
-        });
+        let gone = self
+            .options
+            .expectations
+            .properties
+            .keys()
+            .filter_map(|&it| {
+                let what = match self.verdict(it) {
+                    Verdict::NotAsked(reason) => format!("is not asked, because {reason}"),
+                    _ => format!(
+                        "with {}",
+                        self.missing(it).filter(|_| self.doubt(it).is_none())?
+                    ),
+                };
+                Some(format!("  Gone: {} {what}", it.name()))
+            });
         new.chain(gone).map(|it| wrapped(&it, 8)).collect()
     }
 

@@ -58,6 +58,7 @@ impl Report {
     pub(super) fn gone_defects(&self) -> BTreeSet<Defect> {
         let findings = &self.findings;
         let listed = self
+            .options
             .expectations
             .defects
             .as_ref()

@@ -92,7 +92,7 @@ impl Report {
             "timeline": findings.single_run.as_ref().map(|it| timeline(&it.timeline)),
         });
         if let Some(application) = options.application {
-            let baseline = &findings.traits.baseline;
+            let baseline = &findings.baseline;
             report["store"] = json!("");
             report["bounds"]["horizon_leases"] = json!(baseline.recovery / options.lease);
             report["application"] = json!({

@@ -22,7 +22,6 @@ use std::collections::BTreeSet;
 use self::rules::Rules;
 use self::verdict::{Verdict, kinds};
 use self::wording::{count, joined};
-use crate::expectations::Expectations;
 use crate::findings::{Example, Findings};
 use crate::options::Options;
 use crate::policy::Policy;
@@ -81,7 +80,6 @@ fn toml_list(names: BTreeSet<impl std::fmt::Display>) -> String {
 pub struct Report {
     pub(crate) options: Options,
     pub(crate) findings: Findings,
-    pub(crate) expectations: Expectations,
 }
 
 impl Report {
@@ -99,7 +97,12 @@ impl Report {
             let example = self.rules().best_example(property);
             let line = match property {
                 Property::Check(check) if self.options.expect.is_none() => Some(check.line),
-                _ => self.expectations.properties.get(&property).map(|it| it.1),
+                _ => self
+                    .options
+                    .expectations
+                    .properties
+                    .get(&property)
+                    .map(|it| it.1),
             };
             Case {
                 name: property.name(),
@@ -118,7 +121,7 @@ impl Report {
     }
 
     fn case_of_defects(&self) -> Option<Case> {
-        let (_, line) = self.expectations.defects.as_ref()?;
+        let (_, line) = self.options.expectations.defects.as_ref()?;
         let changes = self.changed_defects();
         let (status, summary) = match changes.trim() {
             "" => (Status::Passed, "no defect is new or gone"),
@@ -180,11 +183,7 @@ impl Report {
     }
 
     fn rules(&self) -> Rules<'_> {
-        Rules {
-            options: &self.options,
-            expectations: &self.expectations,
-            findings: &self.findings,
-        }
+        Rules::new(&self.options, &self.findings)
     }
 
     fn examples_of(&self, property: Property) -> Vec<&Example> {

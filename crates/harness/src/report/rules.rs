@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fencepost_audit::Property as Audited;
 
 use crate::defect::Defect;
-use crate::expectations::{Expectations, Expected};
+use crate::expectations::Expected;
 use crate::findings::{Class, Example, Findings};
 use crate::options::Options;
 use crate::property::{Cause, Property};
@@ -32,12 +32,15 @@ impl Standing {
 
 #[derive(Clone, Copy)]
 pub(crate) struct Rules<'a> {
-    pub(crate) options: &'a Options,
-    pub(crate) expectations: &'a Expectations,
+    options: &'a Options,
     pub(crate) findings: &'a Findings,
 }
 
 impl<'a> Rules<'a> {
+    pub(crate) fn new(options: &'a Options, findings: &'a Findings) -> Rules<'a> {
+        Rules { options, findings }
+    }
+
     /// The wanted examples by property and cause, the simplest first.
     pub(super) fn examples(self, is_wanted: impl Fn(&Class) -> bool) -> Vec<&'a Example> {
         let classes = self.findings.examples.iter().filter(|it| is_wanted(it.0));
@@ -89,7 +92,11 @@ impl<'a> Rules<'a> {
             !self.findings.traits.reports_errors
                 && it.property.needs_support_file()
                 && !self.is_accepted(it)
-                && !self.expectations.properties.contains_key(&it.property)
+                && !self
+                    .options
+                    .expectations
+                    .properties
+                    .contains_key(&it.property)
         });
         classes.map(|it| it.property).collect()
     }
@@ -119,7 +126,7 @@ impl<'a> Rules<'a> {
 
     /// Those that the expectations file lacks, if it lists defects.
     pub(super) fn new_defects(self) -> BTreeSet<Defect> {
-        let listed = self.expectations.defects.as_ref();
+        let listed = self.options.expectations.defects.as_ref();
         listed
             .map(|it| &self.deciding_defects() - &it.0)
             .unwrap_or_default()
@@ -127,15 +134,11 @@ impl<'a> Rules<'a> {
 
     pub(crate) fn fails(self, example: &Example) -> bool {
         let class = example.violation.class();
-        let listed = self.expectations.defects.as_ref();
+        let listed = self.options.expectations.defects.as_ref();
         let is_listed =
             listed.map(|it| self.unaccepted(&class).all(|defect| it.0.contains(&defect)));
-        match self
-            .expectations
-            .properties
-            .get(&class.property)
-            .map(|it| &it.0)
-        {
+        let expected = self.options.expectations.properties.get(&class.property);
+        match expected.map(|it| &it.0) {
             _ if self.options.policy.predates(example) => false,
             _ if is_listed == Some(false) && self.decides(&class) => true,
             Some(Expected::NotFound) => true,
@@ -178,7 +181,7 @@ impl<'a> Rules<'a> {
     }
 
     /// The failing examples that fit no defect.
-    pub(super) fn unnamed_failures(self) -> Vec<&'a Example> {
+    pub(crate) fn unnamed_failures(self) -> Vec<&'a Example> {
         let mut examples = self.examples(|it| it.defects.is_empty());
         examples.retain(|it| self.fails(it));
         examples

@@ -13,15 +13,19 @@ fn alternatives(texts: &[String]) -> String {
     )
 }
 
-/// A further sentence about the requests that a server file ignores, or nothing.
-pub(super) fn ignored(texts: &[String]) -> String {
-    match texts {
-        [] => String::new(),
-        texts => format!(" Requests with {} got no faults.", alternatives(texts)),
-    }
-}
-
 impl Report {
+    /// Further sentences about what the servers keep from the search, or nothing.
+    pub(super) fn server_bounds(&self) -> String {
+        let (ignored, mut text) = (&self.findings.ignored_requests, String::new());
+        if !ignored.is_empty() {
+            text = format!(" Requests with {} got no faults.", alternatives(ignored));
+        }
+        if self.findings.has_ordered_waiters {
+            text += " PostgreSQL's waiters were tried in one order, oldest connection first.";
+        }
+        text
+    }
+
     /// What the runs without faults have shown about the lock.
     pub(super) fn lock(&self) -> Option<String> {
         let traits = Some(&self.findings.traits).filter(|_| self.schedules() > 0)?;
@@ -129,6 +133,30 @@ impl Report {
                 count(findings.diverged.len(), "schedule")
             )
         });
+        let undecoded = findings.undecoded.iter().map(|(server, schedule)| {
+            format!(
+                "Warning: some traffic with {server} was forwarded without being decoded, first in {schedule}. \
+                 Timelines do not show its content, its requests may get fewer faults, and the locks of a \
+                 session that it opens have no known owner."
+            )
+        });
+        let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
+            "Warning: the last findings before the stop were not run a second time.".to_owned()
+        });
+        let early_end = self.early_end().filter(|_| findings.was_stopped);
+        let early_end = early_end.map(|it| format!("Warning: {it}."));
+        let mut warnings = match self.options.application {
+            Some(_) => Vec::from_iter(self.refusal_warning()),
+            None => self.worker_warnings(),
+        };
+        let loose_matches = findings.loose_match_warning.clone();
+        let shared = [diverged, loose_matches, stopped, early_end];
+        warnings.extend(shared.into_iter().flatten().chain(undecoded));
+        warnings
+    }
+
+    fn worker_warnings(&self) -> Vec<String> {
+        let findings = &self.findings;
         let gave_up = findings.gave_up.first().map(|(worker, schedule)| {
             format!(
                 "Warning: worker {} gives up in {schedule}, without a fault of its own. A schedule without a rival \
@@ -150,24 +178,6 @@ impl Report {
             };
             format!("Warning: leaks were not tested, because {cause}.")
         });
-        let old_file = self.old_file_warning();
-        let undecoded = findings.undecoded.iter().map(|(server, schedule)| {
-            format!(
-                "Warning: some traffic with {server} was forwarded without being decoded, first in {schedule}. \
-                 Timelines do not show its content, its requests may get fewer faults, and the locks of a \
-                 session that it opens have no known owner."
-            )
-        });
-        let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
-            "Warning: the last findings before the stop were not run a second time.".to_owned()
-        });
-        if self.options.application.is_some() {
-            return [self.refusal_warning(), diverged, stopped]
-                .into_iter()
-                .flatten()
-                .chain(undecoded)
-                .collect();
-        }
         let (options, needed) = (&self.options, self.options.permits() + 2);
         let lacks_worker = options.server.file().is_some()
             && options.schedule.is_none()
@@ -182,24 +192,16 @@ impl Report {
         });
         [
             self.old_contract_warning(),
-            diverged,
             added_worker,
             releases,
             drops_late,
             exits,
-            old_file,
-            stopped,
+            self.old_file_warning(),
+            self.ignored_acquisition_warning(),
         ]
         .into_iter()
         .flatten()
-        .chain(self.ignored_acquisition_warning())
-        .chain(
-            self.early_end()
-                .filter(|_| findings.was_stopped)
-                .map(|it| format!("Warning: {it}.")),
-        )
         .chain(self.ambiguities())
-        .chain(undecoded)
         .chain(gave_up)
         .collect()
     }
@@ -231,8 +233,8 @@ impl Report {
     }
 
     pub(super) fn bounds(&self) -> String {
-        if let Some(application) = self.options.application {
-            return self.application_bounds(application);
+        if self.options.application.is_some() {
+            return self.application_bounds();
         }
         let (options, findings) = (&self.options, &self.findings);
         let horizon = format!(
@@ -247,13 +249,13 @@ impl Report {
             }
             false => "",
         };
-        let ignored = ignored(&findings.ignored_requests);
+        let servers = self.server_bounds();
         let threads = match findings.traits.has_threads {
             true => "two threads of A get faults only at their releases",
             false => "races between a worker's threads are not explored",
         };
         format!(
-            "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{keepalive}{ignored}",
+            "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{keepalive}{servers}",
             self.searched()
         )
     }

@@ -53,16 +53,12 @@ fn report(options: &str, examples: &[&str]) -> Report {
     }
     let Arguments { options } =
         Arguments::parse_from(format!("test {options} -- worker").split_whitespace());
-    Report {
-        options,
-        findings,
-        expectations: Expectations::default(),
-    }
+    Report { options, findings }
 }
 
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
-    (report.options.policy, report.expectations) =
+    (report.options.policy, report.options.expectations) =
         crate::expectations::parse("e.toml", file, &report.options.properties()).unwrap();
     report
 }

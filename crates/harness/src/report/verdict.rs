@@ -111,7 +111,7 @@ impl Report {
     /// The kinds of fault with which a property is expected to be violated, and is not.
     pub(super) fn missing(&self, property: Property) -> Option<String> {
         let found = kinds(&self.examples_of(property));
-        match &self.expectations.properties.get(&property)?.0 {
+        match &self.options.expectations.properties.get(&property)?.0 {
             Expected::ViolatedBy(kinds) => {
                 Some(joined(kinds - &found, ", ")).filter(|it| !it.is_empty())
             }
@@ -130,7 +130,7 @@ impl Report {
             };
             return (Status::Failed, format!("violated with {kinds}{remark}"));
         }
-        let expected = self.expectations.properties.get(&property);
+        let expected = self.options.expectations.properties.get(&property);
         let is_note = expected.is_none() && !self.rules().enforces(property);
         let (missing, schedules) = (self.missing(property), self.contested_schedules());
         match (self.verdict(property), self.doubt(property), missing) {

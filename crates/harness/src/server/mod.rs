@@ -1,18 +1,29 @@
 //! Private servers on loopback ports, for `fencepost test` and `fencepost-replay`.
+//!
+//! A `node` is a [`Server`] on the virtual clock. Each kind of server is a `service`, and a `codec` reads its protocol.
 
+#[cfg(virtual_time)]
+pub(crate) mod codec;
 mod directory;
+#[cfg(virtual_time)]
+pub(crate) mod node;
+#[cfg(virtual_time)]
+pub(crate) mod nodes;
 pub mod postgres;
 pub mod redis;
+#[cfg(virtual_time)]
+pub(crate) mod service;
+pub(crate) mod socket;
 pub mod zookeeper;
 
 use std::fs::{self, File};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::os::unix::fs::chown;
-use std::os::unix::process::CommandExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use fencepost_document::wording::truncated;
@@ -21,7 +32,7 @@ use nix::sys::signal::kill;
 use nix::unistd::{Pid, Uid, User};
 
 pub(crate) use self::directory::PrivateDirectory;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, check_stop};
 
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -110,9 +121,7 @@ impl Server {
                 on_delay(self)?;
                 last_call = Instant::now();
             }
-            if self.interrupt.load(Ordering::Relaxed) {
-                return Err(Error::Interrupted);
-            }
+            check_stop(&self.interrupt)?;
             let is_running = matches!(self.process.as_mut().map(Child::try_wait), Some(Ok(None)));
             if !is_running || Instant::now() > deadline {
                 return Err(self.start_failure());
@@ -256,4 +265,13 @@ pub fn free_ports<const N: usize>() -> Result<[u16; N]> {
         listeners.push(listener);
     }
     Ok(ports)
+}
+
+/// How a process ended, as a predicate in the past tense.
+pub(crate) fn ending(status: ExitStatus) -> String {
+    match (status.code(), status.signal().map(Signal::try_from)) {
+        (Some(code), _) => format!("exited with code {code}"),
+        (None, Some(Ok(signal))) => format!("was killed by {signal}"),
+        (None, _) => "was killed by a signal".to_owned(),
+    }
 }

@@ -474,3 +474,62 @@ fn a_write_outside_a_transaction_does_not_repeat_one_inside() {
     let report = run("--kinds crash --yields 0", file).unwrap();
     assert_eq!(report.status(), Status::Failed, "{}", report.text());
 }
+
+/// A job that ships once under a lock, on the Redis of a server file with these further `keys`.
+fn ship(keys: &str, work: &str) -> Result<Report> {
+    let server = tempfile::NamedTempFile::new().unwrap();
+    let start = "start = 'redis-server --bind 127.0.0.1 --port $PORT'\nreset = 'redis-cli -p $PORT FLUSHALL'";
+    fs::write(
+        &server,
+        format!("{start}\ntimer-resolution = '500ms'\n{keys}"),
+    )
+    .unwrap();
+    let lines = format!(
+        "test $($redis SET lock 1 NX PX 5000) = OK && test $($redis EXISTS SHIPPING) = 0 || exit 0\n{work}"
+    );
+    let path = format!("'{}'", server.path().display());
+    run(
+        "--kinds crash --yields 0",
+        &script(":", &lines).replace("'redis'", &path),
+    )
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn an_ignored_write_hides_no_failure() {
+    for keys in [
+        "protocol = 'redis'\nignored-requests = ['PING']",
+        "protocol = 'redis'\nignored-patterns.ping = '^.*PING'",
+        // Without a protocol, each line must match.
+        "ignored-requests = ['*', '$', 'SET', 'PING', 'done']",
+    ] {
+        let result = ship(keys, "$count; $redis SET SHIPPING done");
+        let error = result.map(|it| it.text()).unwrap_err().to_string();
+        for part in [
+            "hides a failure of the check `once`: expected 1, but saw 2",
+            "A crashes before sending #4",
+            "SHIPPING",
+        ] {
+            assert!(error.contains(part), "{keys}: {error}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn only_a_text_within_a_request_needs_a_second_search() {
+    for (entry, searches_again) in [
+        ("ignored-requests = ['PING']", true),
+        (r"ignored-patterns.ping = '^\*1\r\n\$4\r\nPING'", false),
+    ] {
+        let keys = format!("protocol = 'redis'\n{entry}");
+        let report = ship(&keys, "$redis PING; $redis MSET n 1 SHIPPING done").unwrap();
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        let warnings = json(&report)["warnings"].to_string();
+        assert_eq!(
+            warnings.contains("A second search"),
+            searches_again,
+            "{warnings}"
+        );
+    }
+}

@@ -244,6 +244,36 @@ fn ignored_requests_are_reported_and_must_not_hide_the_acquisition() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
+fn an_ignored_request_that_keeps_a_rival_out_gets_its_faults() {
+    let server = tempfile::NamedTempFile::new().unwrap();
+    let keys = "protocol = 'redis'\nignored-requests = ['PING', 'ECHO']";
+    std::fs::write(
+        &server,
+        format!("start = 'redis-server --bind 127.0.0.1 --port $PORT'\n{keys}"),
+    )
+    .unwrap();
+    let script = r#"redis="redis-cli -p $FENCEPOST_PORTS"; $redis ECHO hello
+        until test "$($redis SET SHIPPING 1 NX PX 2000)" = OK; do sleep 0.5; done
+        $redis INCR turns; echo hold; sleep 0.6; echo drop; $redis DEL SHIPPING"#;
+    let options = format!(
+        "--server {} --schedule short,short",
+        server.path().display()
+    );
+    let report = crate::common::run(&options, &["sh", "-c", script]).unwrap();
+    let text = report.text();
+    assert!(text.contains("#1 lock: SET SHIPPING"), "{text}");
+    assert!(
+        report.scope().contains("Requests with `ECHO` got"),
+        "{text}"
+    );
+    assert!(
+        report.json().contains("may be data: `lock: ECHO hello`."),
+        "{text}"
+    );
+}
+
+#[test]
 #[ignore = "needs memcached"]
 fn a_later_start_shows_a_lease_in_whole_seconds() {
     let options = "--workload long --faults 0 --yields 0";

@@ -206,6 +206,7 @@ fn postgres_sessions_that_wake_together_go_on_in_order() {
         let text = report.text();
         let hold = |worker: &str| text.find(&format!(" {worker}  hold\n")).expect(&text);
         assert!(hold("B") < hold("C"), "{text}");
+        assert!(report.scope().contains("oldest connection first"), "{text}");
     }
 }
 

@@ -1,0 +1,246 @@
+//! The faults that are in effect, and what they hold back.
+
+use super::proxy::Connection;
+use super::record::Record;
+use crate::schedule::{Fault, Kind, Millis, Trigger};
+use crate::server::node::{PRIMARY, STORE};
+
+/// Where a fault strikes, and for how long.
+#[derive(Clone, Copy)]
+pub(crate) struct Impact {
+    pub(crate) node: usize,
+    /// `None` if it is over at once.
+    pub(crate) duration: Option<Millis>,
+    /// Whether a partition or a reset strikes all of the worker's connections to lock servers. Otherwise a partition
+    /// strikes those to `node`, and a reset all but that of its request.
+    pub(crate) is_total: bool,
+}
+
+/// The lock server that a fault strikes: that of its request, or else the first.
+pub(super) fn lock_node(node: usize) -> usize {
+    node.max(PRIMARY)
+}
+
+struct Active {
+    fault: Fault,
+    connection: usize,
+    impact: Impact,
+    began: Millis,
+    ends: Millis,
+    /// Whether its worker held the lock when it began.
+    struck_holder: bool,
+    /// How many requests of other workers have been [counted](Faults::count_request) since.
+    rival_requests: u32,
+}
+
+impl Active {
+    /// Ends the fault if it waits for this event. If it is `last` and could have, the record says so.
+    fn trigger(&mut self, trigger: Trigger, last: Option<&Fault>, record: &mut Record) {
+        let fault = self.fault;
+        let matters = match trigger {
+            Trigger::Hold | Trigger::Request(_) => true,
+            // The worker is about to access the data itself.
+            Trigger::Read | Trigger::Write | Trigger::Store(_) => self.struck_holder,
+            // A waiter can miss its wake-up, which the timeouts of a longer delay would hide.
+            Trigger::Drop => {
+                fault.kind == Kind::Delay
+                    && !self.struck_holder
+                    && record
+                        .holds
+                        .last()
+                        .is_some_and(|it| it.from.time <= self.began)
+            }
+        };
+        if fault.until == Some(trigger) {
+            self.ends = record.now + Millis::from(trigger == Trigger::Drop);
+        } else if Some(&fault) == last
+            && fault.until.is_none()
+            && fault.kind.can_end_at_event()
+            && matters
+        {
+            record.triggers.insert(trigger);
+        }
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Faults {
+    active: Vec<Active>,
+}
+
+/// What a timeline says when a fault begins at request `number`.
+pub(crate) fn beginning(kind: Kind, number: u32, server: &str, is_total: bool) -> String {
+    let text = match kind {
+        Kind::Reset if !is_total => format!("its other connections break at #{number}"),
+        Kind::Partition if !is_total => format!("is cut off from {server} at #{number}"),
+        Kind::Pause => format!("pauses before sending #{number}"),
+        Kind::PauseReply => format!("pauses after sending #{number}"),
+        Kind::Slow | Kind::Delay => format!("#{number} is delayed"),
+        Kind::DelayReply => format!("the reply to #{number} is delayed"),
+        Kind::LoseRequest => format!("the connection breaks before #{number} arrives"),
+        Kind::LoseReply => format!("the connection breaks before the reply to #{number} arrives"),
+        Kind::Reset => format!("its connections to the lock servers break at #{number}"),
+        Kind::Partition => format!("is cut off from the lock servers at #{number}"),
+        Kind::Isolate => format!("is cut off from the lock servers at #{number}, for ever"),
+        Kind::Crash => format!("crashes before sending #{number}"),
+        Kind::Restart => format!("{server} restarts with its data at #{number}"),
+        Kind::RestartEmpty => format!("{server} restarts without its data at #{number}"),
+        Kind::Refuse => format!("{server} refuses its connections from #{number} on"),
+        Kind::ClockAhead => "its wall clock is 1.5 leases ahead".to_owned(),
+        Kind::ClockBehind => "its wall clock is 1.5 leases behind".to_owned(),
+        Kind::ClockJump => format!("its wall clock jumps 1.5 leases forward at #{number}"),
+        Kind::ClockJumpBack => format!("its wall clock jumps 1.5 leases back at #{number}"),
+        Kind::ServerClockAhead => format!("{server}'s wall clock is 1.5 leases ahead"),
+        Kind::ServerClockBehind => format!("{server}'s wall clock is 1.5 leases behind"),
+        Kind::ServerClockJump => {
+            format!("{server}'s wall clock jumps 1.5 leases forward at #{number}")
+        }
+        Kind::ServerClockJumpBack => {
+            format!("{server}'s wall clock jumps 1.5 leases back at #{number}")
+        }
+        Kind::ErrorReply => format!("{server} rejects #{number} with a transient error"),
+        Kind::Cancel => format!("is told to cancel its acquisition after sending #{number}"),
+        Kind::Shutdown => format!("is told to shut down after sending #{number}"),
+        Kind::DeleteKey => format!("its key is deleted from outside at #{number}"),
+        Kind::Failover | Kind::Demote => format!("{server} fails over at #{number}"),
+        Kind::LagFailover | Kind::LagDemote => {
+            format!("a replica receives nothing from #{number} on")
+        }
+        Kind::Yield => return format!("is overtaken at #{number}"),
+    };
+    format!("FAULT: {text}")
+}
+
+impl Faults {
+    /// Puts a fault into effect, if it lasts.
+    pub(crate) fn begin(
+        &mut self,
+        fault: Fault,
+        connection: usize,
+        impact: Impact,
+        record: &Record,
+    ) {
+        self.active.extend(impact.duration.map(|duration| Active {
+            fault,
+            connection,
+            impact,
+            began: record.now,
+            ends: record.now.saturating_add(duration),
+            struck_holder: record.is_holding(fault.worker),
+            rival_requests: 0,
+        }));
+    }
+
+    pub(crate) fn next_end(&self) -> Option<Millis> {
+        self.active.iter().map(|it| it.ends).min()
+    }
+
+    /// Ends a lag of the replica whose time is over, or during which a worker has begun to hold.
+    pub(crate) fn end_lag(&mut self, record: &mut Record) -> Option<Fault> {
+        let index = self.active.iter().position(|it| it.fault.kind.is_lag())?;
+        let Active { fault, ends, .. } = self.active[index];
+        let applied = record.applied.iter_mut().find(|it| it.fault == fault)?;
+        let is_over =
+            ends <= record.now || record.holds.last().is_some_and(|it| it.from > applied.from);
+        is_over.then(|| {
+            applied.until = record.now;
+            self.active.remove(index).fault
+        })
+    }
+
+    /// Ends the faults whose time is over, and returns whether there were any.
+    pub(crate) fn expire(&mut self, record: &mut Record) -> bool {
+        let (now, count) = (record.now, self.active.len());
+        for Active { fault, .. } in self.active.extract_if(.., |it| it.ends <= now) {
+            let text = match fault.kind {
+                kind if kind.is_pause() => "resumes".to_owned(),
+                Kind::Partition => "is connected again".to_owned(),
+                Kind::Refuse => "can connect again".to_owned(),
+                Kind::DelayReply => format!("the delay of the reply to #{} ends", fault.request),
+                _ => format!("the delay of #{} ends", fault.request),
+            };
+            record.note(Some(fault.worker), text);
+            if let Some(applied) = record.applied.iter_mut().find(|it| it.fault == fault) {
+                applied.until = now;
+            }
+        }
+        self.active.len() < count
+    }
+
+    /// Ends the faults of other workers, or of another thread, that wait for this event.
+    pub(crate) fn trigger(
+        &mut self,
+        trigger: Trigger,
+        rival: usize,
+        last: Option<&Fault>,
+        record: &mut Record,
+    ) {
+        let is_own_rival = record.workers[rival].has_second_thread;
+        for active in self
+            .active
+            .iter_mut()
+            .filter(|it| it.fault.worker != rival || is_own_rival)
+        {
+            active.trigger(trigger, last, record);
+        }
+    }
+
+    /// Counts a request of `rival` for the faults of other workers. Their count so far names the `event`.
+    pub(crate) fn count_request(
+        &mut self,
+        event: fn(u32) -> Trigger,
+        rival: usize,
+        last: Option<&Fault>,
+        record: &mut Record,
+    ) {
+        for active in self.active.iter_mut().filter(|it| it.fault.worker != rival) {
+            active.rival_requests += 1;
+            active.trigger(event(active.rival_requests), last, record);
+        }
+    }
+
+    /// Makes a lag of the replica end now, and returns whether there is one.
+    pub(crate) fn cut_lag_short(&mut self, now: Millis) -> bool {
+        let lag = self.active.iter_mut().find(|it| it.fault.kind.is_lag());
+        lag.map(|it| it.ends = now).is_some()
+    }
+
+    fn of(&self, worker: usize) -> impl Iterator<Item = &Active> {
+        self.active
+            .iter()
+            .filter(move |it| it.fault.worker == worker)
+    }
+
+    pub(crate) fn is_paused(&self, worker: usize) -> bool {
+        self.of(worker).any(|it| it.fault.kind.is_pause())
+    }
+
+    pub(crate) fn refusing_nodes(&self, worker: usize) -> impl Iterator<Item = usize> {
+        self.of(worker)
+            .filter(|it| it.fault.kind == Kind::Refuse)
+            .map(|it| lock_node(it.impact.node))
+    }
+
+    /// Whether nothing passes in either direction, not even the closing of the connection.
+    pub(crate) fn blocks(&self, connection: &Connection) -> bool {
+        let is_cut_off = self.of(connection.worker).any(|it| {
+            it.fault.kind.is_partition()
+                && (it.impact.is_total || it.impact.node == connection.node)
+        });
+        self.is_paused(connection.worker) || is_cut_off && connection.node != STORE
+    }
+
+    pub(crate) fn holds_request(&self, connection: &Connection) -> bool {
+        self.blocks(connection) || self.delays(connection, &[Kind::Slow, Kind::Delay])
+    }
+
+    pub(crate) fn holds_reply(&self, connection: &Connection) -> bool {
+        self.blocks(connection) || self.delays(connection, &[Kind::DelayReply])
+    }
+
+    fn delays(&self, connection: &Connection, kinds: &[Kind]) -> bool {
+        self.active
+            .iter()
+            .any(|it| it.connection == connection.id && kinds.contains(&it.fault.kind))
+    }
+}

@@ -1,0 +1,133 @@
+//! Threads that each own a lane. Results come back in the order of their jobs, whichever lane ran them.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError, Sender};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use super::lane::Lane;
+use super::settings::Settings;
+use crate::error::{Error, Result, check_stop};
+use crate::findings::Progress;
+
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
+
+type Job = Box<dyn FnOnce(Result<&mut Lane>) + Send>;
+
+pub(crate) struct Pool<'a> {
+    pub(super) settings: &'a Settings,
+    jobs: Sender<Job>,
+    stop: &'a AtomicBool,
+    deadline: Option<Instant>,
+    show_progress: &'a mut dyn FnMut(Progress),
+    pub(crate) progress: Progress,
+}
+
+/// Calls `work` with a pool. All servers and workers have ended when this returns.
+pub(crate) fn with_pool<T>(
+    settings: &Arc<Settings>,
+    stop: &Arc<AtomicBool>,
+    show_progress: &mut dyn FnMut(Progress),
+    work: impl FnOnce(&mut Pool<'_>) -> T,
+) -> T {
+    let (jobs, queue) = mpsc::channel::<Job>();
+    let queue = Mutex::new(queue);
+    let next_job = || queue.lock().ok()?.recv().ok();
+    std::thread::scope(|scope| {
+        for _ in 0..settings.threads {
+            scope.spawn(|| {
+                let mut lane = None;
+                while let Some(job) = next_job() {
+                    let lane = lane.get_or_insert_with(|| Lane::start(settings, stop));
+                    job(lane.as_mut().map_err(|error| error.clone()));
+                }
+            });
+        }
+        work(&mut Pool {
+            settings,
+            jobs,
+            stop,
+            deadline: settings
+                .timeout
+                .and_then(|it| Instant::now().checked_add(it)),
+            show_progress,
+            progress: Progress::default(),
+        })
+    })
+}
+
+impl Pool<'_> {
+    /// Runs `job` for each item. After an error no further job starts, and the error of the first item is returned.
+    pub(crate) fn map<S: Clone + Send + Sync + 'static, I: Send + 'static, T: Send + 'static>(
+        &mut self,
+        subject: &S,
+        items: Vec<I>,
+        job: fn(&S, &mut Lane, &I) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        let subject = subject.clone();
+        let job = move |lane: &mut Lane, item: &I| job(&subject, lane, item);
+        let results = self.map_until_stopped(items, 0, job)?;
+        check_stop(self.stop).map(|()| results)
+    }
+
+    /// Runs one job on any lane.
+    pub(crate) fn run<S: Clone + Send + Sync + 'static, T: Send + 'static>(
+        &mut self,
+        subject: &S,
+        job: fn(&S, &mut Lane) -> Result<T>,
+    ) -> Result<T> {
+        let mut results = self.map(subject, vec![job], |it, lane, job| job(it, lane))?;
+        Ok(results.remove(0))
+    }
+
+    /// Like [`Pool::map`], but a stop returns the results so far. Each adds `weight` to the progress.
+    pub(crate) fn map_until_stopped<I: Send + 'static, T: Send + 'static>(
+        &mut self,
+        items: Vec<I>,
+        weight: usize,
+        job: impl Fn(&mut Lane, &I) -> Result<T> + Send + Sync + 'static,
+    ) -> Result<Vec<T>> {
+        let (sender, receiver) = mpsc::channel();
+        let (count, shared) = (items.len(), Arc::new((job, AtomicBool::new(false))));
+        for (index, item) in items.into_iter().enumerate() {
+            let (sender, shared) = (sender.clone(), Arc::clone(&shared));
+            let job: Job = Box::new(move |lane| {
+                let (job, has_failed) = &*shared;
+                if !has_failed.load(Ordering::Relaxed) {
+                    let result = lane.and_then(|lane| job(lane, &item));
+                    has_failed.fetch_or(result.is_err(), Ordering::Relaxed);
+                    let _ = sender.send((index, result)); // The receiver waits for all senders.
+                }
+            });
+            let _ = self.jobs.send(job); // If all threads have panicked, the count below is short.
+        }
+        drop(sender);
+        let mut results = Vec::new();
+        loop {
+            match receiver.recv_timeout(PROGRESS_INTERVAL) {
+                Ok((index, result)) => {
+                    self.progress.done += weight * usize::from(result.is_ok());
+                    results.push((index, result));
+                }
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => break,
+            }
+            if self.deadline.is_some_and(|it| it <= Instant::now()) {
+                self.stop.store(true, Ordering::Relaxed);
+            }
+            (self.show_progress)(self.progress);
+        }
+        results.sort_by_key(|it| it.0);
+        if check_stop(self.stop).is_err() {
+            return Ok(results.into_iter().filter_map(|it| it.1.ok()).collect());
+        }
+        let results = results
+            .into_iter()
+            .map(|it| it.1)
+            .collect::<Result<Vec<_>>>()?;
+        match results.len() == count {
+            true => Ok(results),
+            false => Err(Error::new("a thread of the test has failed")),
+        }
+    }
+}

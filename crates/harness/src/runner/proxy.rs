@@ -1,0 +1,266 @@
+//! One connection of a worker, held at the proxy: nothing passes until the run says so.
+
+use std::collections::VecDeque;
+use std::net::{Ipv4Addr, TcpStream};
+
+use super::record::Moment;
+use crate::error::Result;
+use crate::ignored_requests::IgnoredRequests;
+use crate::server::codec::generic::HTTP;
+use crate::server::codec::http::{Api, Http};
+use crate::server::codec::opaque::Opaque;
+use crate::server::codec::text::list;
+use crate::server::codec::{Codec, Effect, Message, Reply};
+use crate::server::socket::Peer;
+use crate::server_file::{Protocol, ServerFile};
+
+/// What a worker has sent on one connection in one step: a message, or a pipeline of them.
+#[derive(Default)]
+pub(crate) struct Request {
+    /// Its position among all requests of the run.
+    pub(crate) order: usize,
+    pub(crate) sent: Moment,
+    /// The worker's latest hold when it was sent, as an index into the record.
+    pub(crate) hold: Option<usize>,
+    /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
+    pub(crate) number: Option<u32>,
+    pub(crate) bytes: Vec<u8>,
+    /// Whether it gets a transient error instead of being executed.
+    pub(crate) is_rejected: bool,
+    /// Whether the server file may match only its data, or only a part of its pipeline.
+    pub(crate) is_loose_match: bool,
+    messages: Vec<Message>,
+}
+
+impl Request {
+    pub(crate) fn is_setup(&self) -> bool {
+        self.messages.iter().all(|it| it.is_setup)
+    }
+
+    pub(crate) fn concerns_others(&self) -> bool {
+        self.messages.iter().any(|it| it.concerns_others)
+    }
+
+    pub(crate) fn can_be_rejected(&self) -> bool {
+        self.messages.iter().any(|it| it.can_be_rejected)
+    }
+
+    pub(crate) fn reads_data(&self) -> bool {
+        self.messages.iter().any(|it| it.reads_data)
+    }
+
+    /// The part that no token or time changes.
+    pub(crate) fn shape(&self) -> String {
+        self.messages.iter().map(|it| it.name.as_str()).collect()
+    }
+
+    /// What it shares with its repetitions.
+    pub(crate) fn pattern(&self) -> String {
+        self.messages.iter().map(|it| it.pattern.as_str()).collect()
+    }
+
+    /// The same, together with its server and its reply.
+    pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> String {
+        let arrow = if reply.text.is_empty() { "" } else { " → " };
+        let answer = reply.pattern.clone();
+        let answer = answer.unwrap_or_else(|| without_counters(&reply.text));
+        format!("{node} {}{arrow}{answer}", self.pattern())
+    }
+
+    pub(crate) fn effect(&self) -> Effect {
+        self.messages
+            .iter()
+            .map(|it| it.effect)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// Unlike [`Request::text`], it has every statement of a long pipeline.
+    pub(crate) fn whole_text(&self) -> String {
+        let is_executed = self.effect() != Effect::Preparation;
+        let shown = self
+            .messages
+            .iter()
+            .filter(|it| !(is_executed && it.text.starts_with("prepare ")));
+        Vec::from_iter(shown.map(|it| it.whole_text.as_deref().unwrap_or(&it.text))).join("; ")
+    }
+
+    pub(crate) fn text(&self) -> String {
+        list(self.messages.iter().map(|it| it.text.clone()), "; ")
+    }
+}
+
+/// One digit tells success from failure. More are likely to be a time or a count, which differs in each repetition.
+fn without_counters(answer: &str) -> String {
+    match answer.matches(char::is_numeric).count() {
+        0 | 1 => answer.to_owned(),
+        _ => answer.replace(char::is_numeric, ""),
+    }
+}
+
+pub(crate) struct Connection {
+    pub(crate) id: usize,
+    pub(crate) worker: usize,
+    /// 0 is the data store.
+    pub(crate) node: usize,
+    pub(crate) codec: Box<dyn Codec>,
+    client: Peer,
+    /// Opened for the first request.
+    server: Option<Peer>,
+    pub(crate) server_port: u16,
+    incomplete: Vec<u8>,
+    ignored: IgnoredRequests,
+    /// Whether the worker has sent nothing else so far. Only a server file sets this.
+    is_unused: bool,
+    pub(crate) requests: VecDeque<Request>,
+    pub(crate) reply: Vec<u8>,
+    /// Whether the server has said nothing since the last request, as during a blocking command.
+    pub(crate) is_unanswered: bool,
+    /// Whether a fault has broken it, which the worker has yet to see.
+    pub(crate) is_broken: bool,
+}
+
+impl Connection {
+    pub(crate) fn new(
+        id: usize,
+        worker: usize,
+        node: usize,
+        codec: Box<dyn Codec>,
+        stream: TcpStream,
+    ) -> Result<Connection> {
+        Ok(Connection {
+            id,
+            worker,
+            node,
+            codec,
+            client: Peer::new(stream)?,
+            server: None,
+            server_port: 0,
+            incomplete: Vec::new(),
+            ignored: IgnoredRequests::default(),
+            is_unused: false,
+            requests: VecDeque::new(),
+            reply: Vec::new(),
+            is_unanswered: false,
+            is_broken: false,
+        })
+    }
+
+    /// Applies a server file. A server with an unknown protocol may speak first, so an empty request connects to it.
+    pub(crate) fn apply_file(
+        &mut self,
+        file: &'static ServerFile,
+        ignored: IgnoredRequests,
+        now: Moment,
+    ) {
+        (self.ignored, self.is_unused) = (ignored, true);
+        if let Some(error) = &file.error_reply {
+            self.codec = Box::new(Http::new(Api { error, ..HTTP }));
+        }
+        if file.protocol == Protocol::Opaque {
+            self.requests.push_back(Request {
+                order: self.id,
+                sent: now,
+                ..Request::default()
+            });
+        }
+    }
+
+    /// Queues what the worker has sent as one request.
+    pub(crate) fn receive_request(&mut self, order: usize, sent: Moment, hold: Option<usize>) {
+        self.incomplete.extend(self.client.receive());
+        let Some((mut messages, length)) = self.codec.requests(&self.incomplete) else {
+            self.codec = Box::new(Opaque);
+            return self.receive_request(order, sent, hold);
+        };
+        self.reply.extend(self.codec.interim_reply());
+        if length > 0 {
+            let bytes: Vec<_> = self.incomplete.drain(..length).collect();
+            let is_match = self.ignored.matches(&bytes);
+            let is_loose_match = is_match
+                && messages.iter().any(|it| !it.is_setup)
+                && (messages.len() > 1 || !self.ignored.matches_from_start(&bytes));
+            match is_match && !(is_loose_match && self.ignored.excludes_loose_matches) {
+                true => messages.iter_mut().for_each(|it| it.is_setup = true),
+                false => self.is_unused = false,
+            }
+            self.requests.push_back(Request {
+                order,
+                sent,
+                hold,
+                number: None,
+                is_rejected: false,
+                is_loose_match,
+                bytes,
+                messages,
+            });
+        }
+    }
+
+    /// Queues what the server has sent since the last call, and then what the proxy adds in its name.
+    pub(crate) fn receive_reply(&mut self, added: &[u8]) -> Option<Reply> {
+        let mut bytes = self.codec.translate(self.server.as_mut()?.receive());
+        bytes.extend(added);
+        if bytes.is_empty() {
+            return None;
+        }
+        self.reply.extend(&bytes);
+        let is_heartbeat = self.is_unused || !self.is_unanswered && self.ignored.matches(&bytes);
+        self.is_unanswered = false;
+        Some(self.codec.replies(&bytes)).filter(|_| !is_heartbeat)
+    }
+
+    /// Returns whether the connection to the server is new.
+    pub(crate) fn connect(&mut self, port: u16) -> Result<bool> {
+        if self.server.is_some() {
+            return Ok(false);
+        }
+        self.server_port = port;
+        self.server = Some(Peer::new(TcpStream::connect((Ipv4Addr::LOCALHOST, port))?)?);
+        Ok(true)
+    }
+
+    pub(crate) fn forward_request(&mut self, bytes: &[u8]) -> Result<()> {
+        self.is_unanswered = true;
+        self.server.as_mut().map_or(Ok(()), |it| it.send(bytes))
+    }
+
+    /// Breaks it, so that the worker gets nothing more from the server.
+    pub(crate) fn sever(&mut self) {
+        (self.server, self.is_broken) = (None, true);
+    }
+
+    pub(crate) fn forward_reply(&mut self) -> Result<()> {
+        self.client.send(&std::mem::take(&mut self.reply))
+    }
+
+    /// Whether one side has closed, and all that it sent has been delivered.
+    pub(crate) fn is_finished(&self) -> bool {
+        self.is_broken
+            || self.client.has_closed && self.requests.is_empty()
+            || self.server.as_ref().is_some_and(|it| it.has_closed) && self.reply.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read;
+    use std::net::TcpListener;
+    use std::time::Duration;
+
+    use super::*;
+    use crate::server::codec::resp::Resp;
+
+    #[test]
+    fn a_dropped_connection_ends_while_a_copy_of_its_descriptor_is_open() {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let mut worker = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (accepted, _) = listener.accept().unwrap();
+        let _inherited = accepted.try_clone().unwrap();
+        drop(Connection::new(0, 0, 0, Box::new(Resp), accepted).unwrap());
+        worker
+            .set_read_timeout(Some(Duration::from_secs(10)))
+            .unwrap();
+        assert_eq!(worker.read(&mut [0]).unwrap(), 0);
+    }
+}

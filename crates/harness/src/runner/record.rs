@@ -1,0 +1,510 @@
+//! Everything that one run shows. The judge sees nothing else.
+
+use std::cell::LazyCell;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::net::SocketAddr;
+use std::process::ExitStatus;
+
+use fencepost_audit::{Event, Nanos, Op};
+
+use crate::findings::{Action, EarlyEnd, Failure, Step};
+use crate::property::Property;
+use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
+use crate::server::node::STORE;
+
+/// A position in a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Moment {
+    pub(crate) time: Millis,
+    /// The number of steps up to it.
+    pub(crate) step: usize,
+}
+
+/// A request at which a further fault, or another order, can be tried.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct FaultPoint {
+    pub(crate) worker: usize,
+    pub(crate) request: u32,
+    pub(crate) node: usize,
+    /// The digest of the steps before it.
+    pub(crate) prefix: u64,
+    pub(crate) at: Moment,
+    /// Whether its worker acts as holder.
+    pub(crate) is_of_holder: bool,
+    pub(crate) conditions: Conditions,
+}
+
+impl FaultPoint {
+    /// Where the faults are that hold from the start of a run.
+    pub(crate) fn start(worker: usize) -> FaultPoint {
+        FaultPoint {
+            worker,
+            node: STORE,
+            prefix: Record::default().digest(),
+            ..FaultPoint::default()
+        }
+    }
+
+    /// Whether a search tries this kind of fault here.
+    pub(crate) fn admits(&self, kind: Kind) -> bool {
+        match self.request {
+            0 => kind.is_from_start() && (self.worker == 0 || !kind.strikes_server()),
+            _ => {
+                !kind.is_from_start()
+                    && (self.node != STORE || kind.applies_to_data())
+                    && self.conditions.allow(kind)
+            }
+        }
+    }
+}
+
+/// Which [requirements](Kind::requirement) of faults a request meets.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Conditions {
+    pub(crate) can_be_rejected: bool,
+    /// The command that its worker would obey.
+    pub(crate) command: Option<Kind>,
+    pub(crate) has_grant: bool,
+}
+
+impl Conditions {
+    pub(crate) fn allow(self, kind: Kind) -> bool {
+        match kind {
+            Kind::ErrorReply => self.can_be_rejected,
+            Kind::DeleteKey => self.has_grant,
+            _ => !kind.is_command() || self.command == Some(kind),
+        }
+    }
+}
+
+/// A request of an application, and its reply.
+#[derive(Debug)]
+pub(crate) struct Exchange {
+    pub(crate) point: FaultPoint,
+    /// What it shares with its repetitions.
+    pub(crate) pattern: String,
+    pub(crate) text: String,
+    /// Those of the request, without any that may be there by chance. Most runs never read them.
+    pub(crate) words: LazyCell<Words, Box<dyn FnOnce() -> Words + Send>>,
+    /// False only if it is known to have changed no data.
+    pub(crate) is_write: bool,
+    pub(crate) has_other_connection: bool,
+}
+
+pub(crate) type Words = BTreeSet<String>;
+
+impl Exchange {
+    /// The first of `others` that shares the most words with it, on its own server if possible.
+    pub(crate) fn most_alike<'a>(
+        &self,
+        others: impl Iterator<Item = &'a Exchange>,
+    ) -> Option<&'a Exchange> {
+        others.min_by_key(|it| {
+            let shared = it.words.intersection(&self.words).count();
+            (it.point.node != self.point.node, Reverse(shared))
+        })
+    }
+}
+
+/// The end of one process of an application.
+#[derive(Clone, Debug)]
+pub(crate) struct Exit {
+    pub(crate) copy: usize,
+    pub(crate) at: Moment,
+    pub(crate) status: ExitStatus,
+    /// The end of its output.
+    pub(crate) output: String,
+}
+
+/// A fault that has happened.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Applied {
+    pub(crate) fault: Fault,
+    /// Where its request was going.
+    pub(crate) node: usize,
+    /// The digest of the steps before it.
+    pub(crate) prefix: u64,
+    pub(crate) from: Moment,
+    pub(crate) until: Millis,
+}
+
+/// The promotion of a replica.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Failover {
+    pub(crate) at: Moment,
+    /// The last worker with a write that the replica had not received.
+    pub(crate) lost_writer: Option<usize>,
+}
+
+/// What made a server's keys change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// A request of a worker, or the closing of its connection.
+    Worker {
+        worker: usize,
+        sent: Millis,
+    },
+    Time,
+    /// A fault that broke connections.
+    Disconnection,
+    /// A loss of data, or a jump of the clock.
+    ServerFault,
+    /// The promotion of a replica.
+    Failover,
+}
+
+impl Origin {
+    pub(crate) fn request(self) -> Option<(usize, Millis)> {
+        match self {
+            Origin::Worker { worker, sent } => Some((worker, sent)),
+            _ => None,
+        }
+    }
+}
+
+/// How a grant has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum End {
+    /// By its own worker.
+    Released,
+    /// Its key or session timed out, or a rival took it after a whole lease without a sign of life.
+    Expired,
+    /// The server ended its session at once, because a fault broke the connection.
+    Disconnected,
+    /// The server lost its data, its clock jumped, or the key was deleted from outside.
+    Lost,
+    /// By a rival, before its time.
+    Deleted,
+    /// Likewise, by overwriting.
+    Replaced,
+}
+
+impl End {
+    /// Whether the grant was taken from a worker that could still rely on it.
+    pub(crate) fn is_early(self) -> bool {
+        matches!(self, End::Lost | End::Deleted | End::Replaced)
+    }
+}
+
+/// A time in which a worker owns the lock's key on a majority of the servers.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Grant {
+    pub(crate) worker: usize,
+    pub(crate) from: Moment,
+    pub(crate) end: Option<(Moment, End)>,
+}
+
+/// The time from a worker's `hold` to its `drop` or its end.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Hold {
+    pub(crate) worker: usize,
+    pub(crate) from: Moment,
+    pub(crate) until: Option<Moment>,
+    pub(crate) is_shared: bool,
+    /// Whether it is that of the worker's second thread.
+    pub(crate) is_second: bool,
+    pub(crate) token: Option<u64>,
+    /// The grant that it relies on, which may have ended.
+    pub(crate) grant: Option<usize>,
+    /// The keys that a majority of the lock servers had at its start.
+    pub(crate) keys: Vec<Vec<u8>>,
+}
+
+impl Hold {
+    pub(crate) fn includes(&self, moment: Moment) -> bool {
+        self.from <= moment && self.until.is_none_or(|it| moment < it)
+    }
+}
+
+/// A violation that shows in the lock's key, and in no event.
+#[derive(Clone, Debug)]
+pub(crate) struct KeyViolation {
+    pub(crate) property: Property,
+    pub(crate) worker: usize,
+    pub(crate) message: String,
+    pub(crate) at: Moment,
+}
+
+/// A change of the data.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Write {
+    pub(crate) worker: usize,
+    /// The worker's latest hold when it sent the request.
+    pub(crate) hold: Option<usize>,
+    pub(crate) event: usize,
+}
+
+/// A request that has written a key of a lock server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Change {
+    pub(crate) worker: usize,
+    pub(crate) sent: Millis,
+    pub(crate) at: Moment,
+    /// Whether it has written the lock's key.
+    pub(crate) is_of_lock: bool,
+}
+
+/// What a support file says about an exception.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum ErrorKind {
+    /// Before `hold`, and it does not mean that the lock is taken.
+    Acquire,
+    /// Before `hold`, in a worker that has not said which exceptions mean that.
+    Undeclared,
+    /// After `hold`.
+    Release,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ReportedError {
+    pub(crate) kind: ErrorKind,
+    pub(crate) is_second: bool,
+    pub(crate) text: String,
+    pub(crate) at: Moment,
+}
+
+/// What else is known of a worker.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Conduct {
+    /// Whether it has stopped asking for the lock before its last round.
+    pub(crate) has_given_up: bool,
+    /// When it began to linger, if its timers show that.
+    pub(crate) lingers_since: Option<Moment>,
+    pub(crate) has_dropped: bool,
+    pub(crate) accepts_threads: bool,
+    pub(crate) has_second_thread: bool,
+    /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
+    pub(crate) reports_errors: bool,
+    pub(crate) errors: Vec<ReportedError>,
+    /// A line that it has printed on standard error.
+    pub(crate) logged_error: Option<String>,
+    /// The number of its connections to the lock servers, at the end of each instant that has changed it.
+    pub(crate) connections: Vec<(Moment, usize)>,
+    /// Whether the connection to the lock server that it has used last leads to a former primary.
+    pub(crate) is_on_old_primary: bool,
+    /// The commands that it has opted in to.
+    pub(crate) commands: BTreeSet<Kind>,
+    /// Whether it is in an acquisition that can be cancelled.
+    pub(crate) is_cancellable: bool,
+    /// Whether it has sent its name to the data, even if the store refused that.
+    pub(crate) has_sent_write: bool,
+    /// When a lock server executed a request of it, or sent it something.
+    pub(crate) contacts: Vec<Moment>,
+    /// When a lock server last executed a request of it.
+    pub(crate) last_request: Millis,
+    /// Whether one of its sessions owns any key.
+    pub(crate) has_session_key: bool,
+    /// When a broken connection took such keys from it.
+    pub(crate) disconnections: Vec<Moment>,
+    pub(crate) exit: Option<(Moment, ExitStatus)>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Record {
+    /// Since the start of the run.
+    pub(crate) now: Millis,
+    pub(crate) steps: Vec<Step>,
+    pub(crate) events: Vec<Event<'static>>,
+    pub(crate) event_moments: Vec<Moment>,
+    pub(crate) workers: [Conduct; MOST_WORKERS],
+    pub(crate) grants: Vec<Grant>,
+    /// When each request was sent, by the moment of its step.
+    pub(crate) sendings: BTreeMap<Moment, Moment>,
+    pub(crate) changes: Vec<Change>,
+    pub(crate) holds: Vec<Hold>,
+    pub(crate) writes: Vec<Write>,
+    /// The value of the last write.
+    pub(crate) data: Vec<u8>,
+    pub(crate) key_violations: Vec<KeyViolation>,
+    /// When each key first appeared on a lock server.
+    pub(crate) key_creations: BTreeMap<Vec<u8>, Moment>,
+    /// The keys without an expiry or a session that a server has removed by itself, as ZooKeeper does an empty container.
+    pub(crate) collected_keys: BTreeSet<Vec<u8>>,
+    /// When a key last vanished from a lock server.
+    pub(crate) last_deletion: Option<Moment>,
+    pub(crate) points: Vec<FaultPoint>,
+    /// The requests that another worker could have overtaken.
+    pub(crate) races: Vec<FaultPoint>,
+    pub(crate) applied: Vec<Applied>,
+    pub(crate) failovers: Vec<Failover>,
+    /// Whether a restart has lost data that the server never logs.
+    pub(crate) has_lost_unlogged_state: bool,
+    /// The last request to a lock server before the first `hold`.
+    pub(crate) acquisition: Vec<u8>,
+    /// The loose matches before that `hold`, if they have numbers.
+    pub(crate) loose_acquisitions: Vec<(u32, Vec<u8>)>,
+    /// The texts of the ignored requests that were [loose matches](super::proxy::Request::is_loose_match), by pattern.
+    pub(crate) loose_matches: BTreeMap<String, String>,
+    /// The events that could have ended the last fault early.
+    pub(crate) triggers: BTreeSet<Trigger>,
+    /// The kinds of server with traffic that the proxy forwarded without decoding it.
+    pub(crate) undecoded: BTreeSet<&'static str>,
+    pub(crate) has_ordered_waiters: bool,
+    pub(crate) early_end: Option<EarlyEnd>,
+    pub(crate) exchanges: Vec<Exchange>,
+    pub(crate) exits: Vec<Exit>,
+    /// The addresses outside the test that an application tried to connect to.
+    pub(crate) refused: BTreeSet<SocketAddr>,
+    /// The checks of an application that have failed after the run.
+    pub(crate) failures: BTreeMap<Property, Failure>,
+    hasher: DefaultHasher,
+}
+
+pub(crate) fn nanos(time: Millis) -> Nanos {
+    Nanos::try_from(time).map_or(Nanos::MAX, |it| it.saturating_mul(1_000_000))
+}
+
+impl Record {
+    pub(crate) fn moment(&self) -> Moment {
+        Moment {
+            time: self.now,
+            step: self.steps.len(),
+        }
+    }
+
+    /// Adds a step, which the caller may complete.
+    pub(crate) fn note(&mut self, worker: Option<usize>, text: impl Into<String>) -> &mut Step {
+        let index = self.steps.len();
+        self.steps.push(Step {
+            time: self.now,
+            worker,
+            text: text.into(),
+            ..Step::default()
+        });
+        &mut self.steps[index]
+    }
+
+    /// Adds a step that drawings mark on the lifeline of a worker.
+    pub(crate) fn mark(&mut self, worker: usize, action: Action, text: impl Into<String>) {
+        self.note(Some(worker), text).action = action;
+    }
+
+    /// Adds a step in which a server executes a request or sends a message.
+    pub(crate) fn message(
+        &mut self,
+        worker: usize,
+        action: Action,
+        server: String,
+        is_lock_server: bool,
+        text: String,
+        pattern: String,
+    ) {
+        let step = self.note(Some(worker), text);
+        (step.action, step.server, step.pattern) = (action, Some(server), Some(pattern));
+        let contact = is_lock_server.then(|| self.moment());
+        self.workers[worker].contacts.extend(contact);
+        if is_lock_server && action != Action::Notice {
+            self.workers[worker].last_request = self.now;
+        }
+    }
+
+    /// Adds a fact to the digest. It must not depend on tokens, ports or anything else that may be random.
+    pub(crate) fn digest_fact(&mut self, fact: impl Hash) {
+        (self.now, fact).hash(&mut self.hasher);
+    }
+
+    pub(crate) fn digest(&self) -> u64 {
+        self.hasher.finish()
+    }
+
+    /// Adds an event to the history, at the latest step.
+    pub(crate) fn event(&mut self, op: Op, worker: usize) -> &mut Event<'static> {
+        self.digest_fact((op.name(), worker));
+        let index = self.events.len();
+        self.event_moments.push(self.moment());
+        self.events.push(Event {
+            seq: Some(index as u64),
+            ..Event::new(op, worker_name(worker), nanos(self.now))
+        });
+        &mut self.events[index]
+    }
+
+    /// Records that a fault begins.
+    pub(crate) fn apply(&mut self, fault: Fault, node: usize, duration: Millis) {
+        self.applied.push(Applied {
+            fault,
+            node,
+            prefix: self.digest(),
+            from: self.moment(),
+            until: self.now.saturating_add(duration),
+        });
+    }
+
+    pub(crate) fn holds_of(&self, worker: usize) -> impl DoubleEndedIterator<Item = &Hold> {
+        self.holds.iter().filter(move |it| it.worker == worker)
+    }
+
+    pub(crate) fn last_hold(&self, worker: usize) -> Option<usize> {
+        self.holds.iter().rposition(|it| it.worker == worker)
+    }
+
+    pub(crate) fn is_holding(&self, worker: usize) -> bool {
+        self.holds_of(worker).any(|it| it.until.is_none())
+    }
+
+    /// The hold that a thread has not dropped.
+    pub(crate) fn open_hold(&self, worker: usize, is_second: bool) -> Option<usize> {
+        self.holds
+            .iter()
+            .position(|it| (it.worker, it.is_second, it.until) == (worker, is_second, None))
+    }
+
+    /// How many holds a worker lacks, if each of its threads has so many rounds.
+    pub(crate) fn holds_left(&self, worker: usize, rounds: usize) -> usize {
+        let threads = 1 + usize::from(self.workers[worker].has_second_thread);
+        (threads * rounds).saturating_sub(self.holds_of(worker).count())
+    }
+
+    /// Whether a worker's next request belongs to a release: it is the first after `drop`, or the grant is still there.
+    pub(crate) fn is_releasing(&self, worker: usize) -> bool {
+        self.holds_of(worker).next_back().is_some_and(|hold| {
+            hold.until.is_some_and(|it| it.time == self.now)
+                && (self.workers[worker].contacts.last().copied() < hold.until
+                    || hold.grant.is_some() && self.end_of_grant(hold).is_none())
+        })
+    }
+
+    /// The latest grant that a worker had got by then.
+    pub(crate) fn last_grant(&self, worker: usize, by: Moment) -> Option<&Grant> {
+        self.grants
+            .iter()
+            .rfind(|it| it.worker == worker && it.from <= by)
+    }
+
+    /// When and how the grant of a hold has ended.
+    pub(crate) fn end_of_grant(&self, hold: &Hold) -> Option<(Moment, End)> {
+        self.grants[hold.grant?].end
+    }
+
+    /// How many faults of a kind have happened at the requests of a worker.
+    pub(crate) fn fault_count(&self, worker: usize, kind: Kind) -> usize {
+        self.applied
+            .iter()
+            .filter(|it| (it.fault.worker, it.fault.kind) == (worker, kind))
+            .count()
+    }
+
+    /// Whether a worker has yet to hold in some round. A cancellation ends one round, and a shutdown all.
+    pub(crate) fn has_round_left(&self, worker: usize, rounds: usize) -> bool {
+        self.holds_left(worker, rounds) > self.fault_count(worker, Kind::Cancel)
+            && self.fault_count(worker, Kind::Shutdown) == 0
+    }
+
+    /// When a worker stopped asking for the lock with a round left, if that is known.
+    pub(crate) fn gave_up_at(&self, worker: usize, rounds: usize) -> Option<Moment> {
+        let conduct = &self.workers[worker];
+        let at = conduct.lingers_since.or(conduct.exit.map(|it| it.0));
+        at.filter(|_| self.has_round_left(worker, rounds))
+    }
+
+    /// Whether a worker is alive, does not hold, and has a round left.
+    pub(crate) fn is_waiting(&self, worker: usize, rounds: usize) -> bool {
+        let conduct = &self.workers[worker];
+        conduct.exit.is_none()
+            && !conduct.has_given_up
+            && !self.is_holding(worker)
+            && self.has_round_left(worker, rounds)
+    }
+}

@@ -1,0 +1,78 @@
+//! Promotes a replica behind the lock's port, and records what that loses.
+
+use super::{Driver, Run};
+use crate::error::Result;
+use crate::runner::proxy::{Connection, Request};
+use crate::runner::record::{Failover, Origin};
+use crate::schedule::{Kind, worker_name};
+use crate::server::codec::text::list;
+use crate::server::node::PRIMARY;
+
+impl<D: Driver> Run<'_, D> {
+    pub(super) fn fail_over(&mut self, kind: Kind) -> Result<()> {
+        let unlogged = self.lane.nodes[PRIMARY].service.unlogged_state()?;
+        let owner = self.likely_owner();
+        self.unreplicated
+            .extend(unlogged.into_iter().map(|it| (owner, it)));
+        let lost_writer = self.unreplicated.last().map(|it| it.0);
+        let state = match lost_writer.is_some() {
+            true => format!(
+                "without {}",
+                list(self.unreplicated.drain(..).map(|it| it.1), ", ")
+            ),
+            false => "with all writes".to_owned(),
+        };
+        self.record
+            .note(None, format!("the replica is promoted {state}"));
+        self.record.note(
+            None,
+            match kind.keeps_connections() {
+                true => "the old primary becomes a replica, and keeps its connections",
+                false => "the old primary becomes a replica, and its connections break",
+            },
+        );
+        let at = self.record.moment();
+        self.record.failovers.push(Failover { at, lost_writer });
+        self.lane.nodes[PRIMARY].fail_over()?;
+        for connection in self.connections.iter().filter(|it| it.node == PRIMARY) {
+            self.record.workers[connection.worker].is_on_old_primary = true;
+        }
+        let is_broken = |it: &Connection| it.node == PRIMARY && !kind.keeps_connections();
+        self.sever(is_broken);
+        self.observe_node(PRIMARY, Origin::Failover)?;
+        self.close(is_broken, Origin::Failover)?;
+        self.extend_horizon(0);
+        Ok(())
+    }
+
+    /// Whose state a server has, where nothing shows its writer: that of the latest holder, or else of the first worker.
+    fn likely_owner(&self) -> usize {
+        self.record.holds.last().map_or(0, |it| it.worker)
+    }
+
+    /// Notes which servers a request has reached. `backlog` is the length of the replica's backlog before it.
+    pub(super) fn observe_replication(
+        &mut self,
+        index: usize,
+        request: &Request,
+        backlog: usize,
+    ) -> Result<()> {
+        let (connection, primary) = (&self.connections[index], &mut self.lane.nodes[PRIMARY]);
+        let Some(number) = request.number.filter(|_| connection.node == PRIMARY) else {
+            return Ok(());
+        };
+        self.record.workers[connection.worker].is_on_old_primary =
+            connection.server_port != primary.port;
+        if primary.has_backlog_after(backlog)? {
+            let text = if self.unreplicated.is_empty() {
+                format!(" ({})", request.text())
+            } else {
+                String::new()
+            };
+            let worker = connection.worker;
+            self.unreplicated
+                .push((worker, format!("{}'s #{number}{text}", worker_name(worker))));
+        }
+        Ok(())
+    }
+}

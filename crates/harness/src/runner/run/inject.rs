@@ -1,0 +1,144 @@
+//! Applies the faults of the schedule.
+
+use super::{Driver, Run};
+use crate::error::Result;
+use crate::findings::Action;
+use crate::runner::faults::{beginning, lock_node};
+use crate::runner::proxy::{Connection, Request};
+use crate::runner::record::{Applied, Conditions, Origin};
+use crate::schedule::{Fault, Kind};
+use crate::server::node::{PRIMARY, STORE};
+
+impl<D: Driver> Run<'_, D> {
+    pub(super) fn inject_at_start(&mut self) -> Result<()> {
+        let faults = self.schedule.faults.iter();
+        for fault in faults.filter(|it| it.kind.is_from_start()) {
+            self.record.apply(*fault, PRIMARY, 0);
+            let beginning = beginning(fault.kind, 0, &self.server_name(PRIMARY), true);
+            self.record.mark(fault.worker, Action::Fault, beginning);
+            self.shift_clock(*fault, PRIMARY)?;
+        }
+        Ok(())
+    }
+
+    /// What decides which faults can happen at a request of a connection.
+    pub(super) fn conditions(&self, index: usize, request: &Request) -> Conditions {
+        let Connection { worker, node, .. } = self.connections[index];
+        let (record, conduct) = (&self.record, &self.record.workers[worker]);
+        let command = match record.is_holding(worker) {
+            true => conduct.commands.get(&Kind::Shutdown).copied(),
+            false => (conduct.is_cancellable && node != STORE).then_some(Kind::Cancel),
+        };
+        Conditions {
+            can_be_rejected: node != STORE && request.can_be_rejected(),
+            command,
+            has_grant: record
+                .last_grant(worker, record.moment())
+                .is_some_and(|it| it.end.is_none()),
+        }
+    }
+
+    /// Applies a fault at the oldest request of a connection.
+    pub(super) fn inject(&mut self, fault: Fault, index: usize) -> Result<()> {
+        let Connection {
+            id, worker, node, ..
+        } = self.connections[index];
+        let kind = fault.kind;
+        let impact = self.driver.impact(kind, node, self.lane.settings.lease);
+        let (lock_node, duration) = (lock_node(impact.node), impact.duration);
+        self.record.apply(fault, impact.node, duration.unwrap_or(0));
+        let server = self.server_name(lock_node);
+        let mut beginning = beginning(kind, fault.request, &server, impact.is_total);
+        match kind {
+            Kind::PauseReply
+            | Kind::DelayReply
+            | Kind::LoseReply
+            | Kind::Cancel
+            | Kind::Shutdown => self.forward(index)?,
+            Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
+            _ => beginning += &format!(" ({})", D::describe(&self.connections[index].requests[0])),
+        }
+        self.record.mark(worker, Action::Fault, beginning);
+        self.faults.begin(fault, id, impact, &self.record);
+        self.extend_horizon(duration.filter(|_| kind != Kind::Isolate).unwrap_or(0));
+        if !kind.is_lag() {
+            D::inject(self, fault)?;
+        }
+        if kind == Kind::Yield {
+            self.let_others_pass(worker);
+        }
+        let broken = Origin::Disconnection;
+        match kind {
+            Kind::LoseRequest | Kind::LoseReply => self.close(|it| it.id == id, broken),
+            Kind::Reset if !impact.is_total => {
+                self.close(|it| it.worker == worker && it.id != id, broken)
+            }
+            Kind::Reset => self.close(|it| it.worker == worker && it.node != STORE, broken),
+            Kind::Refuse => {
+                self.update_refusals()?;
+                self.close(|it| it.worker == worker && it.node == lock_node, broken)
+            }
+            Kind::Crash => {
+                self.lane.workers[worker].kill()?;
+                self.connections[index].requests.clear();
+                self.observe_worker(worker)
+            }
+            Kind::Restart | Kind::RestartEmpty => {
+                let origin = if kind == Kind::Restart {
+                    broken
+                } else {
+                    Origin::ServerFault
+                };
+                for state in self.lane.nodes[lock_node].service.unlogged_state()? {
+                    self.record
+                        .note(None, format!("the restart resets {state}"));
+                    self.record.has_lost_unlogged_state = true;
+                }
+                self.lane.nodes[lock_node].restart(kind == Kind::Restart)?;
+                let has_data = self.lane.nodes.has_data(lock_node);
+                let is_broken =
+                    |it: &Connection| it.node == lock_node || has_data && it.node == STORE;
+                self.sever(is_broken);
+                self.close(is_broken, origin)?;
+                self.observe_node(lock_node, origin)
+            }
+            Kind::Failover | Kind::Demote => self.fail_over(kind),
+            Kind::LagFailover | Kind::LagDemote => {
+                self.lane.nodes[lock_node].set_lag(true);
+                Ok(())
+            }
+            _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
+            _ => Ok(()),
+        }
+    }
+
+    /// Lets the others overtake a worker in this instant.
+    pub(crate) fn let_others_pass(&mut self, worker: usize) {
+        self.yielded.retain(|it| *it != worker);
+        self.yielded.push(worker);
+    }
+
+    pub(super) fn update_refusals(&self) -> Result<()> {
+        self.workers
+            .iter()
+            .try_for_each(|it| self.lane.refuse(*it, self.faults.refusing_nodes(*it)))
+    }
+
+    /// Sets the wall clock that a fault strikes to the sum of its shifts.
+    fn shift_clock(&mut self, fault: Fault, node: usize) -> Result<()> {
+        let is_server = fault.kind.strikes_server();
+        let is_same_clock = |it: &&Applied| match it.fault.kind.strikes_server() {
+            true => is_server && lock_node(it.node) == node,
+            false => !is_server && it.fault.worker == fault.worker,
+        };
+        let faults = self.record.applied.iter().filter(is_same_clock);
+        let offset = faults
+            .filter_map(|it| it.fault.kind.clock_shift(self.lane.settings.lease))
+            .sum();
+        if !is_server {
+            return self.lane.set_worker_offset(fault.worker, offset);
+        }
+        self.lane.nodes[node].set_wall_offset(offset)?;
+        self.observe_node(node, Origin::ServerFault)
+    }
+}

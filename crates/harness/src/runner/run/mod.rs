@@ -1,0 +1,208 @@
+//! Runs one schedule.
+//!
+//! Apart from its faults, every run follows one policy: replies first, then closed connections, then the oldest
+//! request, then a timer that is due, then the requests of workers that have yielded. Only when nothing is left does the
+//! clock jump to the next deadline.
+
+mod deliver;
+mod failover;
+mod inject;
+mod observe;
+mod time;
+
+use super::faults::{Faults, Impact};
+use super::lane::Lane;
+use super::proxy::{Connection, Request};
+use super::record::{Origin, Record};
+use super::worker::Worker;
+use crate::error::Result;
+use crate::findings::EarlyEnd;
+use crate::ignored_requests::IgnoredRequests;
+use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Schedule};
+use crate::server_file::ServerFile;
+
+const MOST_STEPS: usize = 100_000;
+
+/// The requests of one worker.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Traffic {
+    requests: u32,
+    /// How many it has sent since the clock last moved.
+    burst: usize,
+    has_spun: bool,
+}
+
+impl Traffic {
+    fn must_wait(self, longest_burst: usize) -> bool {
+        self.burst >= if self.has_spun { 1 } else { longest_burst }
+    }
+
+    pub(crate) fn end_burst(&mut self) {
+        (self.burst, self.has_spun) = (0, false);
+    }
+}
+
+/// What a subject adds to a run: it starts the processes, reads what they and the servers do, and says when to stop.
+pub(crate) trait Driver: Sized {
+    /// A worker that sends this many requests in no time polls without sleeping. It would keep the clock from moving.
+    const BURST: usize;
+
+    fn start(run: &mut Run<'_, Self>) -> Result<()>;
+
+    fn start_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()>;
+
+    /// The worker that is next to be [started](Driver::start_worker) during the run, and when.
+    fn next_start(_: &Run<'_, Self>) -> Option<(Millis, usize)> {
+        None
+    }
+
+    /// The requests to the server of a file that get neither a number nor a fault.
+    fn ignored(&self, file: &ServerFile) -> IgnoredRequests;
+
+    /// What a timeline shows of a request.
+    fn describe(request: &Request) -> String;
+
+    /// Whether a lagging replica is promoted before this request to `node` is delivered.
+    fn ends_lag(node: usize, request: &Request) -> bool;
+
+    /// Calls [`Run::send`], [`Run::receive`] and [`Run::add_step`] for a request of a connection, and observes its effect.
+    fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()>;
+
+    /// Of a fault at a request to `node`.
+    fn impact(&self, kind: Kind, node: usize, lease: Millis) -> Impact;
+
+    /// Does its own part of a fault that takes effect.
+    fn inject(run: &mut Run<'_, Self>, fault: Fault) -> Result<()>;
+
+    /// Takes in the output and the exit of a worker that is at rest.
+    fn observe_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()>;
+
+    /// Takes in the keys of a server that is at rest.
+    fn observe_server(run: &mut Run<'_, Self>, host: usize, origin: Origin) -> Result<()>;
+
+    /// Called before the clock moves. Returns the time at which the run ends, unless more happens.
+    fn end_instant(run: &mut Run<'_, Self>) -> Millis;
+
+    /// Completes the record, before the processes are killed.
+    fn finish(run: &mut Run<'_, Self>) -> Result<()>;
+}
+
+pub(crate) struct Run<'a, D> {
+    pub(crate) driver: D,
+    pub(crate) lane: &'a mut Lane,
+    pub(crate) schedule: &'a Schedule,
+    pub(crate) workers: Vec<usize>,
+    pub(crate) horizon: Millis,
+    pub(crate) connections: Vec<Connection>,
+    /// Numbers connections and requests.
+    counter: usize,
+    pub(crate) traffic: [Traffic; MOST_WORKERS],
+    /// The workers that let others go first in this instant. The last one goes last.
+    yielded: Vec<usize>,
+    pub(crate) faults: Faults,
+    /// The writes that the lagging replica has not received, each with its worker and its text.
+    unreplicated: Vec<(usize, String)>,
+    pub(crate) record: Record,
+}
+
+/// A run whose processes live on until they are killed, but get no message and no time.
+pub(crate) struct Frozen {
+    pub(crate) record: Record,
+    /// Closing them would wake the processes.
+    _connections: Vec<Connection>,
+}
+
+impl<'a, D: Driver> Run<'a, D> {
+    /// Starts on the data that the servers have now. A worker that runs `alone` is checked to obey the clock.
+    pub(crate) fn start(
+        driver: D,
+        lane: &'a mut Lane,
+        schedule: &'a Schedule,
+        alone: Option<usize>,
+    ) -> Result<Self> {
+        for (index, worker) in lane.workers.iter_mut().enumerate() {
+            worker.is_examined = alone == Some(index);
+        }
+        let mut run = Run {
+            driver,
+            lane,
+            schedule,
+            workers: alone.map_or_else(|| (0..schedule.workload.0.len()).collect(), |it| vec![it]),
+            horizon: 0,
+            connections: Vec::new(),
+            counter: 0,
+            traffic: Default::default(),
+            yielded: Vec::new(),
+            faults: Faults::default(),
+            unreplicated: Vec::new(),
+            record: Record::default(),
+        };
+        run.wait_for_start()?;
+        run.inject_at_start()?;
+        D::start(&mut run)?;
+        Ok(run)
+    }
+
+    /// Runs to the end. The workers' output stays in the lane until the next run.
+    pub(crate) fn finish(mut self) -> Result<Record> {
+        let result = self.take_steps(&|_| false);
+        let is_busy = result.is_err() && self.lane.workers.iter().any(|it| it.is_busy);
+        // One fault must not keep a search from trying the others.
+        match is_busy && !self.record.applied.is_empty() && self.lane.settings.schedule.is_none() {
+            true => self.record.early_end = Some(EarlyEnd::BusyWait),
+            false => result?,
+        }
+        D::finish(&mut self)?;
+        self.record.has_ordered_waiters = self.lane.nodes.iter().any(|it| it.has_ordered_waiters);
+        self.lane.workers.iter_mut().try_for_each(Worker::kill)?;
+        Ok(self.record)
+    }
+
+    /// Stops as soon as the run `is_over`.
+    pub(crate) fn freeze(mut self, is_over: &dyn Fn(&Record) -> bool) -> Result<Frozen> {
+        self.take_steps(is_over)?;
+        Ok(Frozen {
+            record: self.record,
+            _connections: self.connections,
+        })
+    }
+
+    fn take_steps(&mut self, is_over: &dyn Fn(&Record) -> bool) -> Result<()> {
+        self.extend_horizon(0);
+        for steps in 0.. {
+            while let Some(lag) = self.faults.end_lag(&mut self.record) {
+                D::inject(self, lag)?;
+                self.fail_over(lag.kind)?;
+            }
+            if self.faults.expire(&mut self.record) {
+                self.update_refusals()?;
+            }
+            self.record.early_end = (steps == MOST_STEPS).then_some(EarlyEnd::StepLimit);
+            if self.record.early_end.is_some()
+                || is_over(&self.record)
+                || !(self.deliver()?
+                    || self.expire_timer()?
+                    || self.deliver_request(true)?
+                    || self.advance()?)
+            {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) fn is_anyone_running(&self) -> bool {
+        let mut workers = self.workers.iter();
+        workers.any(|it| self.lane.workers[*it].is_running())
+    }
+
+    /// Lets the run go on for a whole horizon after `duration`.
+    pub(crate) fn extend_horizon(&mut self, duration: Millis) {
+        let end = self.record.now + duration + self.lane.settings.horizon;
+        self.horizon = self.horizon.max(end);
+    }
+
+    pub(crate) fn server_name(&self, node: usize) -> String {
+        self.lane.nodes.name(node).to_owned()
+    }
+}

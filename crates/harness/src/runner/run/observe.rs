@@ -1,0 +1,85 @@
+//! Waits for a worker or a server after a step, and records what it has done.
+
+use super::{Driver, Run};
+use crate::error::Result;
+use crate::findings::Action;
+use crate::runner::proxy::Connection;
+use crate::runner::record::Origin;
+use crate::server::node::STORE;
+
+impl<D: Driver> Run<'_, D> {
+    /// Waits for a worker, and takes in its lines, its end, its new connections and its requests.
+    pub(crate) fn observe_worker(&mut self, worker: usize) -> Result<()> {
+        self.lane.workers[worker].settle()?;
+        D::observe_worker(self, worker)?;
+        for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
+            while let Ok((stream, _)) = listener.accept() {
+                self.counter += 1;
+                let server = &self.lane.nodes[node];
+                let codec = (server.profile.codec)();
+                let mut connection = Connection::new(self.counter, worker, node, codec, stream)?;
+                if let Some(file) = server.file() {
+                    connection.apply_file(file, self.driver.ignored(file), self.record.moment());
+                }
+                self.connections.push(connection);
+            }
+        }
+        // Threads may have connected in any order.
+        self.connections
+            .sort_by_key(|it| (it.worker, it.node, it.id));
+        for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
+            self.counter += 1;
+            connection.receive_request(
+                self.counter,
+                self.record.moment(),
+                self.record.last_hold(worker),
+            );
+            if connection.codec.has_skipped() {
+                self.record
+                    .undecoded
+                    .insert(self.lane.nodes[connection.node].profile.name);
+            }
+        }
+        Ok(())
+    }
+
+    /// Waits for a server that has no new request, and takes in what it has done.
+    pub(crate) fn observe_node(&mut self, node: usize, origin: Origin) -> Result<()> {
+        self.lane.nodes[node].settle()?;
+        self.observe_effects(node, origin)
+    }
+
+    /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
+    pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) -> Result<()> {
+        let (nodes, mut replies, mut waiting) = (&self.lane.nodes, Vec::new(), Vec::new());
+        let host = nodes.host(node);
+        for connection in self
+            .connections
+            .iter_mut()
+            .filter(|it| nodes.host(it.node) == host)
+        {
+            let Connection { worker, node, .. } = *connection;
+            let reply = connection
+                .receive_reply(&[])
+                .filter(|it| !it.text.is_empty());
+            replies.extend(reply.map(|it| (worker, node, it.text)));
+            let sessions = connection.codec.sessions().iter().copied();
+            waiting.extend(sessions.filter(|_| connection.is_unanswered));
+        }
+        self.lane.nodes[host].waiting = waiting;
+        D::observe_server(self, host, origin)?;
+        for (worker, node, reply) in replies {
+            let name = self.server_name(node);
+            let text = format!("   {name} sends {reply}");
+            self.record.message(
+                worker,
+                Action::Notice,
+                name,
+                node != STORE,
+                text.clone(),
+                text,
+            );
+        }
+        Ok(())
+    }
+}

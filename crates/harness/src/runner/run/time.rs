@@ -1,0 +1,103 @@
+//! Ends the waits that are due, and moves the clock.
+
+use super::{Driver, Run};
+use crate::error::Result;
+use crate::runner::record::Origin;
+use crate::schedule::Millis;
+use crate::server::node::Node;
+
+impl<D: Driver> Run<'_, D> {
+    pub(crate) fn running_workers(&self) -> impl Iterator<Item = usize> {
+        self.workers
+            .iter()
+            .copied()
+            .filter(|it| !self.faults.is_paused(*it))
+    }
+
+    /// Lets the servers run alone until the workers start.
+    pub(super) fn wait_for_start(&mut self) -> Result<()> {
+        while self.record.now < self.schedule.start {
+            let timers = self.lane.nodes.iter().filter_map(Node::next_timer);
+            self.record.now = timers
+                .fold(self.schedule.start, Millis::min)
+                .max(self.record.now + 1);
+            self.lane.set_time(self.record.now)?;
+            for node in self.lane.nodes.hosts() {
+                self.lane.nodes[node].expire_due_timers()?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends one wait that is due, or else starts a worker that is. Returns false if there is none.
+    pub(super) fn expire_timer(&mut self) -> Result<bool> {
+        for node in self.lane.nodes.hosts() {
+            if self.lane.nodes[node].expire_due_timers()? {
+                self.lane.nodes[node].read_keys()?;
+                self.observe_effects(node, Origin::Time)?;
+                return Ok(true);
+            }
+        }
+        for worker in self.running_workers().collect::<Vec<_>>() {
+            let process = &self.lane.workers[worker];
+            if process
+                .clock
+                .expire_if_due(process.next_timer, self.record.now)?
+            {
+                return self.observe_worker(worker).map(|()| true);
+            }
+        }
+        match D::next_start(self).filter(|(time, _)| *time <= self.record.now) {
+            Some((_, worker)) => D::start_worker(self, worker).map(|()| true),
+            None => Ok(false),
+        }
+    }
+
+    /// Moves the clock to the next deadline. Returns false if the run is over.
+    pub(super) fn advance(&mut self) -> Result<bool> {
+        let now = self.record.now;
+        self.horizon = D::end_instant(self);
+        if now >= self.horizon {
+            return Ok(false);
+        }
+        // Redis does not publish when a blocking command times out, so it is asked at short intervals.
+        let nodes = &self.lane.nodes;
+        let is_blocked = |node: usize| {
+            !nodes[node].profile.has_timers
+                && self
+                    .connections
+                    .iter()
+                    .any(|it| it.node == node && it.is_unanswered)
+        };
+        let must_poll =
+            nodes.hosts().any(is_blocked) || self.traffic.iter().any(|it| it.must_wait(D::BURST));
+        let timers = self
+            .running_workers()
+            .filter_map(|it| self.lane.workers[it].next_timer);
+        let next = timers
+            .map(|it| it.deadline)
+            .chain(nodes.iter().filter_map(Node::next_timer))
+            .chain(nodes.iter().filter_map(Node::next_expiry))
+            .chain(self.faults.next_end())
+            .chain(D::next_start(self).map(|(time, _)| time))
+            .chain(must_poll.then_some(now + self.lane.settings.lease / 20))
+            .fold(self.horizon, Millis::min)
+            .max(now + 1);
+        let has_expiry = |node: usize| nodes[node].next_expiry().is_some_and(|it| it <= next);
+        let affected: Vec<_> = nodes
+            .hosts()
+            .filter(|it| is_blocked(*it) || has_expiry(*it))
+            .collect();
+
+        self.record.now = next;
+        self.yielded.clear();
+        self.lane.set_time(next)?;
+        for traffic in &mut self.traffic {
+            (traffic.has_spun, traffic.burst) = (traffic.must_wait(D::BURST), 0);
+        }
+        affected
+            .into_iter()
+            .try_for_each(|it| self.observe_node(it, Origin::Time))?;
+        Ok(true)
+    }
+}

@@ -1,0 +1,260 @@
+//! Enumerates schedules breadth first, and keeps the shortest confirmed example of each finding.
+//!
+//! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
+//! length also shows the events that could end that fault early; the schedules for other events would be the same run.
+
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use super::confirmation::{attempt, confirm};
+use super::lane::Lane;
+use super::pool::{Pool, with_pool};
+use super::queue::Queue;
+use super::settings::Settings;
+use super::subject::Subject;
+use super::trial::{Examples, Outcome, Priority, Trial};
+use crate::error::{Error, Result};
+use crate::findings::{EarlyEnd, Example, Findings, Progress, SingleRun, Violation};
+use crate::schedule::{Fault, Kind, Schedule, worker_name};
+
+/// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
+const BATCH: usize = 16;
+
+pub(crate) fn search(
+    settings: Settings,
+    mut subject: impl Subject,
+    stop: &Arc<AtomicBool>,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Findings> {
+    let (settings, mut findings) = (Arc::new(settings), Findings::default());
+    let result = with_pool(&settings, stop, progress, |pool| {
+        subject.calibrate(pool, &mut findings)?;
+        let mut search = Search {
+            subject: &mut subject,
+            pool,
+            findings: &mut findings,
+            ends_at_failure: false,
+        };
+        match &settings.schedule {
+            Some(schedule) => search.repeat(schedule)?,
+            None => search.explore()?,
+        }
+        match subject.count_failures(&findings) {
+            0 => subject.guard_pass(pool, &mut findings),
+            _ => Ok(()),
+        }
+    });
+    match result {
+        Err(Error::Interrupted) => findings.was_stopped = true,
+        result => result?,
+    }
+    Ok(findings)
+}
+
+fn digest(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Of two examples with the same kinds of fault, the shorter is kept.
+fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
+    (schedule.complexity(), steps)
+}
+
+pub(crate) struct Search<'a, 'b, S> {
+    pub(crate) subject: &'a mut S,
+    pub(crate) pool: &'a mut Pool<'b>,
+    pub(crate) findings: &'a mut Findings,
+    pub(crate) ends_at_failure: bool,
+}
+
+impl<S: Subject> Search<'_, '_, S> {
+    fn try_all(&mut self, trials: Vec<Trial>) -> Result<Vec<Outcome>> {
+        let subject = self.subject.clone();
+        let job = move |lane: &mut Lane, trial: &Trial| attempt(&subject, lane, trial);
+        let mut outcomes = self.pool.map_until_stopped(trials, 1, job)?;
+        outcomes.iter_mut().for_each(|it| self.count(it));
+        let confirmed = self.confirm_new_violations(&outcomes);
+        if confirmed == Err(Error::Interrupted) {
+            for outcome in &outcomes {
+                self.keep_shortest(outcome.examples());
+            }
+        }
+        confirmed?;
+        self.pool.progress.violated = self.subject.count_failures(self.findings);
+        self.subject.shorten(self.pool, self.findings)?;
+        Ok(outcomes)
+    }
+
+    fn count(&mut self, outcome: &mut Outcome) {
+        self.subject.guard_run(outcome, self.findings);
+        let findings = &mut *self.findings;
+        let (record, schedule) = (&outcome.record, &outcome.trial.schedule);
+        findings.schedules[schedule.fault_count().min(2)] += 1;
+        findings.observations.merge(&outcome.observations);
+        findings.digest = digest((findings.digest, schedule, record.digest()));
+        if outcome.has_diverged() {
+            findings.diverged.push(schedule.clone());
+        }
+        if let Some(why) = record.early_end {
+            findings.cut_short.push((why, schedule.clone()));
+        }
+        let kinds = record.applied.iter().map(|it| it.fault.kind);
+        findings.applied_kinds.extend(kinds);
+        findings.loose_matches.extend(record.loose_matches.clone());
+        findings.has_ordered_waiters |= record.has_ordered_waiters;
+        let first = || schedule.clone();
+        for server in &record.undecoded {
+            findings.undecoded.entry(server).or_insert_with(first);
+        }
+        for (check, failure) in &record.failures {
+            let value = (*check, failure.seen.clone());
+            findings.seen_values.entry(value).or_insert_with(first);
+        }
+        for violation in &outcome.violations {
+            let key = (violation.property, schedule.kinds());
+            *findings.violation_counts.entry(key).or_default() += 1;
+        }
+    }
+
+    fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
+        let trial = Trial::of(schedule.clone());
+        for mut outcome in self.pool.map(self.subject, vec![trial], attempt)? {
+            let record = &outcome.record;
+            let is_applied = |fault: &&Fault| record.applied.iter().any(|it| it.fault == **fault);
+            if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
+                let reason = match fault.kind.requirement() {
+                    Some(requirement) => format!("it needs {requirement}"),
+                    None => format!("{} sends fewer requests", worker_name(fault.worker)),
+                };
+                return Err(Error::new(format!(
+                    "`{fault}` never happens: {reason}. `--schedule {}` shows the numbers of the requests",
+                    Schedule::without_faults(schedule.workload.clone())
+                )));
+            }
+            self.count(&mut outcome);
+            self.keep_shortest(outcome.examples());
+            self.findings.single_run = Some(SingleRun {
+                timeline: outcome.record.steps,
+                history: outcome.record.events,
+            });
+        }
+        Ok(())
+    }
+
+    pub(crate) fn explore(&mut self) -> Result<()> {
+        let roots = self.subject.plan_roots(self.pool, self.findings)?;
+        let mut pairs = self.try_with_variations(roots, usize::MAX)?;
+        pairs.sort_by_cached_key(|it| digest(&it.schedule));
+        self.try_with_variations(pairs, self.pool.settings.budget)
+            .map(drop)
+    }
+
+    /// Runs up to `budget` of these trials and of those that they lead to. Returns those that add a second fault.
+    fn try_with_variations(&mut self, trials: Vec<Trial>, mut budget: usize) -> Result<Vec<Trial>> {
+        let (mut queue, mut pairs) = (Queue::default(), Vec::new());
+        queue.extend(trials);
+        while budget.min(queue.len()) > 0 {
+            self.pool.progress.planned = self.pool.progress.done + queue.len().min(budget);
+            let mut batch = queue.take(budget.min(BATCH));
+            // Each busy wait takes seconds, so its kinds of fault are not tried again.
+            for (why, earlier) in &self.findings.cut_short {
+                batch.retain(|it| {
+                    *why != EarlyEnd::BusyWait || it.schedule.kinds() != earlier.kinds()
+                });
+            }
+            budget -= batch.len();
+            let outcomes = self.try_all(batch)?;
+            if self.ends_at_failure && self.pool.progress.violated > 0 {
+                return Ok(Vec::new());
+            }
+            let early = outcomes.iter().flat_map(Outcome::ending_early);
+            early.rev().for_each(|it| queue.push_front(it));
+            for outcome in &outcomes {
+                let schedule = &outcome.trial.schedule;
+                let has_room = schedule.faults.len() < self.pool.settings.most_faults
+                    && !schedule.has(|it| it == Kind::Yield);
+                for mut trial in outcome.extensions(self.subject.plan_extensions(outcome, has_room))
+                {
+                    if schedule.faults.is_empty() || trial.schedule.has(|it| it == Kind::Yield) {
+                        queue.extend([trial]);
+                    } else {
+                        trial.priority = Priority::Other;
+                        pairs.push(trial);
+                    }
+                }
+            }
+        }
+        self.findings.over_budget = queue.len();
+        Ok(pairs)
+    }
+
+    /// Whether the violation would add a kind of fault to the report, or shorten an example.
+    fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
+        let class = violation.class();
+        let known = &self.findings.examples;
+        let mut alike = known
+            .iter()
+            .filter(|it| self.pool.settings.policy.is_same(it.0, &class))
+            .flat_map(|it| it.1.values());
+        let is_explained = |example: &Example| match example.schedule.faults[..] {
+            [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
+            _ => false,
+        };
+        let same_kinds = known.get(&class).and_then(|it| it.get(&schedule.kinds()));
+        !alike.any(is_explained)
+            && same_kinds.is_none_or(|it| {
+                length(schedule, violation.steps) < length(&it.schedule, it.violation.steps)
+            })
+    }
+
+    fn confirm_new_violations(&mut self, outcomes: &[Outcome]) -> Result<()> {
+        let mut shortest = BTreeMap::new();
+        for outcome in outcomes {
+            let trial = &outcome.trial;
+            for violation in &outcome.violations {
+                let class = violation.class();
+                if self.is_news(&trial.schedule, violation) {
+                    let candidate = (length(&trial.schedule, violation.steps), &trial.schedule);
+                    let best = shortest
+                        .entry((class, trial.schedule.kinds()))
+                        .or_insert_with(|| candidate.clone());
+                    *best = candidate.min(best.clone());
+                }
+            }
+        }
+        let mut wanted: BTreeMap<Schedule, Vec<_>> = BTreeMap::new();
+        for ((class, _), (_, schedule)) in shortest {
+            wanted.entry(schedule.clone()).or_default().push(class);
+        }
+        let items = Vec::from_iter(wanted.clone());
+        let confirmed = self.pool.map(self.subject, items, confirm)?;
+        for ((schedule, classes), examples) in wanted.into_iter().zip(confirmed) {
+            for class in classes.into_iter().filter(|it| !examples.contains_key(it)) {
+                self.findings
+                    .unconfirmed
+                    .entry(class)
+                    .or_insert_with(|| schedule.clone());
+            }
+            self.keep_shortest(examples);
+        }
+        Ok(())
+    }
+
+    fn keep_shortest(&mut self, examples: Examples) {
+        for (class, example) in examples {
+            let known = self.findings.examples.entry(class).or_default();
+            let length = |it: &Example| length(&it.schedule, it.violation.steps);
+            let kinds = example.schedule.kinds();
+            if known
+                .get(&kinds)
+                .is_none_or(|it| length(&example) < length(it))
+            {
+                known.insert(kinds, example);
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+//! What the runner needs to know of a test, with all defaults resolved.
+
+use std::time::Duration;
+
+use crate::policy::Policy;
+use crate::schedule::{Millis, Schedule};
+use crate::server::nodes::Layout;
+
+pub(crate) struct Settings {
+    pub(crate) layout: Layout,
+    pub(crate) lease: Millis,
+    /// How long a run goes on after its last fault, unless its driver decides otherwise.
+    pub(crate) horizon: Millis,
+    /// The only schedule to run, in place of a search.
+    pub(crate) schedule: Option<Schedule>,
+    pub(crate) most_faults: usize,
+    /// The most schedules with two faults.
+    pub(crate) budget: usize,
+    /// An example is not shrunk to fewer.
+    pub(crate) fewest_workers: usize,
+    pub(crate) policy: Policy,
+    pub(crate) threads: usize,
+    pub(crate) timeout: Option<Duration>,
+}

@@ -1,0 +1,129 @@
+//! A schedule to try, and its outcome.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::record::{FaultPoint, Record};
+use crate::findings::{Class, Example, Observations, Violation};
+use crate::policy::Policy;
+use crate::schedule::{Fault, Kind, Schedule};
+
+/// Schedules run in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Priority {
+    NoFault,
+    /// For each workload, one pause and one crash of a holder.
+    FirstStop,
+    /// One fault of each other kind, except for wrong clocks.
+    FirstOfKind,
+    /// The same faults, ending at an event.
+    FirstEndingEarly,
+    /// All schedules with an added worker, and no others.
+    AddedWorker,
+    Yield,
+    /// The other pauses and crashes of a holder.
+    Stop,
+    FirstWrongClock,
+    Other,
+    /// A fault at a request that precedes the acquisition.
+    Setup,
+}
+
+/// A fault or a yield to add to a schedule.
+pub(crate) type Extension = (FaultPoint, Kind, Priority);
+
+#[derive(Clone)]
+pub(crate) struct Trial {
+    pub(crate) schedule: Schedule,
+    pub(crate) priority: Priority,
+    /// The digest of the steps before its last fault, in the run without that fault.
+    pub(crate) prefix: Option<u64>,
+    /// What is violated even without that fault.
+    pub(crate) inherited: Arc<BTreeSet<Class>>,
+}
+
+pub(crate) struct Outcome {
+    pub(crate) trial: Trial,
+    pub(crate) record: Record,
+    /// Those that need its last fault.
+    pub(crate) violations: Vec<Violation>,
+    pub(crate) observations: Observations,
+}
+
+impl Trial {
+    pub(crate) fn of(schedule: Schedule) -> Trial {
+        Trial {
+            schedule,
+            priority: Priority::NoFault,
+            prefix: None,
+            inherited: Arc::default(),
+        }
+    }
+
+    /// Whether the violation needs the last fault.
+    pub(crate) fn is_new(&self, violation: &Violation, policy: Policy) -> bool {
+        let class = violation.class();
+        !self.inherited.iter().any(|it| policy.explains(it, &class))
+    }
+}
+
+impl Outcome {
+    pub(crate) fn examples(&self) -> Examples {
+        let example = |it: &Violation| {
+            let failure = self.record.failures.get(&it.property).cloned();
+            // A check sees the whole run.
+            let shown = match failure {
+                Some(_) => self.record.steps.len(),
+                None => it.evidence.iter().fold(it.steps, |n, it| n.max(it.steps)),
+            };
+            Example {
+                schedule: self.trial.schedule.clone(),
+                violation: it.clone(),
+                steps: self.record.steps.iter().take(shown).cloned().collect(),
+                failure,
+            }
+        };
+        self.violations
+            .iter()
+            .map(|it| (it.class(), example(it)))
+            .collect()
+    }
+
+    /// The same schedule, with each of these faults added.
+    pub(super) fn extensions(&self, faults: Vec<Extension>) -> Vec<Trial> {
+        let mut inherited = Arc::clone(&self.trial.inherited);
+        Arc::make_mut(&mut inherited).extend(self.violations.iter().map(Violation::class));
+        let trial = |(point, kind, priority): Extension| {
+            let mut schedule = self.trial.schedule.clone();
+            let fault = Fault::new(point.worker, point.request, kind);
+            schedule.faults.push(fault);
+            Trial {
+                schedule,
+                priority,
+                prefix: Some(point.prefix),
+                inherited: Arc::clone(&inherited),
+            }
+        };
+        faults.into_iter().map(trial).collect()
+    }
+
+    /// The same schedule, with its last fault ending at each event that happened during it.
+    pub(super) fn ending_early(&self) -> impl DoubleEndedIterator<Item = Trial> {
+        self.record.triggers.iter().map(|trigger| {
+            let mut trial = self.trial.clone();
+            trial.priority = trial.priority.max(Priority::FirstEndingEarly);
+            if let Some(fault) = trial.schedule.faults.last_mut() {
+                fault.until = Some(*trigger);
+            }
+            trial
+        })
+    }
+
+    pub(crate) fn has_diverged(&self) -> bool {
+        let (applied, trial) = (&self.record.applied, &self.trial);
+        applied.len() != trial.schedule.faults.len()
+            || trial.prefix.is_some() && applied.last().map(|it| it.prefix) != trial.prefix
+    }
+}
+
+pub(crate) type Examples = BTreeMap<Class, Example>;

@@ -1,0 +1,432 @@
+//! A worker's process: starts it on the virtual clock, waits for it, reads its output, and kills it.
+//!
+//! A copy of an application runs as a worker too, and so do its set-up command and its checks.
+
+pub(crate) mod program;
+#[cfg(test)]
+mod tests;
+
+use std::borrow::Cow;
+use std::fs;
+use std::io::{self, PipeReader, Read, Write};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::os::unix::process::ExitStatusExt;
+use std::path::{Path, PathBuf};
+use std::process::{ExitStatus, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use fencepost_clock::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
+use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles, Timer};
+use fencepost_document::wording::truncated;
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::sys::signal::Signal;
+use nix::unistd::Pid;
+
+use self::program::Program;
+use super::commands::Commands;
+use crate::error::{Error, Result, check_stop};
+use crate::runtime;
+use crate::runtime::Setting;
+use crate::server::ending;
+
+pub(crate) const FORK_SERVER: &str = "fork_server.py";
+const LIBRARY: &str = "clock.so";
+
+const OUTPUT_LIMIT: usize = 4 << 20;
+/// A write to a pipe blocks only if the pipe holds at least this much.
+const PIPE_PAGE: usize = 4096;
+const SHOWN_LINES: usize = 20;
+const SHOWN_WIDTH: usize = 200;
+
+/// Writes the files that workers load.
+pub(crate) fn install(directory: &Path) -> Result<()> {
+    fs::write(directory.join(LIBRARY), clock::LIBRARY)?;
+    let fork_server = include_str!("../../preload/fork_server.py");
+    fs::write(directory.join(FORK_SERVER), fork_server)?;
+    for setting in runtime::settings() {
+        if let Setting::Load { file, text, .. } = setting {
+            fs::write(directory.join(file), text)?;
+        }
+    }
+    Ok(())
+}
+
+/// A running command, and our ends of its standard streams.
+struct Running {
+    child: Process,
+    stdout: PipeReader,
+    stderr: PipeReader,
+    /// The connection to the fork server, if this is one.
+    control: Option<UnixStream>,
+}
+
+pub(crate) struct Worker {
+    program: Program,
+    stop: Arc<AtomicBool>,
+    /// How often it has started before in this run.
+    pub(crate) restarts: u32,
+    directory: PathBuf,
+    pub(crate) clock: Clock,
+    pub(crate) commands: Commands,
+    process: Option<Running>,
+    thread_files: ThreadFiles,
+    variables: Vec<(&'static str, String)>,
+    /// Standard output and standard error of this run, as they arrived.
+    output: Vec<u8>,
+    unread: Vec<u8>,
+    /// The last line of standard error in this run.
+    last_logged: Option<String>,
+    pub(crate) status: Option<ExitStatus>,
+    pub(crate) next_timer: Option<Timer>,
+    pub(crate) last_timer: Option<Timer>,
+    /// Whether each step checks that the worker has loaded the preloaded library.
+    pub(super) is_examined: bool,
+    /// Whether it has kept running when it should have come to rest.
+    pub(crate) is_busy: bool,
+}
+
+impl Worker {
+    pub(crate) fn new(
+        program: Program,
+        directory: &Path,
+        stop: &Arc<AtomicBool>,
+    ) -> Result<Worker> {
+        let page = directory.join(format!("{}.clock", program.id));
+        fs::write(&page, [0; clock::SIZE])?;
+        let clock = Clock::open(page, directory.join(LIBRARY), Signal::SIGKILL)?;
+        clock.allow_ports(&program.ports)?;
+        Ok(Worker {
+            stop: Arc::clone(stop),
+            restarts: 0,
+            directory: directory.to_owned(),
+            clock,
+            commands: Commands::create(directory.join(format!("{}.commands", program.id)))?,
+            program,
+            process: None,
+            thread_files: ThreadFiles::default(),
+            variables: Vec::new(),
+            output: Vec::new(),
+            unread: Vec::new(),
+            last_logged: None,
+            status: None,
+            next_timer: None,
+            last_timer: None,
+            is_examined: false,
+            is_busy: false,
+        })
+    }
+
+    fn spawn(&self, seed: u32) -> io::Result<Running> {
+        let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
+        for reader in [&stdout, &stderr] {
+            fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
+        }
+        let (control, stdin) = match self.program.is_forked {
+            true => {
+                let (ours, theirs) = UnixStream::pair()?;
+                ours.set_nonblocking(true)?;
+                (Some(ours), OwnedFd::from(theirs).into())
+            }
+            false => (None, Stdio::null()),
+        };
+        let mut command = self.program.command(&self.variables, seed, &self.directory);
+        command
+            .stdin(stdin)
+            .stdout(stdout_writer)
+            .stderr(stderr_writer);
+        let child = Process::spawn(command, &self.clock, self.program.mechanism)?;
+        Ok(Running {
+            child,
+            stdout,
+            stderr,
+            control,
+        })
+    }
+
+    /// Starts a run, with `variables` added to the environment. The clock must be set first.
+    pub(crate) fn start(&mut self, variables: Vec<(&'static str, String)>) -> Result<()> {
+        // A fork server's imports may have read the environment.
+        if self.variables != variables {
+            (self.process, self.variables) = (None, variables);
+        }
+        (self.status, self.next_timer) = (None, None);
+        self.output.clear();
+        self.unread.clear();
+        self.last_logged = None;
+        self.commands.clear();
+        self.clock.clear_timers()?;
+        let seed = self.program.seed(self.restarts);
+        self.clock.seed(seed)?;
+        if self.process.is_none() {
+            self.process = Some(self.spawn(seed).map_err(|error| {
+                let program = self.program.words[0].display();
+                Error::new(format!("cannot run `{program}`: {error}"))
+            })?);
+            if self.program.is_forked {
+                // Each run gets the same random numbers, whatever the imports have used.
+                self.settle()?;
+                self.clock.seed(seed)?;
+            }
+        }
+        if let Some(control) = self.process.as_mut().and_then(|it| it.control.as_mut()) {
+            control.write_all(b"\n")?;
+        }
+        Ok(())
+    }
+
+    /// Waits until the worker can do nothing more without input or time.
+    pub(crate) fn settle(&mut self) -> Result<()> {
+        let mut wait = self.settle_or_find_real_wait()?;
+        if clock::let_expired_wait_end(wait) {
+            wait = self.settle_or_find_real_wait()?;
+        }
+        wait.map_or(Ok(()), |name| {
+            let advice = self.program.mechanism.advice();
+            Err(self.ignores_clock(&format!("it waits in real time, in {name}. {advice}")))
+        })
+    }
+
+    fn settle_or_find_real_wait(&mut self) -> Result<Option<&'static str>> {
+        let Some(tree) = self.wait()? else {
+            return Ok(None);
+        };
+        let timers = self.clock.timers(&tree)?;
+        self.last_timer = timers.iter().copied().max();
+        if self.status.is_some() {
+            return Ok(None);
+        }
+        self.next_timer = self
+            .process
+            .as_ref()
+            .and_then(|it| it.child.next_timer(&tree, &timers));
+        self.examine(&tree, &timers)
+    }
+
+    /// Waits for quiescence. `None` if the worker had already ended.
+    fn wait(&mut self) -> Result<Option<Tree>> {
+        let Some(root) = self
+            .process
+            .as_ref()
+            .map(|it| it.child.id())
+            .filter(|_| self.status.is_none())
+        else {
+            return Ok(None);
+        };
+        let mut files = std::mem::take(&mut self.thread_files);
+        let tree = quiescence::wait(root, &mut files, || -> Result<bool> {
+            check_stop(&self.stop)?;
+            let has_woken = self
+                .process
+                .as_ref()
+                .map_or(Ok(false), |it| it.child.allow_preemption())?;
+            Ok(self.read_output()? || has_woken)
+        })?;
+        self.thread_files = files;
+        let Some(tree) = tree else {
+            self.is_busy = true;
+            return Err(self.error(&format!(
+                "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \
+                 worker runs, so a busy wait never ends; sleep instead",
+                PROCESSOR_LIMIT.as_secs(),
+                REAL_TIME_LIMIT.as_secs()
+            )));
+        };
+        self.read_status()?;
+        Ok(Some(tree))
+    }
+
+    fn ignores_clock(&self, reason: &str) -> Error {
+        self.error(&format!("ignores the virtual clock: {reason}"))
+    }
+
+    /// Returns the name of a wait in real time, and fails if anything else in the worker depends on real time.
+    fn examine(&self, tree: &Tree, timers: &[Timer]) -> Result<Option<&'static str>> {
+        let refuse = |reason: &str| Err(self.ignores_clock(reason));
+        if let Some(name) = self.clock.real_timer()? {
+            return refuse(&format!(
+                "it sets a timer with {name}, which is not simulated. Use a sleep or a wait with a timeout instead"
+            ));
+        }
+        let lacks_library =
+            |id: Pid| self.program.mechanism == Mechanism::Library && !self.clock.is_attached(id);
+        // A launcher, such as `uv run`, only waits for its child.
+        let is_launcher = |id: Pid| lacks_library(id) && Tree::of(id).processes.len() > 1;
+        if self.is_examined
+            && tree
+                .processes
+                .iter()
+                .any(|it| lacks_library(*it) && !is_launcher(*it))
+        {
+            let advice = self.program.mechanism.advice();
+            return refuse(&format!("it did not load the preloaded library. {advice}"));
+        }
+        let mut waits = self.clock.real_waits(tree, timers);
+        Ok(waits.find(|it| !is_launcher(it.0)).map(|it| it.1))
+    }
+
+    /// Returns whether a pipe may have been full.
+    fn read_output(&mut self) -> Result<bool> {
+        let Some(process) = &mut self.process else {
+            return Ok(false);
+        };
+        // Each read ends with `WouldBlock` or with the end of the pipe, and keeps what came before.
+        let start = self.output.len();
+        let _ = (&process.stdout)
+            .take(OUTPUT_LIMIT as u64)
+            .read_to_end(&mut self.output);
+        self.unread.extend_from_slice(&self.output[start..]);
+        let logged = self.output.len();
+        let _ = (&process.stderr)
+            .take(OUTPUT_LIMIT as u64)
+            .read_to_end(&mut self.output);
+        if let Some(line) = String::from_utf8_lossy(&self.output[logged..])
+            .trim()
+            .lines()
+            .last()
+        {
+            self.last_logged = Some(shortened(line));
+        }
+        match self.output.len() > OUTPUT_LIMIT {
+            true => Err(self.error(&format!(
+                "printed more than {} MiB in one run",
+                OUTPUT_LIMIT >> 20
+            ))),
+            false => Ok(self.output.len() - start >= PIPE_PAGE),
+        }
+    }
+
+    fn read_status(&mut self) -> Result<()> {
+        let Some(process) = &mut self.process else {
+            return Ok(());
+        };
+        if let Some(status) = process.child.try_wait()? {
+            self.process = None;
+            self.status = Some(status);
+            if self.program.is_forked {
+                return Err(self.error(&format!("{} before it could be forked", ending(status))));
+            }
+        } else if let Some(control) = &mut process.control {
+            let mut line = Vec::new();
+            let _ = control.read_to_end(&mut line); // Ends with `WouldBlock`.
+            let status = String::from_utf8_lossy(&line).trim().parse().ok();
+            self.status = status.map(ExitStatus::from_raw);
+        }
+        self.next_timer = self.next_timer.filter(|_| self.status.is_none());
+        Ok(())
+    }
+
+    /// The complete lines of standard output since the last call.
+    pub(crate) fn take_lines(&mut self) -> Vec<String> {
+        let end = match self.status {
+            Some(_) => self.unread.len(),
+            None => self
+                .unread
+                .iter()
+                .rposition(|it| *it == b'\n')
+                .map_or(0, |it| it + 1),
+        };
+        let bytes: Vec<_> = self.unread.drain(..end).collect();
+        String::from_utf8_lossy(&bytes)
+            .lines()
+            .map(str::to_owned)
+            .collect()
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        self.status.is_none() && self.process.is_some()
+    }
+
+    pub(crate) fn kill(&mut self) -> Result<()> {
+        self.is_busy = false;
+        while self.is_running() {
+            match &self.process {
+                Some(process) if process.control.is_some() => {
+                    process.child.kill_descendants();
+                    self.wait()?;
+                }
+                _ => {
+                    (self.process, self.next_timer) = (None, None);
+                    self.status = Some(ExitStatus::from_raw(Signal::SIGKILL as i32));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Standard output and standard error of this run.
+    pub(crate) fn output(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(&self.output)
+    }
+
+    /// The standard output that [`Worker::take_lines`] has not taken.
+    pub(crate) fn stdout(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(&self.unread)
+    }
+
+    /// The last line of the output that names an error.
+    pub(crate) fn last_error(&self) -> Option<String> {
+        let output = self.output();
+        let mut lines = output
+            .lines()
+            .rev()
+            .map(str::trim)
+            .filter(|it| !it.starts_with("fencepost "));
+        let line = lines.find(|it| {
+            it.contains("Error") || it.contains("Exception") || it.starts_with("ERROR:  ")
+        });
+        line.map(shortened)
+    }
+
+    /// If it has printed on standard error, the line that most likely says why.
+    pub(crate) fn logged_error(&self) -> Option<String> {
+        let last = self.last_logged.clone()?;
+        Some(self.last_error().unwrap_or(last))
+    }
+
+    /// An error that says what the worker did, with the end of its output.
+    pub(crate) fn error(&self, what: &str) -> Error {
+        let mut message = format!("{} {what}", self.program.title);
+        if let Some(port) = self.clock.refused_port() {
+            let advice = self.program.port_advice;
+            message +=
+                &format!("\n  It tried to connect to port {port}, and was refused. {advice}");
+        }
+        Error::Failed(message + &self.output_tail())
+    }
+
+    /// The end of its output, to end an error message.
+    pub(crate) fn output_tail(&self) -> String {
+        let (output, mut message) = (self.output(), String::new());
+        if self.program.mechanism == Mechanism::Library
+            && output.to_lowercase().contains("operation not permitted")
+        {
+            message += &format!(
+                "\n  A connection that bypasses the preloaded library is not permitted. {}.",
+                self.program.mechanism.advice()
+            );
+        }
+        let mut lines: Vec<_> = output
+            .lines()
+            .rev()
+            .take(SHOWN_LINES + 1)
+            .map(shortened)
+            .collect();
+        message += match lines.len() {
+            0 => "\n  It printed nothing.",
+            1..=SHOWN_LINES => "\n  Its output:",
+            _ => "\n  The end of its output:",
+        };
+        lines.truncate(SHOWN_LINES);
+        lines
+            .iter()
+            .rev()
+            .fold(message, |text, line| text + "\n  | " + line)
+    }
+}
+
+/// A line of a worker's output, as plain text for a report.
+pub(crate) fn shortened(line: &str) -> String {
+    truncated(&line.replace(char::is_control, " "), SHOWN_WIDTH)
+}

@@ -1,0 +1,112 @@
+//! The codecs for a server file whose API the harness does not know: any bytes, and any requests over HTTP.
+
+use fencepost_document::wording::truncated;
+
+use super::http::{Api, Request};
+use super::text::without_identifiers;
+use super::{Codec, Message, Reply};
+
+const LONGEST_TEXT: usize = 100;
+/// Shorter runs of printable bytes are mostly parts of binary numbers.
+const SHORTEST_RUN: usize = 3;
+/// Times and checksums hardly ever have so many in a row.
+const LONG_RUN: usize = 8;
+
+fn runs(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    bytes
+        .split(|it| !it.is_ascii_graphic() && *it != b' ')
+        .map(<[u8]>::trim_ascii)
+}
+
+/// The text within the bytes that is not there by chance.
+pub(crate) fn long_runs(bytes: &[u8]) -> String {
+    let runs = runs(bytes).filter(|it| it.len() >= LONG_RUN);
+    Vec::from_iter(runs.map(String::from_utf8_lossy)).join(" ")
+}
+
+/// The text within the bytes, as `strings` finds it.
+fn printable(bytes: &[u8]) -> String {
+    let is_number = |run: &[u8]| !run.is_empty() && run.iter().all(u8::is_ascii_digit);
+    let runs = runs(bytes).filter(|it| {
+        it.len() >= SHORTEST_RUN || it.len() == bytes.trim_ascii().len() || is_number(it)
+    });
+    let text = Vec::from_iter(runs.map(String::from_utf8_lossy)).join(" ");
+    match text.is_empty() && !bytes.is_empty() {
+        true => format!("{} bytes", bytes.len()),
+        false => truncated(&text, LONGEST_TEXT),
+    }
+}
+
+/// Ids and times make the bytes of each poll differ, so repetitions are recognised by their length.
+pub(crate) struct Bytes;
+
+impl Codec for Bytes {
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        let message = Message {
+            pattern: bytes.len().to_string(),
+            text: printable(bytes),
+            ..Message::default()
+        };
+        Some((vec![message], bytes.len()))
+    }
+
+    fn replies(&mut self, bytes: &[u8]) -> Reply {
+        Reply {
+            text: printable(bytes),
+            pattern: Some(bytes.len().to_string()),
+            ..Reply::default()
+        }
+    }
+}
+
+pub(crate) const HTTP: Api = Api {
+    request,
+    body: printable,
+    error: "503 Service Unavailable\nRetry-After: 1\nContent-Type: application/json\n\n{}",
+};
+
+/// An API can name its operation in the path, the query, the body, or the header of AWS's JSON protocol.
+fn request(request: &Request<'_>) -> Message {
+    let target = request
+        .header("x-amz-target")
+        .and_then(|it| it.rsplit(|it| *it == b'.').next());
+    let parts = [
+        target.unwrap_or_default(),
+        request.query.as_bytes(),
+        &request.body,
+    ];
+    let parts = parts.into_iter().filter(|it| !it.is_empty());
+    let content = parts.map(printable).collect::<Vec<_>>().join(" ");
+    let mut message = request.message(&content);
+    message.pattern += &without_identifiers(&content);
+    message
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::server::codec::http::Http;
+
+    #[test]
+    fn a_timeline_shows_the_text_within_binary_messages() {
+        assert_eq!(printable(b"!\0\0\x03SELECT 1\xfe\x1b\x010"), "SELECT 1 0");
+        assert_eq!(printable(b"\x01\0"), "2 bytes");
+        assert_eq!(printable(b"OK\r\n"), "OK");
+        assert_eq!(long_runs(b"\x01k7$\0SELECT 1\xfe5"), "SELECT 1");
+    }
+
+    #[test]
+    fn http_requests_differ_by_their_query_but_not_by_their_ids() {
+        let pattern = |query: &str| {
+            let request = format!("PUT /job?{query} HTTP/1.1\r\n\r\n");
+            Http::new(HTTP)
+                .requests(request.as_bytes())
+                .unwrap()
+                .0
+                .remove(0)
+                .pattern
+        };
+        assert_eq!(pattern("acquire=1f"), pattern("acquire=e2"));
+        assert_ne!(pattern("acquire=1f"), pattern("release=1f"));
+    }
+}

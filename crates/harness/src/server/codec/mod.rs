@@ -1,0 +1,189 @@
+//! The protocols of the servers, as far as the proxy needs them: to split requests, and to describe them and their replies.
+
+pub(crate) mod etcd;
+pub(crate) mod generic;
+pub(crate) mod grpc;
+pub(crate) mod http;
+pub(crate) mod jute;
+pub(crate) mod kubernetes;
+pub(crate) mod opaque;
+pub(crate) mod postgres;
+pub(crate) mod resp;
+mod sql;
+pub(crate) mod text;
+
+/// The key of the store that workers read and write.
+pub(crate) const DATA_KEY: &[u8] = b"data";
+
+/// The server's name for a client's session.
+pub(crate) type Session = i64;
+
+/// What a message can do to the data. A pipeline has the greatest effect among its messages.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Effect {
+    /// It only prepares a statement or a session, or ends a session.
+    Preparation,
+    /// It reads, or only keeps a session or a lease alive.
+    Read,
+    /// It commits or rolls back the writes before it, if there are any.
+    TransactionEnd,
+    #[default]
+    Write,
+    /// It reaches other clients, although the server does not count it as a write.
+    Publication,
+}
+
+impl Effect {
+    fn read_if(is_read: bool) -> Effect {
+        if is_read { Effect::Read } else { Effect::Write }
+    }
+}
+
+/// One command, statement or operation.
+#[derive(Debug, Default)]
+pub(crate) struct Message {
+    /// The part that no token or time changes.
+    pub(crate) name: String,
+    /// What it shares with its repetitions, such as further polls.
+    pub(crate) pattern: String,
+    pub(crate) text: String,
+    /// A longer text, for the timeline of an application.
+    pub(crate) whole_text: Option<String>,
+    pub(crate) effect: Effect,
+    /// Whether it only prepares a connection, and so gets neither a number nor a fault.
+    pub(crate) is_setup: bool,
+    /// Whether it inspects or affects other clients. Timelines then show it even without a number.
+    pub(crate) concerns_others: bool,
+    /// Whether it looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
+    pub(crate) reads_data: bool,
+    /// Whether a real server may answer it with the error that [`Codec::reject`] gives.
+    pub(crate) can_be_rejected: bool,
+}
+
+impl Message {
+    /// A message without arguments.
+    fn named(name: &str) -> Message {
+        Message {
+            name: name.to_owned(),
+            pattern: name.to_owned(),
+            text: name.to_owned(),
+            ..Message::default()
+        }
+    }
+}
+
+/// What a server has sent on one connection in one step.
+#[derive(Debug, Default)]
+pub(crate) struct Reply {
+    /// Empty if it only maintains the connection.
+    pub(crate) text: String,
+    /// What it shares with its repetitions, if that is not the text without its counters.
+    pub(crate) pattern: Option<String>,
+    pub(crate) is_error: bool,
+    /// Whether it shows that the request has written nothing.
+    pub(crate) changes_nothing: bool,
+    pub(crate) is_in_transaction: bool,
+    /// Whether the client will send the request again in a longer form.
+    pub(crate) asks_to_resend: bool,
+}
+
+/// What the proxy sends for a request. Either part may be empty.
+#[derive(Debug, Default)]
+pub(crate) struct Delivery {
+    /// To the server.
+    pub(crate) request: Vec<u8>,
+    /// To the client, after the server's own reply.
+    pub(crate) reply: Vec<u8>,
+}
+
+impl Delivery {
+    pub(crate) fn of_request(request: Vec<u8>) -> Delivery {
+        Delivery {
+            request,
+            reply: Vec::new(),
+        }
+    }
+
+    pub(crate) fn of_reply(reply: Vec<u8>) -> Delivery {
+        Delivery {
+            request: Vec::new(),
+            reply,
+        }
+    }
+}
+
+/// A name that no server knows. A request with it fails on the server, which aborts a transaction as any error does.
+const UNKNOWN_NAME: &str = "fencepost_rejected";
+
+fn mentions_unknown_name(bytes: &[u8]) -> bool {
+    bytes
+        .windows(UNKNOWN_NAME.len())
+        .any(|it| it == UNKNOWN_NAME.as_bytes())
+}
+
+/// Follows both directions of one connection.
+pub(crate) trait Codec {
+    /// The complete messages at the start of `bytes`, and their length. `None` if it cannot decode them.
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)>;
+
+    fn replies(&mut self, bytes: &[u8]) -> Reply;
+
+    /// Makes a request that it has decoded fail with the server's usual transient error.
+    fn reject(&self, request: &[u8]) -> Delivery {
+        Delivery::of_request(request.into())
+    }
+
+    /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error.
+    fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
+        reply
+    }
+
+    /// Whether it has passed over bytes that it could not decode.
+    fn has_skipped(&self) -> bool {
+        false
+    }
+
+    /// What the client waits for before it completes a request.
+    fn interim_reply(&mut self) -> &'static [u8] {
+        &[]
+    }
+
+    /// The sessions that the server has given to this connection.
+    fn sessions(&self) -> &[Session] {
+        &[]
+    }
+}
+
+/// Reads big-endian fields from the start of a message. Each method returns `None` at its end.
+#[derive(Clone, Copy)]
+pub(crate) struct Fields<'a>(pub(crate) &'a [u8]);
+
+impl<'a> Fields<'a> {
+    pub(crate) fn take(&mut self, length: usize) -> Option<&'a [u8]> {
+        self.0.split_off(..length)
+    }
+
+    pub(crate) fn u16(&mut self) -> Option<u16> {
+        self.take(2)?.try_into().ok().map(u16::from_be_bytes)
+    }
+
+    pub(crate) fn i32(&mut self) -> Option<i32> {
+        self.take(4)?.try_into().ok().map(i32::from_be_bytes)
+    }
+
+    pub(crate) fn i64(&mut self) -> Option<i64> {
+        self.take(8)?.try_into().ok().map(i64::from_be_bytes)
+    }
+
+    /// Bytes after their length. A negative length stands for null, which is read as empty.
+    pub(crate) fn sized(&mut self) -> Option<&'a [u8]> {
+        let length = usize::try_from(self.i32()?).unwrap_or(0);
+        self.take(length)
+    }
+
+    /// Bytes before a zero.
+    pub(crate) fn terminated(&mut self) -> Option<&'a [u8]> {
+        let length = self.0.iter().position(|it| *it == 0)?;
+        self.take(length + 1).map(|it| &it[..length])
+    }
+}

@@ -1,0 +1,47 @@
+//! Puts the bytes of a message on one line of a timeline.
+
+use fencepost_document::wording::truncated;
+
+const LONGEST_WORD: usize = 36;
+const MOST_WORDS: usize = 10;
+
+/// Printable ASCII on one line. A long word is cut, and ends with an ellipsis.
+pub(crate) fn word(bytes: &[u8]) -> String {
+    excerpt(bytes, LONGEST_WORD)
+}
+
+/// As [`word`], with another limit.
+pub(crate) fn excerpt(bytes: &[u8], longest: usize) -> String {
+    let parts: Vec<_> = bytes
+        .split(u8::is_ascii_whitespace)
+        .filter(|it| !it.is_empty())
+        .collect();
+    let mut text = parts
+        .join(&b' ')
+        .escape_ascii()
+        .to_string()
+        .replace("\\'", "'");
+    if text.len() > longest {
+        let is_hash = bytes.iter().all(u8::is_ascii_hexdigit);
+        text = truncated(&text, if is_hash { 8 } else { longest });
+    }
+    if parts.len() == 1 {
+        text
+    } else {
+        format!("\"{text}\"")
+    }
+}
+
+pub(crate) fn list(mut items: impl Iterator<Item = String>, separator: &str) -> String {
+    let mut shown: Vec<_> = items.by_ref().take(MOST_WORDS).collect();
+    shown.extend(items.next().map(|_| "…".to_owned()));
+    shown.join(separator)
+}
+
+/// Leaves out the numbers and random identifiers, which differ between two attempts.
+pub(crate) fn without_identifiers(text: &str) -> String {
+    let words = text.split(|it: char| !it.is_ascii_alphanumeric());
+    let is_identifier = |word: &str| word.bytes().all(|it| it.is_ascii_hexdigit());
+    let kept: Vec<_> = words.filter(|it| !is_identifier(it)).collect();
+    kept.join(" ").replace(char::is_numeric, "")
+}

@@ -1,0 +1,63 @@
+//! Orders the requests that wait inside PostgreSQL, which has a process for each session.
+//!
+//! A commit wakes all who wait for its rows, and the kernel would decide which of them gets the row next. Two races remain:
+//! that of a lone waiter with the request that wakes it, and that of two waiters which a third one wakes.
+
+use fencepost_clock::Process;
+use fencepost_clock::quiescence::Tree;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use super::Node;
+use crate::error::Result;
+
+/// A process that does not run until this is dropped.
+struct Stopped(Pid);
+
+impl Stopped {
+    /// `None` if it has ended.
+    fn new(process: Pid) -> Option<Stopped> {
+        kill(process, Signal::SIGSTOP).ok()?;
+        Some(Stopped(process))
+    }
+}
+
+impl Drop for Stopped {
+    fn drop(&mut self) {
+        // This fails only if it has been killed.
+        let _ = kill(self.0, Signal::SIGCONT);
+    }
+}
+
+impl Node {
+    /// Takes a step that may unblock [waiting sessions](Node::waiting). They go on one at a time, each once the server is
+    /// at rest. The caller must wait for the last one.
+    pub(crate) fn unblock_in_order<T>(
+        &mut self,
+        step: impl FnOnce(&mut Node) -> Result<T>,
+    ) -> Result<T> {
+        let stopped = self.stop_waiting_sessions()?;
+        self.has_ordered_waiters |= !stopped.is_empty();
+        let result = step(self)?;
+        for session in stopped {
+            self.wait()?;
+            drop(session);
+        }
+        Ok(result)
+    }
+
+    fn stop_waiting_sessions(&self) -> Result<Vec<Stopped>> {
+        // A server without timers is never waited for, and the tracer takes SIGSTOP for its own.
+        if self.waiting.len() < 2
+            || !self.profile.has_timers
+            || matches!(self.process, Some(Process::Traced(_)))
+        {
+            return Ok(Vec::new());
+        }
+        // On other servers, the number of a session is no process id.
+        let processes = Tree::of(self.process_id()?).processes;
+        let ids = self.waiting.iter().filter_map(|it| (*it).try_into().ok());
+        let sessions = ids.map(Pid::from_raw).filter(|it| processes.contains(it));
+        Ok(sessions.filter_map(Stopped::new).collect())
+    }
+}

@@ -1,0 +1,137 @@
+//! The named servers of a lane, by the index of a worker's port: the data store, then the others.
+
+use std::collections::BTreeSet;
+use std::ops::{Index, IndexMut, Range};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use super::node::{Node, PRIMARY, STORE};
+use super::service::Environment;
+use crate::error::Result;
+use crate::schedule::Millis;
+use crate::server_kind::ServerKind;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Store {
+    /// The first port is unused.
+    None,
+    /// The first two ports lead to the same server.
+    Shared,
+    Separate(ServerKind),
+}
+
+/// The servers to start.
+pub(crate) struct Layout {
+    pub(crate) store: Store,
+    /// Those that can fail, with their names. Never empty.
+    pub(crate) servers: Vec<(String, ServerKind)>,
+    /// Of the first of them.
+    pub(crate) replicas: u8,
+}
+
+pub(crate) struct Nodes {
+    servers: Vec<Node>,
+    /// The index of the first server. It is 1 unless the store is a server of its own.
+    first: usize,
+    /// What timelines call each port.
+    names: Vec<String>,
+    has_store: bool,
+}
+
+impl Nodes {
+    pub(crate) fn start(layout: &Layout, lease: Millis, stop: &Arc<AtomicBool>) -> Result<Nodes> {
+        let own_store = match layout.store {
+            Store::Separate(kind) => Some(kind),
+            Store::None | Store::Shared => None,
+        };
+        let (names, kinds): (Vec<_>, Vec<_>) = layout.servers.iter().cloned().unzip();
+        let servers = own_store.iter().chain(&kinds);
+        let servers = servers.map(|it| Node::start(*it, lease, stop));
+        let mut nodes = Nodes {
+            servers: servers.collect::<Result<_>>()?,
+            first: usize::from(own_store.is_none()),
+            names: [vec!["store".to_owned()], names].concat(),
+            has_store: layout.store != Store::None,
+        };
+        match nodes.has_store {
+            true => nodes[STORE].service.become_store()?,
+            false => nodes.iter_mut().for_each(|it| it.service.ignore_keys()),
+        }
+        nodes[PRIMARY].add_replicas(kinds[0], layout.replicas)?;
+        Ok(nodes)
+    }
+
+    /// What points the usual clients at these ports of the proxy.
+    pub(crate) fn client_settings(&self, ports: &[u16], directory: &Path) -> Result<Environment> {
+        let used = usize::from(!self.has_store)..self.len();
+        let settings = used.map(|it| self[it].client_settings(ports[it], directory));
+        Ok(settings.collect::<Result<Vec<_>>>()?.concat())
+    }
+
+    /// The keys that most lock servers have, those with an expiry first.
+    pub(crate) fn majority_keys(&self) -> Vec<Vec<u8>> {
+        let nodes = &self.servers[1 - self.first..];
+        let has_majority = |name: &[u8]| {
+            nodes.iter().filter(|it| it.keys.contains_key(name)).count() > nodes.len() / 2
+        };
+        let keys = nodes
+            .iter()
+            .flat_map(|it| &it.keys)
+            .filter(|it| has_majority(it.0));
+        let keys: BTreeSet<_> = keys
+            .map(|(name, key)| (key.expires.is_none(), key.is_collection, name))
+            .collect();
+        keys.into_iter().map(|it| it.2.clone()).collect()
+    }
+
+    pub(crate) fn name(&self, node: usize) -> &str {
+        &self.names[node]
+    }
+
+    /// The number of ports.
+    pub(crate) fn len(&self) -> usize {
+        self.first + self.servers.len()
+    }
+
+    /// One index for each server.
+    pub(crate) fn hosts(&self) -> Range<usize> {
+        self.first..self.len()
+    }
+
+    /// Which of [`Nodes::hosts`] serves a port.
+    pub(crate) fn host(&self, node: usize) -> usize {
+        node.max(self.first)
+    }
+
+    pub(crate) fn has_data(&self, node: usize) -> bool {
+        self.has_store && self.host(node) == self.host(STORE)
+    }
+
+    /// Whether any server is that of a server file.
+    pub(crate) fn has_file(&self) -> bool {
+        self.iter().any(|it| it.file().is_some())
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Node> {
+        self.servers.iter()
+    }
+
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
+        self.servers.iter_mut()
+    }
+}
+
+impl Index<usize> for Nodes {
+    type Output = Node;
+
+    fn index(&self, node: usize) -> &Node {
+        &self.servers[node.saturating_sub(self.first)]
+    }
+}
+
+impl IndexMut<usize> for Nodes {
+    fn index_mut(&mut self, node: usize) -> &mut Node {
+        &mut self.servers[node.saturating_sub(self.first)]
+    }
+}

@@ -1,0 +1,110 @@
+//! A copy of etcd's keys. A watch keeps it current, so that looking at it does not wake the server.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+use crate::server::codec::etcd::messages::{
+    Changes, Found, KeyValue, Leases, Number, Range, Term, Watch,
+};
+use crate::server::codec::grpc::Client;
+
+pub(super) type Items = BTreeMap<Vec<u8>, KeyValue>;
+
+pub(super) struct Mirror {
+    client: Client,
+    watch: Client,
+    items: Items,
+}
+
+fn failure(error: io::Error) -> Error {
+    Error::new(format!("etcd did not answer: {error}"))
+}
+
+impl Mirror {
+    pub(super) fn connect(port: u16) -> Result<Mirror> {
+        let mut mirror = Mirror {
+            client: Client::connect(port)?,
+            watch: Client::connect(port)?,
+            items: Items::new(),
+        };
+        let everything = Range {
+            key: vec![0],
+            end: vec![0],
+        };
+        let found: Found = mirror.call("KV/Range", &everything)?;
+        mirror
+            .items
+            .extend(found.items.into_iter().map(|it| (it.key.clone(), it)));
+        let watch = Watch {
+            create: Some(everything),
+        };
+        mirror
+            .watch
+            .call::<()>("/etcdserverpb.Watch/Watch", &watch)
+            .map_err(failure)?;
+        Ok(mirror)
+    }
+
+    fn call<T: prost::Message + Default>(
+        &mut self,
+        method: &str,
+        request: &impl prost::Message,
+    ) -> Result<T> {
+        self.client
+            .call(&format!("/etcdserverpb.{method}"), request)
+            .map_err(failure)
+    }
+
+    /// The keys of a server that is at rest.
+    pub(super) fn items(&mut self) -> Result<&Items> {
+        for answer in self.watch.poll::<Changes>().map_err(failure)? {
+            if answer.is_cancelled {
+                return Err(Error::new("etcd has cancelled the watch on its keys"));
+            }
+            for change in answer.changes {
+                let item = change.item.unwrap_or_default();
+                match change.is_deletion {
+                    true => self.items.remove(&item.key),
+                    false => self.items.insert(item.key.clone(), item),
+                };
+            }
+        }
+        Ok(&self.items)
+    }
+
+    /// The time for which a lease was granted.
+    pub(super) fn term(&mut self, lease: i64) -> Result<Millis> {
+        let term: Term = self.call("Lease/LeaseTimeToLive", &Number { value: lease })?;
+        Ok(term.granted_seconds.unsigned_abs() * 1000)
+    }
+
+    pub(super) fn delete_except(&mut self, kept: &Items) -> Result<()> {
+        let keys: Vec<_> = self
+            .items()?
+            .keys()
+            .filter(|it| !kept.contains_key(*it))
+            .cloned()
+            .collect();
+        keys.into_iter().try_for_each(|key| self.delete(key))
+    }
+
+    pub(super) fn delete(&mut self, key: Vec<u8>) -> Result<()> {
+        self.call(
+            "KV/DeleteRange",
+            &Range {
+                key,
+                end: Vec::new(),
+            },
+        )
+    }
+
+    pub(super) fn revoke_leases(&mut self) -> Result<()> {
+        let leases: Leases = self.call("Lease/LeaseLeases", &())?;
+        leases
+            .ids
+            .iter()
+            .try_for_each(|it| self.call("Lease/LeaseRevoke", it))
+    }
+}

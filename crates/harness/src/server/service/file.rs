@@ -1,0 +1,74 @@
+//! A server that a file describes. The harness has no connection to it, and so sees no keys.
+
+use std::process::Command;
+
+use super::{Environment, Keys, LOOPBACK, Profile, Service, Start};
+use crate::error::Result;
+use crate::schedule::Millis;
+use crate::server::codec::generic::{Bytes, HTTP};
+use crate::server::codec::http::Http;
+use crate::server::{Server, Signal};
+use crate::server_file::{Protocol, ServerFile, with_port};
+
+pub(super) fn profile(file: &'static ServerFile) -> Profile {
+    Profile {
+        name: &file.name,
+        version: |_| String::new(),
+        ready: &file.ready,
+        stop_signal: Signal::SIGKILL,
+        has_timers: true,
+        start: Start::File(file),
+        create: |_, _| Ok(Box::new(Unobserved)),
+        codec: match file.protocol {
+            Protocol::Opaque => || Box::new(Bytes),
+            Protocol::Http => || Box::new(Http::new(HTTP)),
+            Protocol::Redis => super::redis::PROFILE.codec,
+            Protocol::Postgres => super::postgres::PROFILE.codec,
+            Protocol::Zookeeper => super::zookeeper::PROFILE.codec,
+            Protocol::Etcd => super::etcd::PROFILE.codec,
+        },
+    }
+}
+
+/// The file's `worker-env`, for a client that reaches the server at `port`.
+pub(crate) fn client_settings(file: &ServerFile, port: u16) -> Environment {
+    let mut settings =
+        Environment::from(["NO_PROXY", "no_proxy"].map(|it| (it.into(), Some(LOOPBACK.into()))));
+    for (name, value) in &file.worker_env {
+        if let (Some(prefix), None) = (name.strip_suffix('*'), value) {
+            settings.splice(..0, super::replace_variables(prefix, &[]));
+        } else {
+            let value = value.as_ref().map(|it| with_port(it, port));
+            settings.push((name.into(), value.map(Into::into)));
+        }
+    }
+    settings
+}
+
+/// The file's commands need virtual time, so the node runs them.
+struct Unobserved;
+
+impl Service for Unobserved {
+    /// The shell, to which the node adds a command of the file.
+    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
+        let mut shell = Command::new("/bin/sh");
+        shell.arg("-euc").env("PORT", port.to_string());
+        Ok(shell)
+    }
+
+    fn connect(&mut self, _: &Server, _: u16) -> Result<()> {
+        Ok(())
+    }
+
+    fn reset(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    fn was_asked(&self) -> bool {
+        false
+    }
+
+    fn keys(&mut self, _: Millis) -> Result<Keys> {
+        Ok(Keys::new())
+    }
+}

@@ -1,0 +1,271 @@
+//! What the harness needs from each kind of server: to start it, to reset it, and to see who has a lock.
+
+mod etcd;
+mod etcd_mirror;
+pub(crate) mod file;
+mod kubernetes;
+mod postgres;
+mod recorder;
+mod redis;
+mod s3;
+mod s3_client;
+mod zookeeper;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::path::Path;
+use std::process::Command;
+
+use super::codec::{Codec, DATA_KEY, Session};
+use super::{Server, Signal};
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+use crate::server_file::ServerFile;
+use crate::server_kind::ServerKind;
+
+/// The hosts that bypass an HTTP proxy. Some clients, such as fabric8 6.4, refuse `*`.
+const LOOPBACK: &str = "127.0.0.1,localhost";
+
+/// Something on a server that could be a lock: a key, a node, a queue of nodes, or an advisory lock.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Key {
+    pub(crate) is_collection: bool,
+    /// Whether its server has conditional writes. Elsewhere, a rival may overwrite it before it learns that it has lost.
+    pub(crate) is_versioned: bool,
+    /// Of a collection, its joined items.
+    pub(crate) value: Vec<u8>,
+    /// One for the value, or for each item of a collection. An entry that changes becomes another.
+    pub(crate) entries: Entries,
+    /// The first time at which it is gone.
+    pub(crate) expires: Option<Millis>,
+    /// The first time at which one of its entries is gone, if entries expire separately.
+    pub(crate) entry_expires: Option<Millis>,
+    /// How long its lease lasts after each renewal, where the server does not show when it ends.
+    pub(crate) term: Option<Millis>,
+    /// The session that owns it. Without one, it belongs to the worker that wrote it.
+    pub(crate) session: Option<Session>,
+}
+
+pub(crate) type Entries = BTreeSet<Vec<u8>>;
+pub(crate) type Keys = BTreeMap<Vec<u8>, Key>;
+/// Variables to set or, without a value, to remove, in this order.
+pub(crate) type Environment = Vec<(OsString, Option<OsString>)>;
+
+/// One server, through the harness's own connection.
+pub(crate) trait Service {
+    /// The command that starts it, with the data that it had.
+    fn command(&mut self, server: &Server, port: u16) -> Result<Command>;
+
+    /// Called after each start.
+    fn connect(&mut self, server: &Server, port: u16) -> Result<()>;
+
+    /// Deletes all data, and what clients have left.
+    fn reset(&mut self) -> Result<()>;
+
+    /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.
+    fn delete(&mut self, _name: &[u8], _key: &Key) -> Result<()> {
+        Err(Error::new("delete-key is not supported on this server"))
+    }
+
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Err(Error::new("this server cannot have replicas"))
+    }
+
+    /// Makes the data survive the next restart.
+    fn save(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// Its timers end at multiples of this. A coarse value saves the steps of a runtime's periodic tasks.
+    fn timer_resolution(&self) -> Millis {
+        1
+    }
+
+    fn keys(&mut self, now: Millis) -> Result<Keys>;
+
+    /// Whether the last call of [`Service::keys`] sent it a request. It may then still be running.
+    fn was_asked(&self) -> bool {
+        true
+    }
+
+    /// The state that it has now and would lose in a crash or a failover, because it is never logged.
+    fn unlogged_state(&mut self) -> Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// Called once, if no judge needs its keys. It may then report none.
+    fn ignore_keys(&mut self) {}
+
+    /// A number that changes with each write, if the server has one.
+    fn write_count(&mut self) -> Result<Option<u64>> {
+        Ok(None)
+    }
+
+    /// The file in which it lists its requests.
+    fn request_log(&self) -> Option<&Path> {
+        None
+    }
+
+    /// Called once, if it has the data.
+    fn become_store(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// The values that the data has had since the last call, with their writers if those are known. A value may repeat.
+    fn data(&mut self, keys: &Keys) -> Result<Vec<(Vec<u8>, Option<Session>)>> {
+        Ok(vec![(
+            keys.get(DATA_KEY)
+                .map(|it| it.value.clone())
+                .unwrap_or_default(),
+            None,
+        )])
+    }
+
+    /// What points the usual clients at a worker's port, and away from the user's own accounts.
+    fn client_settings(&self, _port: u16, _directory: &Path) -> Result<Environment> {
+        Ok(Environment::new())
+    }
+
+    /// The answer to a request that the server would get wrong, and so must not see. An error if the answer is unknown.
+    fn correction(&self, _request: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(None)
+    }
+
+    /// Starts to watch a key for writes that [`Service::keys`] would not show, because they change nothing.
+    fn watch(&mut self, _key: &[u8]) -> Result<()> {
+        Ok(())
+    }
+
+    /// Returns whether the watched key was written.
+    fn unwatch(&mut self) -> Result<bool> {
+        Ok(false)
+    }
+}
+
+/// What a server with `--replicas` needs in addition. Each server is the primary at some time.
+pub(crate) trait Replication {
+    /// A server of the same cluster, which has not started.
+    fn new_replica(&self) -> Box<dyn Service>;
+
+    /// Prepares the primary for replicas that copy its data.
+    fn lead(&mut self) -> Result<()>;
+
+    /// Makes it a replica of the primary, which it reaches at `port`. If that leaves it stopped, the node starts it.
+    fn follow(&mut self, server: &mut Server, primary: &Server, port: u16) -> Result<()>;
+
+    /// Asks a replica to become the primary, and returns whether it has.
+    fn promote(&mut self) -> Result<bool>;
+
+    /// The number of replicas that have its data, and acknowledge new writes.
+    fn streaming_replicas(&mut self) -> Result<usize>;
+
+    /// Lets a server [without timers](Profile::has_timers) handle what it has received.
+    fn handle_input(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// Whether these bytes from a primary change the data of a replica.
+    fn has_write(&self, _stream: &[u8]) -> bool {
+        true
+    }
+}
+
+/// How a server gets ready, given that the clock stands still.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Start {
+    Immediate,
+    /// It has no process. [`Service::connect`] makes it listen.
+    Embedded,
+    /// Only its main thread prepares it, so a sleep of that thread would never end.
+    SingleThreaded,
+    /// It can sleep before it is ready.
+    Sleeping,
+    /// It is written in Go, and needs this much virtual time.
+    Traced(Millis),
+    /// It gets as much virtual time as the commands of its file need.
+    File(&'static ServerFile),
+}
+
+impl Start {
+    pub(crate) fn duration(self) -> Millis {
+        match self {
+            Start::Traced(duration) => duration,
+            Start::Immediate
+            | Start::Embedded
+            | Start::SingleThreaded
+            | Start::Sleeping
+            | Start::File(_) => 0,
+        }
+    }
+}
+
+/// What is known of a kind of server before one runs.
+pub(crate) struct Profile {
+    pub(crate) name: &'static str,
+    pub(crate) version: fn(&Server) -> String,
+    /// What it logs once it listens.
+    pub(crate) ready: &'static str,
+    pub(crate) stop_signal: Signal,
+    /// Whether its timed waits must be ended. Otherwise [`Service::keys`] makes it catch up with its clock and input.
+    pub(crate) has_timers: bool,
+    pub(crate) start: Start,
+    /// Prepares its directory, for a lease of this length.
+    pub(crate) create: fn(&Server, Millis) -> Result<Box<dyn Service>>,
+    pub(crate) codec: fn() -> Box<dyn Codec>,
+}
+
+impl Profile {
+    pub(crate) fn of(kind: ServerKind) -> Profile {
+        match kind {
+            ServerKind::Redis => redis::PROFILE,
+            ServerKind::Zookeeper => zookeeper::PROFILE,
+            ServerKind::Postgres => postgres::PROFILE,
+            ServerKind::Etcd => etcd::PROFILE,
+            ServerKind::S3 => s3::PROFILE,
+            ServerKind::Kubernetes => kubernetes::PROFILE,
+            ServerKind::Recorder => recorder::PROFILE,
+            ServerKind::File(file) => file::profile(file),
+        }
+    }
+}
+
+/// A server with a configurable tick rounds the end of a session up to a multiple of this.
+pub(crate) fn tick(lease: Millis) -> Millis {
+    lease / 10
+}
+
+/// What a server has logged between these two.
+fn logged(server: &Server, before: &str, after: char) -> String {
+    let log = server.log();
+    let text = log
+        .split_once(before)
+        .and_then(|it| it.1.split(after).next());
+    text.unwrap_or("(unknown version)").to_owned()
+}
+
+/// Replaces all of the user's variables that start with `prefix`, and keeps loopback from going through an HTTP proxy.
+pub(crate) fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
+    let old =
+        std::env::vars_os().filter(|it| it.0.as_encoded_bytes().starts_with(prefix.as_bytes()));
+    let new = new
+        .iter()
+        .chain(&[("NO_PROXY", LOOPBACK), ("no_proxy", LOOPBACK)]);
+    old.map(|it| (it.0, None))
+        .chain(new.map(|it| (it.0.into(), Some(it.1.into()))))
+        .collect()
+}
+
+pub(crate) fn set_variables(command: &mut Command, environment: &Environment) {
+    for (variable, value) in environment {
+        match value {
+            Some(value) => command.env(variable, value),
+            None => command.env_remove(variable),
+        };
+    }
+}
+
+fn connected<T>(client: &mut Option<T>) -> Result<&mut T> {
+    client
+        .as_mut()
+        .ok_or_else(|| Error::new("a server has not started"))
+}

@@ -1,0 +1,294 @@
+//! PostgreSQL. `pg_locks` shows which session has an advisory lock or a table lock. A lease in a row is not observed.
+
+use std::io::{self, Read, Write};
+use std::net::TcpStream;
+use std::process::Command;
+
+use bytes::BytesMut;
+use postgres_protocol::message::backend::Message;
+use postgres_protocol::message::frontend;
+
+use super::{Key, Keys, Profile, Replication, Service, Start, connected};
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+use crate::server::codec::Session;
+use crate::server::codec::postgres::{self as codec, columns, error_text};
+use crate::server::codec::text::word;
+use crate::server::postgres::{self, Cluster};
+use crate::server::{Server, connect};
+
+pub(super) const PROFILE: Profile = Profile {
+    name: "PostgreSQL",
+    version: |it| it.logged_version("starting PostgreSQL "),
+    // A replica accepts "read-only connections".
+    ready: "ready to accept",
+    stop_signal: postgres::STOP,
+    has_timers: true,
+    // After a crash, until its checkpointer has started.
+    start: Start::Sleeping,
+    create: |server, _| {
+        let cluster = Cluster::create(server)?;
+        cluster.trust(server, ROLE)?;
+        Ok(Box::new(Postgres {
+            cluster,
+            stream: None,
+            is_store: false,
+            has_role: false,
+            lists_locks: true,
+        }))
+    },
+    codec: || Box::<codec::Postgres>::default(),
+};
+
+/// Workers log in under the usual name, but not as a superuser.
+const ROLE: &str = "postgres";
+
+/// The name and session of each lock. Those that are shared or have no name, such as row locks, get that of their session.
+const LOCKS: &str = "
+    PREPARE locks AS SELECT CASE
+        WHEN locktype = 'advisory' AND mode = 'ExclusiveLock' THEN 'advisory:' || CASE objsubid
+            WHEN 1 THEN (classid::int8 << 32 | objid::int8)::text ELSE classid::int4 || ',' || objid::int4 END
+        WHEN locktype = 'relation' AND mode IN ('ExclusiveLock', 'AccessExclusiveLock')
+            THEN 'table:' || relation::regclass
+        ELSE 'session:' || pid END, pid
+    FROM pg_locks WHERE granted AND locktype <> 'virtualxid' AND pid <> pg_backend_pid()";
+
+/// Unlike `pg_relation_size`, this waits for no lock that a worker has.
+const UNLOGGED: &str = "
+    SELECT CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, relname FROM pg_class
+    WHERE relpersistence = 'u' AND relkind IN ('r', 'S') AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0
+    ORDER BY relname";
+
+/// A trigger logs each write. One commit can unblock another in the same step, and a worker may lock the table itself.
+const LOG: &str = "
+    CREATE SCHEMA fencepost;
+    CREATE TABLE fencepost.writes (id bigserial, value text, pid int DEFAULT pg_backend_pid());
+    CREATE FUNCTION fencepost.log() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+        AS 'BEGIN INSERT INTO fencepost.writes (value) VALUES (NEW.value); RETURN NULL; END';
+    CREATE TABLE data (value text NOT NULL, fence bigint NOT NULL DEFAULT 0);
+    CREATE TRIGGER log AFTER INSERT OR UPDATE ON data FOR EACH ROW EXECUTE FUNCTION fencepost.log()";
+const NEW_WRITES: &str =
+    "WITH new AS (DELETE FROM fencepost.writes RETURNING *) SELECT value, pid FROM new ORDER BY id";
+
+/// Commits are asynchronous unless a worker asks otherwise. No timeout ends a link, and little WAL is kept to be copied.
+const REPLICATION: [&str; 7] = [
+    "synchronous_commit = local",
+    "synchronous_standby_names = 'ANY 1 (*)'",
+    "wal_sender_timeout = 0",
+    "wal_receiver_timeout = 0",
+    "checkpoint_timeout = '1d'",
+    "wal_recycle = off",
+    "wal_init_zero = off",
+];
+
+type Rows = Vec<Vec<Vec<u8>>>;
+
+struct Postgres {
+    cluster: Cluster,
+    stream: Option<TcpStream>,
+    is_store: bool,
+    has_role: bool,
+    lists_locks: bool,
+}
+
+impl Postgres {
+    fn query(&mut self, sql: &str) -> Result<Rows> {
+        let mut request = BytesMut::new();
+        frontend::query(sql, &mut request)?;
+        self.send(&request)
+            .map_err(|error| Error::new(format!("{error}, for {}", word(sql.as_bytes()))))
+    }
+
+    fn is_replica(&mut self) -> Result<bool> {
+        Ok(self.query("SELECT pg_is_in_recovery()")? == [[b"t"]])
+    }
+
+    fn send(&mut self, request: &[u8]) -> Result<Rows> {
+        exchange(connected(&mut self.stream)?, request)
+            .map_err(|error| Error::new(format!("PostgreSQL did not answer: {error}")))
+    }
+}
+
+fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
+    stream.write_all(request)?;
+    let (mut rows, mut reply, mut chunk) = (Rows::new(), BytesMut::new(), [0; 4096]);
+    loop {
+        match Message::parse(&mut reply)? {
+            Some(Message::ReadyForQuery(_) | Message::AuthenticationCleartextPassword) => {
+                return Ok(rows);
+            }
+            Some(Message::ErrorResponse(error)) => {
+                return Err(io::Error::other(error_text(&error)?));
+            }
+            Some(Message::DataRow(row)) => {
+                rows.push(
+                    columns(&row)?
+                        .iter()
+                        .map(|it| it.unwrap_or_default().into())
+                        .collect(),
+                );
+            }
+            Some(_) => {}
+            None => match stream.read(&mut chunk)? {
+                0 => return Err(io::ErrorKind::UnexpectedEof.into()),
+                length => reply.extend_from_slice(&chunk[..length]),
+            },
+        }
+    }
+}
+
+impl Replication for Postgres {
+    fn new_replica(&self) -> Box<dyn Service> {
+        Box::new(Postgres {
+            cluster: self.cluster.clone(),
+            stream: None,
+            is_store: false,
+            has_role: true,
+            lists_locks: self.lists_locks,
+        })
+    }
+
+    fn lead(&mut self) -> Result<()> {
+        for setting in REPLICATION {
+            self.query(&format!("ALTER SYSTEM SET {setting}"))?;
+        }
+        self.query("SELECT pg_reload_conf()")?;
+        self.query("CHECKPOINT").map(drop)
+    }
+
+    /// All processes of the primary sleep, so a copy of its directory is consistent.
+    fn follow(&mut self, server: &mut Server, primary: &Server, port: u16) -> Result<()> {
+        server.stop();
+        let source = primary.directory().join("data").display().to_string();
+        let source = shlex::try_quote(&source).map_err(Error::new)?;
+        let setting = format!(
+            "primary_conninfo = 'host=127.0.0.1 port={port} user={} password={} sslmode=disable gssencmode=disable'\n",
+            postgres::SUPERUSER,
+            self.cluster.password()
+        );
+        server.write_file("primary.conf", setting)?;
+        server.run_script(&format!(
+            "rm -rf data; cp -a {source} data; cd data; rm postmaster.pid; : >standby.signal; cat ../primary.conf >>postgresql.conf"
+        ))
+    }
+
+    fn promote(&mut self) -> Result<bool> {
+        Ok(self
+            .query("SELECT pg_promote(false) WHERE pg_is_in_recovery()")?
+            .is_empty())
+    }
+
+    fn streaming_replicas(&mut self) -> Result<usize> {
+        Ok(self.query("SELECT pid FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'")?.len())
+    }
+}
+
+impl Service for Postgres {
+    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
+        let mut command = self.cluster.command(port);
+        // Background work would only add timers.
+        for setting in [
+            "autovacuum=off",
+            "bgwriter_delay=10s",
+            "wal_writer_delay=10s",
+            "shared_buffers=8MB",
+        ] {
+            command.args(["-c", setting]);
+        }
+        Ok(command)
+    }
+
+    fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
+        self.stream = Some(connect(port)?);
+        let mut request = BytesMut::new();
+        frontend::startup_message(
+            [("user", postgres::SUPERUSER), ("database", "postgres")],
+            &mut request,
+        )?;
+        self.send(&request.split())?;
+        frontend::password_message(self.cluster.password().as_bytes(), &mut request)?;
+        self.send(&request)?;
+        if !std::mem::replace(&mut self.has_role, true) {
+            self.query(&format!("CREATE ROLE {ROLE} LOGIN"))?;
+        }
+        self.query(LOCKS).map(drop)
+    }
+
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Ok(self)
+    }
+
+    fn reset(&mut self) -> Result<()> {
+        if self.is_replica()? {
+            return Ok(());
+        }
+        self.query(&format!(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
+             DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \
+             GRANT ALL ON DATABASE postgres TO {ROLE}"
+        ))?;
+        if self.is_store {
+            // Not TRIGGER, by which a worker could make the superuser run its code.
+            self.query(&format!(
+                "DELETE FROM data; INSERT INTO data VALUES (''); DELETE FROM fencepost.writes; \
+                 GRANT SELECT, INSERT, UPDATE, DELETE ON data TO {ROLE}"
+            ))?;
+        }
+        Ok(())
+    }
+
+    /// Only the end of its session takes a lock away.
+    fn delete(&mut self, _: &[u8], key: &Key) -> Result<()> {
+        key.session.map_or(Ok(()), |it| {
+            self.query(&format!("SELECT pg_terminate_backend({it})"))
+                .map(drop)
+        })
+    }
+
+    fn unlogged_state(&mut self) -> Result<Vec<String>> {
+        let rows = self.query(UNLOGGED)?.into_iter();
+        Ok(rows
+            .map(|it| format!("the unlogged {} {}", word(&it[0]), word(&it[1])))
+            .collect())
+    }
+
+    fn become_store(&mut self) -> Result<()> {
+        self.is_store = true;
+        self.query(LOG).map(drop)
+    }
+
+    fn data(&mut self, _: &Keys) -> Result<Vec<(Vec<u8>, Option<Session>)>> {
+        let write = |row: Vec<Vec<u8>>| {
+            (
+                row[0].clone(),
+                String::from_utf8_lossy(&row[1]).parse().ok(),
+            )
+        };
+        Ok(self.query(NEW_WRITES)?.into_iter().map(write).collect())
+    }
+
+    fn ignore_keys(&mut self) {
+        self.lists_locks = false;
+    }
+
+    fn was_asked(&self) -> bool {
+        self.lists_locks
+    }
+
+    fn keys(&mut self, _: Millis) -> Result<Keys> {
+        if !self.lists_locks {
+            return Ok(Keys::new());
+        }
+        let key = |row: Vec<Vec<u8>>| {
+            let session = String::from_utf8_lossy(&row[1]).parse().ok();
+            (
+                row[0].clone(),
+                Key {
+                    session,
+                    ..Key::default()
+                },
+            )
+        };
+        Ok(self.query("EXECUTE locks")?.into_iter().map(key).collect())
+    }
+}

@@ -1,0 +1,233 @@
+//! Redis. A key belongs to the worker that wrote it.
+
+use std::process::Command;
+
+use super::{Key, Keys, Profile, Replication, Service, Start, connected};
+use crate::error::Result;
+use crate::schedule::Millis;
+use crate::server::codec::resp::{Client, Resp};
+use crate::server::{Server, redis};
+
+pub(super) const PROFILE: Profile = Profile {
+    name: "Redis",
+    version: |it| match it.log().contains("Valkey version=") {
+        true => format!("(Valkey) {}", it.logged_version("version=")),
+        false => it.logged_version("version="),
+    },
+    ready: redis::READY,
+    stop_signal: redis::STOP,
+    has_timers: false,
+    start: Start::SingleThreaded,
+    create: |_, _| Ok(Box::<Redis>::default()),
+    codec: || Box::new(Resp),
+};
+
+/// Lists the name, type, value, entries and time to live of each key, and the shortest time to live of its fields.
+/// SCAN, unlike KEYS, deletes the keys that have expired, and HRANDFIELD does so for fields. HPTTL needs Redis 7.4.
+const SNAPSHOT: &str = "
+    local function times_to_live(key, kind, items)
+        local whole, fields = redis.call('PTTL', key), {}
+        if kind ~= 'hash' then return whole, -1 end
+        for i = 1, #items, 2 do
+            local time = redis.pcall('HPTTL', key, 'FIELDS', 1, items[i])[1]
+            if time and time ~= -1 then fields[#fields + 1] = math.max(time, 0) end
+        end
+        table.sort(fields)
+        if #fields == #items / 2 and (whole < 0 or fields[#fields] < whole) then whole = fields[#fields] end
+        return whole, fields[1] or -1
+    end
+    local rows = {}
+    for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
+        redis.call('SELECT', database)
+        local prefix, cursor = database == '0' and '' or 'db' .. database .. ':', '0'
+        repeat
+            local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+            cursor = page[1]
+            for _, key in ipairs(page[2]) do
+                local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
+                if kind == 'string' then items = {redis.call('GET', key)} end
+                if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
+                if kind == 'set' then items = redis.call('SMEMBERS', key) end
+                if kind == 'hash' then redis.pcall('HRANDFIELD', key) end
+                if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
+                if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
+                for i = 1, #items, width do
+                    entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
+                end
+                if kind ~= 'hash' or #items > 0 then
+                    rows[#rows + 1] =
+                        {prefix .. key, kind, table.concat(items), table.concat(entries), times_to_live(key, kind, items)}
+                end
+            end
+        until cursor == '0'
+    end
+    return rows";
+
+const SHA1_DIGITS: usize = 40;
+const DATABASES: u8 = 16;
+
+/// What `WAIT` makes a primary send.
+const GET_ACK: &[u8] = b"*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
+/// Without heartbeats and timeouts, a link does not depend on the time between runs.
+const REPLICATION: [[&str; 2]; 3] = [
+    ["repl-diskless-sync", "no"],
+    ["repl-ping-replica-period", "2000000000"],
+    ["repl-timeout", "2000000000"],
+];
+
+#[derive(Default)]
+struct Redis {
+    client: Option<Client>,
+    /// The port of its primary, if it is a replica.
+    primary: Option<u16>,
+}
+
+impl Redis {
+    fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
+        connected(&mut self.client)?.call(words)
+    }
+
+    fn configure_replication(&mut self) -> Result<()> {
+        REPLICATION
+            .iter()
+            .try_for_each(|[name, value]| self.call(&["CONFIG", "SET", name, value]).map(drop))
+    }
+
+    fn replicate_from(&mut self, port: u16) -> Result<()> {
+        self.configure_replication()?;
+        self.call(&["REPLICAOF", "127.0.0.1", &port.to_string()])
+            .map(drop)
+    }
+
+    /// Runs a command on a key, whose name may start with its database.
+    fn call_on(&mut self, command: &str, key: &[u8]) -> Result<()> {
+        let key = String::from_utf8_lossy(key);
+        let prefixed = key.strip_prefix("db").and_then(|it| it.split_once(':'));
+        let prefixed = prefixed.filter(|it| matches!(it.0.parse(), Ok(1..DATABASES)));
+        let (database, key) = prefixed.unwrap_or(("0", &key));
+        self.call(&["SELECT", database])?;
+        self.call(&[command, key]).map(drop)
+    }
+}
+
+impl Replication for Redis {
+    fn new_replica(&self) -> Box<dyn Service> {
+        Box::<Redis>::default()
+    }
+
+    fn lead(&mut self) -> Result<()> {
+        self.configure_replication()
+    }
+
+    fn follow(&mut self, server: &mut Server, _: &Server, port: u16) -> Result<()> {
+        self.primary = Some(port);
+        server.id().map_or(Ok(()), |_| self.replicate_from(port))
+    }
+
+    fn promote(&mut self) -> Result<bool> {
+        self.primary = None;
+        self.call(&["REPLICAOF", "NO", "ONE"]).map(|_| true)
+    }
+
+    /// A replica is listed as online before it has loaded the data, but it acknowledges an offset only afterwards.
+    fn streaming_replicas(&mut self) -> Result<usize> {
+        let info = self.call(&["INFO", "replication"])?.concat();
+        let info = String::from_utf8_lossy(&info);
+        if info.contains("master_repl_offset:0") {
+            self.call(&["PUBLISH", "fencepost", ""])?;
+        }
+        Ok(info
+            .lines()
+            .filter(|it| it.contains("state=online") && !it.contains("offset=0,"))
+            .count())
+    }
+
+    /// The first PING can be answered before other input of the same turn, and the second before its effects are sent.
+    fn handle_input(&mut self) -> Result<()> {
+        (0..3).try_for_each(|_| self.call(&["PING"]).map(drop))
+    }
+
+    fn has_write(&self, stream: &[u8]) -> bool {
+        stream != GET_ACK
+    }
+}
+
+impl Service for Redis {
+    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
+        redis::command(port)
+    }
+
+    fn connect(&mut self, server: &Server, port: u16) -> Result<()> {
+        let _ = std::fs::remove_file(server.directory().join("dump.rdb")); // Only `save` leaves one.
+        self.client = Some(Client::connect(port)?);
+        // Keeps the snapshot from resetting the idle time of keys. It needs Redis 7.2.
+        let _ = self.call(&["CLIENT", "NO-TOUCH", "ON"]);
+        self.primary.map_or(Ok(()), |it| self.replicate_from(it))
+    }
+
+    fn reset(&mut self) -> Result<()> {
+        if self.primary.is_none() {
+            self.call(&["FLUSHALL"])?;
+        }
+        self.call(&["SCRIPT", "FLUSH"])?;
+        self.call(&["CONFIG", "SET", "notify-keyspace-events", ""])?;
+        let _ = self.call(&["FUNCTION", "FLUSH"]); // Redis 6 has no functions.
+        Ok(())
+    }
+
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Ok(self)
+    }
+
+    fn write_count(&mut self) -> Result<Option<u64>> {
+        let info = self.call(&["INFO", "persistence"])?.concat();
+        let info = String::from_utf8_lossy(&info);
+        Ok(info.lines().find_map(|it| {
+            it.strip_prefix("rdb_changes_since_last_save:")?
+                .parse()
+                .ok()
+        }))
+    }
+
+    fn save(&mut self) -> Result<()> {
+        self.call(&["SAVE"]).map(drop)
+    }
+
+    fn keys(&mut self, now: Millis) -> Result<Keys> {
+        // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
+        self.call(&["PING"])?;
+        let rows = self.call(&["EVAL", SNAPSHOT, "0"])?;
+        // The snapshot can expire keys. Redis may answer it before it notifies other clients, but does both in one turn.
+        self.call(&["PING"])?;
+        let expiry = |time_to_live: &[u8]| {
+            let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>();
+            time_to_live.ok().map(|it| now + it + 1)
+        };
+        let key = |[name, kind, value, entries, key_time, field_time]: &[Vec<u8>; 6]| {
+            let key = Key {
+                is_collection: kind != b"string",
+                value: value.clone(),
+                entries: entries.chunks(SHA1_DIGITS).map(Vec::from).collect(),
+                expires: expiry(key_time),
+                entry_expires: expiry(field_time),
+                ..Key::default()
+            };
+            (name.clone(), key)
+        };
+        Ok(rows.as_chunks().0.iter().map(key).collect())
+    }
+
+    fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {
+        self.call_on("DEL", name)
+    }
+
+    fn watch(&mut self, key: &[u8]) -> Result<()> {
+        self.call_on("WATCH", key)
+    }
+
+    fn unwatch(&mut self) -> Result<bool> {
+        self.call(&["MULTI"])?;
+        self.call(&["PING"])?;
+        Ok(self.call(&["EXEC"])? != [b"PONG"])
+    }
+}

@@ -1,0 +1,188 @@
+//! The runs without faults that make a pass mean something: no copy, one copy, and all of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::checks::{self, CheckResult, refusals};
+use super::driver::Timing;
+use super::runs::conduct;
+use super::{ApplicationTest, second_copy};
+use crate::application::{Baseline, Check};
+use crate::error::{Error, Result};
+use crate::runner::lane::Lane;
+use crate::runner::record::Record;
+use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
+use crate::server::ending;
+
+/// Without `recovery`, a lone copy gets so many times a lease and a period to pass the checks.
+const MOST_CYCLES: Millis = 8;
+
+struct LoneRun {
+    copy: usize,
+    record: Record,
+    results: Vec<CheckResult>,
+}
+
+impl LoneRun {
+    fn of(test: &ApplicationTest, lane: &mut Lane, copy: usize, timing: Timing) -> Result<LoneRun> {
+        let record = test.run_copies(lane, &Schedule::of_copies(copy + 1), timing, Some(copy))?;
+        if record.early_end.is_some() {
+            return Err(lane.workers[copy].error(&format!(
+                "reached the limit of steps after {}, running alone. Give it less data, or a shorter lease and period.",
+                shown_duration(record.now)
+            )));
+        }
+        if let Some(exit) = record
+            .exits
+            .first()
+            .filter(|it| !it.status.success() && record.exchanges.is_empty())
+        {
+            let conduct = format!(
+                "{} before it sent a request, running alone.{}",
+                ending(exit.status),
+                refusals(&record)
+            );
+            return Err(lane.workers[copy].error(&conduct));
+        }
+        let results = checks::run_all(test, lane, record.now)?;
+        Ok(LoneRun {
+            copy,
+            record,
+            results,
+        })
+    }
+
+    /// Fails unless all checks have passed.
+    fn require_pass(&self, lane: &Lane, advice: &str) -> Result<()> {
+        let Some(CheckResult { check, seen, .. }) = self.results.iter().find(|it| !it.has_passed)
+        else {
+            return Ok(());
+        };
+        Err(Error::new(format!(
+            "the check `{}` fails after copy {} has run alone for {}, without a fault\n  Expected:  {}\n  Seen:      {seen}\n  \
+             {advice}\n  {}",
+            check.name,
+            worker_name(self.copy),
+            shown_duration(self.record.now.next_multiple_of(1000)),
+            check.expected(),
+            conduct(lane, self.copy, &self.record),
+        )))
+    }
+}
+
+pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Baseline> {
+    let failing_at_first = failing_after_setup(test, lane)?;
+    let (work, first) = time_work(test, lane)?;
+    let application = test.application;
+    let takeover = application.lease + application.every + work;
+    let recovery = application.recovery.unwrap_or(takeover);
+    let mut baseline = Baseline {
+        work,
+        pause: takeover.max(recovery),
+        recovery,
+        failing_at_first,
+        ..Baseline::default()
+    };
+    first
+        .results
+        .iter()
+        .try_for_each(|it| it.require_evidence(&baseline))?;
+    if baseline.failing_at_first.is_empty() {
+        return Err(Error::new(
+            "all checks pass before the program has run, so a program that does nothing would pass the test\n  \
+             Add a check that the work is done, and let `setup` leave some work to do.",
+        ));
+    }
+    let failing_again = failing_after_setup(test, lane)?;
+    if let Some(check) = baseline
+        .failing_at_first
+        .keys()
+        .find(|it| !failing_again.contains_key(*it))
+    {
+        return Err(Error::new(format!(
+            "the check `{}` still passes after the servers were emptied, so it sees what an earlier run has left\n  \
+             Let the program and the check keep their files in $FENCEPOST_DIR.",
+            check.name
+        )));
+    }
+
+    let test = &ApplicationTest {
+        baseline: baseline.clone(),
+        ..test.clone()
+    };
+    let (copies, longest) = (test.options.most_workers(), test.longest_timing(None));
+    let advice = format!(
+        "It passed after {} of copy A. Each copy must be able to do the work alone, and a check must keep passing once it is done.",
+        shown_duration(work)
+    );
+    let all = Schedule::of_copies(copies);
+    let mut records = vec![test.run_copies(lane, &all, longest, Some(0))?];
+    require_request(lane, 0, &records[0])?;
+    // On other servers, so that their requests share no port or path with A's.
+    lane.with_spares(copies - 1, |_, spares| {
+        (1..).zip(spares).try_for_each(|(copy, spare)| {
+            let run = LoneRun::of(test, spare, copy, longest)?;
+            run.require_pass(spare, &advice)?;
+            require_request(spare, copy, &run.record)?;
+            records.push(run.record);
+            Ok(())
+        })
+    })?;
+    let exchanges = records[1].exchanges.iter();
+    let idle = exchanges.filter(|it| it.point.at.time >= work);
+    baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
+    baseline.lone_requests = second_copy::lone_requests(&records, work);
+
+    let together = test.run_copies(lane, &all, test.timing(None), None)?;
+    let writes = together
+        .exchanges
+        .iter()
+        .filter(|it| it.is_write && it.point.at.time < work);
+    baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
+    Ok(baseline)
+}
+
+fn require_request(lane: &Lane, copy: usize, record: &Record) -> Result<()> {
+    match record.exchanges.is_empty() {
+        true => Err(lane.workers[copy].error(&format!(
+            "sent no request to the servers in `[servers]`, so no fault can strike it.{}",
+            refusals(record)
+        ))),
+        false => Ok(()),
+    }
+}
+
+fn failing_after_setup(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+) -> Result<BTreeMap<&'static Check, String>> {
+    checks::set_up(test, lane)?;
+    let results = checks::run_all(test, lane, 0)?.into_iter();
+    Ok(results
+        .filter(|it| !it.has_passed)
+        .map(|it| (it.check, it.seen))
+        .collect())
+}
+
+/// Doubles the length of a lone run, from one period, until all checks pass.
+fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun)> {
+    let application = test.application;
+    let limit = application
+        .recovery
+        .unwrap_or(MOST_CYCLES * (application.lease + application.every));
+    let mut work = application.every.min(limit);
+    loop {
+        // It ends just before the next period begins.
+        let timing = Timing {
+            every: Some(application.every),
+            recovery: work,
+            end: Some(work - 1),
+            ..Timing::default()
+        };
+        let run = LoneRun::of(test, lane, 0, timing)?;
+        let advice = "Correct the check, `setup` or the program. If the work takes longer, set `recovery` to more than that.";
+        match run.require_pass(lane, advice) {
+            Err(_) if work < limit => work = limit.min(2 * work),
+            result => return result.map(|()| (work, run)),
+        }
+    }
+}

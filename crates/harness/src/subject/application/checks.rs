@@ -1,0 +1,227 @@
+//! Runs the set-up command and the checks. Each takes the place of copy A, on the virtual clock and under the guard.
+
+use super::ApplicationTest;
+use super::driver::{Copies, Timing};
+use super::environment::{PORT_ADVICE, empty_directories};
+use crate::application::{Baseline, Check, shown_output, trimmed};
+use crate::error::{Error, Result};
+use crate::runner::lane::{Lane, SECOND};
+use crate::runner::record::Record;
+use crate::runner::run::Run;
+use crate::runner::worker::Worker;
+use crate::schedule::{Millis, Schedule};
+use crate::server::ending;
+
+/// The virtual time that a command may take.
+const TIME_LIMIT: Millis = 600_000;
+/// From this exit code on, a shell says that it could not run a program, or that a signal has killed one.
+const CANNOT_RUN: i32 = 126;
+
+/// A command that has run to its end.
+struct Finished {
+    at: Millis,
+    code: i32,
+    stdout: String,
+    /// A line of its standard error.
+    error: Option<String>,
+    /// The end of all its output, for an error message.
+    output: String,
+}
+
+pub(super) struct CheckResult {
+    pub(super) check: &'static Check,
+    pub(super) has_passed: bool,
+    pub(super) seen: String,
+    /// A line of its standard error.
+    error: Option<String>,
+    has_output: bool,
+}
+
+/// A sentence about the connections that the guard has refused, or nothing.
+pub(super) fn refusals(record: &Record) -> String {
+    let sentences = record
+        .refused
+        .iter()
+        .map(|it| format!("\n  It tried to connect to {it}, and was refused. {PORT_ADVICE}"));
+    sentences.collect()
+}
+
+fn finished(process: &Worker, record: &Record) -> Result<Finished> {
+    let problem = match record.workers[0]
+        .exit
+        .map(|(_, status)| (status, status.code()))
+    {
+        _ if !record.refused.is_empty() => {
+            format!("used an address outside the test.{}", refusals(record))
+        }
+        Some((_, Some(code))) if code < CANNOT_RUN => {
+            return Ok(Finished {
+                at: record.now,
+                code,
+                stdout: trimmed(&process.stdout()),
+                error: process.logged_error(),
+                output: process.output_tail(),
+            });
+        }
+        Some((status, _)) => format!("cannot run: it {}.", ending(status)),
+        None if record.early_end.is_some() => {
+            "sent more requests than a run can have; use less data.".to_owned()
+        }
+        None => format!(
+            "did not end within {} minutes of virtual time.",
+            TIME_LIMIT / 60_000
+        ),
+    };
+    Err(process.error(&problem))
+}
+
+fn run_command(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+    title: String,
+    script: &str,
+    start: Millis,
+) -> Result<Finished> {
+    let timing = Timing {
+        start,
+        recovery: TIME_LIMIT,
+        ..Timing::default()
+    };
+    let (driver, schedule) = (Copies::new(test, timing), Schedule::of_copies(1));
+    lane.with_command(test.command(lane, title, script)?, start, |lane| {
+        let record = Run::start(driver, lane, &schedule, Some(0))?.finish()?;
+        finished(&lane.workers[0], &record)
+    })
+}
+
+/// Empties the servers and runs the set-up command. The time is zero afterwards.
+pub(super) fn set_up(test: &ApplicationTest, lane: &mut Lane) -> Result<()> {
+    lane.provide_workers(test.options.most_workers(), |lane, it| test.copy(lane, it))?;
+    empty_directories(lane)?;
+    // An application may act on the time of day, so its runs all start at the same time. But the server of a file may
+    // set its timers by the wall clock, which then must not go back.
+    let gap = 2 * test.application.lease;
+    match lane.nodes.has_file() {
+        true => lane.reset(gap, 3600 * SECOND, None)?,
+        false => lane.reset(gap, SECOND, Some(0))?,
+    }
+    let Some(script) = &test.application.setup else {
+        return Ok(());
+    };
+    match run_command(test, lane, "`setup`".to_owned(), script, 0)? {
+        Finished { code: 0, at, .. } => lane.move_start(at),
+        Finished { code, output, .. } => Err(Error::new(format!(
+            "`setup` exited with code {code}.{output}"
+        ))),
+    }
+}
+
+pub(super) fn run_all(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+    mut now: Millis,
+) -> Result<Vec<CheckResult>> {
+    let results = test.application.checks.iter().map(|check| {
+        let title = format!("the check `{}`", check.name);
+        let finished = run_command(test, lane, title, &check.run, now)?;
+        now = finished.at;
+        Ok(CheckResult::of(check, finished))
+    });
+    results.collect()
+}
+
+impl CheckResult {
+    fn of(check: &'static Check, finished: Finished) -> CheckResult {
+        let Finished {
+            code,
+            stdout,
+            error,
+            ..
+        } = finished;
+        // `grep` exits with 1 if it finds nothing, which can be the expected answer.
+        let has_answered = code == 0 || code == 1 && error.is_none();
+        let mut seen = Vec::new();
+        if check.expect.is_some() || !stdout.is_empty() {
+            seen.push(shown_output(&stdout));
+        }
+        if check.expect.is_none() || !has_answered {
+            seen.push(format!("exit code {code}"));
+        }
+        let remark = error.as_ref().filter(|_| code != 0 || stdout.is_empty());
+        CheckResult {
+            check,
+            has_output: !stdout.is_empty(),
+            has_passed: check
+                .expect
+                .as_ref()
+                .map_or(code == 0, |it| has_answered && *it == stdout),
+            seen: seen.join(", with ") + &remark.map(|it| format!(" ({it})")).unwrap_or_default(),
+            error,
+        }
+    }
+
+    /// Refuses a pass that may mean nothing.
+    pub(super) fn require_evidence(&self, baseline: &Baseline) -> Result<()> {
+        let can_fail = baseline.failing_at_first.contains_key(self.check);
+        let doubt = match &self.error {
+            // A pipeline or a negation hides the exit code of a command that could not run, but not its message.
+            Some(line) => format!(
+                "a part of it may not have run. It printed on standard error:\n  | {line}\n  \
+                 Correct the command, or add `2>/dev/null` if that message is harmless."
+            ),
+            None if self.check.expect.is_none() && self.has_output && !can_fail => format!(
+                "nothing compares its output:\n  | {}\n  Add `expect`, or add `>/dev/null` if only its exit code matters.",
+                self.seen
+            ),
+            None => return Ok(()),
+        };
+        Err(Error::new(format!(
+            "the check `{}` passes, but {doubt}",
+            self.check.name
+        )))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_expected_output_passes_only_if_the_command_has_run() {
+        for (expect, code, stdout, error, has_passed, seen) in [
+            (Some("70"), 0, "70", None, true, "70"),
+            (Some("70"), 0, "70\n70", None, false, "70\\n70"),
+            (Some("0"), 1, "0", None, true, "0"),
+            (
+                Some(""),
+                1,
+                "",
+                Some("no table"),
+                false,
+                "no output, with exit code 1 (no table)",
+            ),
+            (Some(""), 7, "", None, false, "no output, with exit code 7"),
+            (None, 0, "", None, true, "exit code 0"),
+            (None, 1, "twice", None, false, "twice, with exit code 1"),
+        ] {
+            let check = Check {
+                line: 1,
+                name: "once".into(),
+                run: String::new(),
+                expect: expect.map(String::from),
+            };
+            let finished = Finished {
+                at: 0,
+                code,
+                stdout: stdout.into(),
+                error: error.map(String::from),
+                output: String::new(),
+            };
+            let result = CheckResult::of(Box::leak(check.into()), finished);
+            assert_eq!(
+                (result.has_passed, result.seen.as_str()),
+                (has_passed, seen)
+            );
+        }
+    }
+}

@@ -1,0 +1,293 @@
+//! Runs the copies of an application: starts each again after it exits, and ends when they have had time to recover.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use super::ApplicationTest;
+use crate::error::Result;
+use crate::ignored_requests::IgnoredRequests;
+use crate::runner::faults::Impact;
+use crate::runner::lane::Lane;
+use crate::runner::proxy::Request;
+use crate::runner::record::{Exchange, Exit, FaultPoint, Origin, Words};
+use crate::runner::run::{Driver, Run};
+use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
+use crate::server::codec::generic::long_runs;
+use crate::server::codec::text::word;
+use crate::server::codec::{Effect, Reply};
+use crate::server::ending;
+use crate::server::node::PRIMARY;
+use crate::server_file::{Protocol, ServerFile};
+
+/// The times of a run of an application, or of one of its commands.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Timing {
+    pub(super) start: Millis,
+    /// The time from a copy's exit to its next start. A command runs only once.
+    pub(super) every: Option<Millis>,
+    /// The length of the faults that last 2.5 leases for workers.
+    pub(super) pause: Millis,
+    pub(super) recovery: Millis,
+    /// How long a job may take.
+    pub(super) work: Millis,
+    /// Ends the run then, whatever the copies are doing.
+    pub(super) end: Option<Millis>,
+}
+
+#[derive(Default)]
+pub(super) struct Copies {
+    timing: Timing,
+    lease: Millis,
+    faults_loose_matches: bool,
+    /// When each starts next.
+    due: [Option<Millis>; MOST_WORKERS],
+    /// How often each has started.
+    starts: [u32; MOST_WORKERS],
+    last_write: Millis,
+    /// The connections that have written since their last transaction ended.
+    writers: BTreeSet<usize>,
+    /// The keys that can expire, each with its server.
+    leases: BTreeSet<(usize, Vec<u8>)>,
+}
+
+impl Copies {
+    pub(super) fn new(test: &ApplicationTest, timing: Timing) -> Copies {
+        Copies {
+            timing,
+            lease: test.application.lease,
+            faults_loose_matches: test.faults_loose_matches,
+            ..Copies::default()
+        }
+    }
+}
+
+impl Driver for Copies {
+    /// Its work can be many reads. Each write starts the count again.
+    const BURST: usize = 1000;
+
+    /// Copies start one after the other, so that the same one always gets a port or a file that they share.
+    fn start(run: &mut Run<'_, Self>) -> Result<()> {
+        run.record.now = run.driver.timing.start;
+        let mut copies = run.workers.clone();
+        if run.schedule.is_late {
+            copies.truncate(1);
+        }
+        copies
+            .into_iter()
+            .try_for_each(|it| Self::start_worker(run, it))
+    }
+
+    fn start_worker(run: &mut Run<'_, Self>, copy: usize) -> Result<()> {
+        run.driver.due[copy] = None;
+        run.record.workers[copy].exit = None;
+        run.add_repeatable_step(copy, "starts".to_owned());
+        let process = &mut run.lane.workers[copy];
+        process.restarts = run.driver.starts[copy];
+        process.start(Vec::new())?;
+        run.driver.starts[copy] += 1;
+        run.observe_worker(copy)
+    }
+
+    /// No copy starts once the time to recover is over.
+    fn next_start(run: &Run<'_, Self>) -> Option<(Millis, usize)> {
+        let starts = run
+            .running_workers()
+            .filter_map(|it| Some((run.driver.due[it]?, it)));
+        starts.min().filter(|(time, _)| *time < run.recovery_end())
+    }
+
+    fn ignored(&self, file: &ServerFile) -> IgnoredRequests {
+        let mut ignored = file.ignored.clone();
+        ignored.excludes_loose_matches = self.faults_loose_matches;
+        ignored
+    }
+
+    fn describe(request: &Request) -> String {
+        request.whole_text()
+    }
+
+    /// An application prints no `hold`. It acts on a lock that the replica lacks when it writes to another server.
+    fn ends_lag(node: usize, request: &Request) -> bool {
+        node != PRIMARY && request.effect() >= Effect::Write
+    }
+
+    fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()> {
+        let point = run.fault_point(index, &request);
+        let write_count = |lane: &mut Lane| match point {
+            Some(point) => lane.nodes[point.node].service.write_count(),
+            None => Ok(None),
+        };
+        let before = write_count(run.lane)?;
+        let sent = run.send(index, &request)?;
+        let is_unchanged = before.is_some() && write_count(run.lane)? == before;
+        let mut reply = run.receive(index, &request, sent)?;
+        reply.changes_nothing |= is_unchanged;
+        run.add_step(index, &request, &reply);
+        if let Some(point) = point {
+            run.add_exchange(index, point, request, &reply);
+        }
+        Ok(())
+    }
+
+    fn impact(&self, kind: Kind, node: usize, lease: Millis) -> Impact {
+        // The first server has the lock. No program could survive the loss of the others' data.
+        let strikes_first = kind.breaks_server() || kind.promotes_replica();
+        let pause = kind.can_end_at_event().then_some(self.timing.pause);
+        Impact {
+            node: if strikes_first { PRIMARY } else { node },
+            duration: pause.or(kind.duration(lease)),
+            is_total: false,
+        }
+    }
+
+    /// Starts the late copies, and lets them overtake one that may just have lost its lock.
+    fn inject(run: &mut Run<'_, Self>, fault: Fault) -> Result<()> {
+        for &copy in run.workers.iter().filter(|it| run.driver.starts[**it] == 0) {
+            run.driver.due[copy] = Some(run.record.now);
+        }
+        if fault.kind.can_free_lock() {
+            run.let_others_pass(fault.worker);
+        }
+        Ok(())
+    }
+
+    fn observe_worker(run: &mut Run<'_, Self>, copy: usize) -> Result<()> {
+        if let Some(address) = run.lane.workers[copy].clock.take_refused_address()? {
+            run.record.refused.insert(address);
+            let text =
+                format!("is refused a connection to {address}, which is no server of the test");
+            run.add_repeatable_step(copy, text);
+        }
+        let process = &run.lane.workers[copy];
+        if let (Some(status), None) = (process.status, run.record.workers[copy].exit) {
+            let has_failed = status.code().is_some_and(|it| it != 0);
+            let error = process.logged_error().filter(|_| has_failed);
+            let text = ending(status) + &error.map(|it| format!(": {it}")).unwrap_or_default();
+            let output = process.output_tail();
+            run.add_repeatable_step(copy, text);
+            let at = run.record.moment();
+            run.record.digest_fact((copy, status.code()));
+            run.record.workers[copy].exit = Some((at, status));
+            run.record.exits.push(Exit {
+                copy,
+                at,
+                status,
+                output,
+            });
+            run.driver.due[copy] = run.driver.timing.every.map(|it| at.time + it);
+        }
+        Ok(())
+    }
+
+    /// Notes the keys that time has removed.
+    fn observe_server(run: &mut Run<'_, Self>, node: usize, origin: Origin) -> Result<()> {
+        let (keys, name) = (&run.lane.nodes[node].keys, run.server_name(node));
+        run.driver.leases.retain(|(server, key)| {
+            let is_gone = *server == node && !keys.contains_key(key);
+            if is_gone && matches!(origin, Origin::Time) {
+                run.record
+                    .note(None, format!("{name}: `{}` expires", word(key)));
+            }
+            !is_gone
+        });
+        let leases = keys
+            .iter()
+            .filter(|(_, it)| it.expires.is_some() || it.session.is_some() && !it.is_collection);
+        run.driver
+            .leases
+            .extend(leases.map(|(key, _)| (node, key.clone())));
+        Ok(())
+    }
+
+    /// The end of a run kills the copies, which must not act as one more crash. So a job that has begun to write may
+    /// finish, and a daemon may go on until it has written nothing for half a period.
+    fn end_instant(run: &mut Run<'_, Self>) -> Millis {
+        let (timing, last_write) = (run.driver.timing, run.driver.last_write);
+        let end = run.recovery_end();
+        let is_job = run.record.exits.iter().any(|it| it.status.success());
+        let natural_end = match (timing.every, run.is_anyone_running()) {
+            (None, false) => run.record.now,
+            (None, true) | (Some(_), false) => end,
+            (Some(_), true) if is_job => (last_write + timing.work).clamp(end, end + timing.work),
+            (Some(every), true) => (last_write + every / 2).clamp(end, end + every),
+        };
+        timing.end.unwrap_or(natural_end)
+    }
+
+    fn finish(run: &mut Run<'_, Self>) -> Result<()> {
+        run.record.note(None, "the run ends");
+        Ok(())
+    }
+}
+
+impl Run<'_, Copies> {
+    /// A clock stays wrong, which can put the work off by as much.
+    fn recovery_end(&self) -> Millis {
+        let Copies { timing, lease, .. } = self.driver;
+        let ends = self.record.applied.iter().map(|it| {
+            let shift = it.fault.kind.clock_shift(lease);
+            it.until + shift.map_or(0, i64::unsigned_abs)
+        });
+        ends.fold(timing.start, Millis::max) + timing.recovery
+    }
+
+    fn add_repeatable_step(&mut self, copy: usize, text: String) {
+        self.record.note(Some(copy), text).pattern = Some(text.clone());
+    }
+
+    /// Adds a request that a server has executed, and whose step is the last.
+    fn add_exchange(&mut self, index: usize, point: FaultPoint, request: Request, reply: &Reply) {
+        let (id, writers) = (self.connections[index].id, &mut self.driver.writers);
+        let is_write = match request.effect() {
+            Effect::Preparation | Effect::Read => false,
+            Effect::TransactionEnd => writers.remove(&id),
+            Effect::Write if reply.changes_nothing => false,
+            Effect::Write | Effect::Publication => {
+                writers.insert(id);
+                true
+            }
+        };
+        let step = &mut self.record.steps[point.at.step];
+        // A timeline folds only steps with a pattern.
+        let pattern = if is_write {
+            step.pattern.take()
+        } else {
+            step.pattern.clone()
+        };
+        if is_write {
+            self.driver.last_write = self.record.now;
+            self.traffic[point.worker].end_burst();
+        }
+        if request.effect() != Effect::Preparation && !reply.asks_to_resend {
+            let connections = self.connections.iter();
+            let own_connections = connections.filter(|it| it.worker == point.worker).count();
+            let (file, has_file) = (
+                self.lane.nodes[point.node].file(),
+                self.lane.nodes.has_file(),
+            );
+            let is_opaque = file.is_some_and(|it| it.protocol == Protocol::Opaque);
+            let pattern = pattern.unwrap_or_default();
+            self.record.exchanges.push(Exchange {
+                point,
+                pattern: format!("{pattern} {}", reply.is_in_transaction),
+                text: format!("{} → {}", request.whole_text(), reply.text),
+                words: LazyCell::new(Box::new(move || words(&request, is_opaque, has_file))),
+                is_write,
+                has_other_connection: own_connections > 1,
+            });
+            self.faults
+                .count_request(Trigger::Request, point.worker, None, &mut self.record);
+        }
+    }
+}
+
+/// With a server file, each run has another date and time, so its words with digits are left out.
+fn words(request: &Request, is_opaque: bool, has_file: bool) -> Words {
+    let text = match is_opaque {
+        true => long_runs(&request.bytes),
+        false => request.whole_text(),
+    };
+    let words = text.split(|it: char| !it.is_alphanumeric());
+    let words = words.filter(|it| !(it.is_empty() || has_file && it.contains(char::is_numeric)));
+    words.map(String::from).collect()
+}

@@ -1,0 +1,203 @@
+//! Chooses the faults and orders that follow from a run of an application.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use super::ApplicationTest;
+use crate::runner::record::{Exchange, FaultPoint, Record};
+use crate::runner::trial::{Extension, Priority};
+use crate::schedule::{Kind, Millis, Schedule, Trigger};
+use crate::server::node::PRIMARY;
+
+/// How many writes that differ only in their values get faults.
+const WRITE_REPEATS: usize = 4;
+/// How many pauses run before all other faults. A small first batch finds the usual bug soon.
+const FIRST_PAUSES: usize = 4;
+
+/// The faults after which a copy may leave its work half done.
+const INTERRUPTIONS: [Kind; 5] = [
+    Kind::Pause,
+    Kind::Crash,
+    Kind::LoseRequest,
+    Kind::LoseReply,
+    Kind::ErrorReply,
+];
+
+/// The exchanges after the last fault began, other than its own.
+fn after_faults(record: &Record) -> Vec<&Exchange> {
+    let is_after = |it: &&Exchange| {
+        let FaultPoint {
+            worker,
+            request,
+            at,
+            ..
+        } = it.point;
+        let mut faults = record.applied.iter();
+        faults.all(|it| it.from <= at && (it.fault.worker, it.fault.request) != (worker, request))
+    };
+    record.exchanges.iter().filter(is_after).collect()
+}
+
+/// The positions of the exchanges that do not just repeat an earlier one after the same predecessor. Until `work_end`, a
+/// few writes with new values count too.
+fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
+    let (mut latest, mut texts) = (HashMap::new(), HashMap::<_, HashSet<_>>::new());
+    let is_distinct = |index: &usize| {
+        let exchange = exchanges[*index];
+        // A copy that has slept begins something new.
+        let previous = latest
+            .insert(exchange.point.worker, exchange)
+            .filter(|it| it.point.at.time == exchange.point.at.time);
+        let seen = texts
+            .entry((previous.map(|it| &it.pattern), &exchange.pattern))
+            .or_default();
+        let is_work = exchange.is_write && exchange.point.at.time < work_end;
+        let most = if is_work { WRITE_REPEATS } else { 1 };
+        seen.len() < most && seen.insert((previous.map(|it| &it.text), &exchange.text))
+    };
+    (0..exchanges.len()).filter(is_distinct).collect()
+}
+
+/// The exchanges at those positions.
+pub(super) fn distinct_exchanges<'a>(
+    exchanges: &[&'a Exchange],
+    work_end: Millis,
+) -> Vec<&'a Exchange> {
+    let positions = distinct(exchanges, work_end).into_iter();
+    positions.map(|it| exchanges[it]).collect()
+}
+
+/// The requests of rivals after which the last fault, if it is a whole pause, could have ended.
+pub(super) fn early_ends(record: &Record) -> BTreeSet<Trigger> {
+    let last = record.applied.last();
+    let Some(pause) = last.filter(|it| it.fault.kind == Kind::Pause && it.fault.until.is_none())
+    else {
+        return BTreeSet::new();
+    };
+    let during = record
+        .exchanges
+        .iter()
+        .filter(|it| it.point.at >= pause.from && it.point.at.time < pause.until);
+    let positions = distinct(&Vec::from_iter(during), 0).into_iter();
+    positions
+        .filter_map(|it| u32::try_from(it + 1).ok())
+        .map(Trigger::Request)
+        .collect()
+}
+
+impl ApplicationTest {
+    fn points<'r>(&self, record: &'r Record) -> Vec<&'r Exchange> {
+        distinct_exchanges(&after_faults(record), self.baseline.work)
+    }
+
+    fn admits(&self, exchange: &Exchange, kind: Kind) -> bool {
+        let node = exchange.point.node;
+        exchange.point.admits(kind)
+            && match kind {
+                Kind::Reset => exchange.has_other_connection,
+                _ if kind.is_lag() => node == PRIMARY && exchange.is_write,
+                _ => self.application.servers[node - PRIMARY].kind.supports(kind),
+            }
+    }
+
+    pub(super) fn faults(&self, schedule: &Schedule, record: &Record) -> Vec<Extension> {
+        let is_first = schedule.faults.is_empty();
+        // A late rival matters if the lock is free at once, or if one that starts in step could finish A's work for it.
+        let suits_late = |it: &Kind| {
+            it.can_free_lock() || self.baseline.has_several_writers && INTERRUPTIONS.contains(it)
+        };
+        let kinds = Kind::faults().filter(|it| self.options.tries(*it));
+        let kinds =
+            Vec::from_iter(kinds.filter(|it| !(schedule.is_late && is_first) || suits_late(it)));
+        let (mut faults, mut writes) = (Vec::new(), 0);
+        for exchange in self.points(record) {
+            writes += usize::from(exchange.is_write);
+            for &kind in kinds.iter().filter(|it| self.admits(exchange, **it)) {
+                let priority = match (kind, exchange.is_write) {
+                    (Kind::Pause, true) if writes <= FIRST_PAUSES => Priority::FirstStop,
+                    (Kind::Pause | Kind::Crash | Kind::LoseReply, true) => Priority::FirstOfKind,
+                    (Kind::Pause | Kind::Crash, false) => Priority::Stop,
+                    _ => Priority::Other,
+                };
+                faults.push((exchange.point, kind, priority));
+            }
+        }
+        for start in (0..schedule.workload.0.len())
+            .filter(|_| is_first)
+            .map(FaultPoint::start)
+        {
+            faults.extend(
+                kinds
+                    .iter()
+                    .filter(|it| start.admits(**it))
+                    .map(|it| (start, *it, Priority::Other)),
+            );
+        }
+        faults
+    }
+
+    /// The writes that a rival can overtake, in the instants that no earlier run had after the same kinds of fault.
+    pub(super) fn yields(&mut self, schedule: &Schedule, record: &Record) -> Vec<Extension> {
+        let count = schedule.faults.len() - schedule.fault_count();
+        // The early ends of a pause are its other orders.
+        if count >= self.options.yields().into()
+            || schedule.faults.iter().any(|it| it.until.is_some())
+        {
+            return Vec::new();
+        }
+        let mut overtaken = Vec::new();
+        if schedule.is_late && schedule.faults.is_empty() {
+            overtaken = self.points(record);
+        }
+        for instant in after_faults(record).chunk_by(|a, b| a.point.at.time == b.point.at.time) {
+            let patterns = instant.iter().map(|it| it.pattern.clone()).collect();
+            let has_rival = |index: &usize| {
+                instant[*index..]
+                    .iter()
+                    .any(|it| it.point.worker != instant[*index].point.worker)
+            };
+            if has_rival(&0) && self.reordered.insert((schedule.kinds(), patterns)) {
+                let races = distinct(instant, 0)
+                    .into_iter()
+                    .filter(has_rival)
+                    .map(|it| instant[it]);
+                overtaken.extend(races.filter(|it| it.is_write));
+            }
+        }
+        let priority = if schedule.fault_count() == 0 {
+            Priority::Yield
+        } else {
+            Priority::Other
+        };
+        overtaken
+            .iter()
+            .map(|it| (it.point, Kind::Yield, priority))
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each word is an exchange, whose first letter is its pattern. A capital is a write.
+    fn positions(words: &str, work_end: Millis) -> Vec<usize> {
+        let exchanges = Vec::from_iter(words.split(' ').map(|word| Exchange {
+            point: FaultPoint::start(0),
+            pattern: word[..1].into(),
+            text: word.into(),
+            words: std::cell::LazyCell::new(Box::new(BTreeSet::new)),
+            is_write: word.starts_with(char::is_uppercase),
+            has_other_connection: false,
+        }));
+        distinct(&Vec::from_iter(&exchanges), work_end)
+    }
+
+    #[test]
+    fn a_repetition_gets_faults_only_after_a_new_predecessor_or_with_new_values() {
+        assert_eq!(positions("p p p p", 1), [0, 1]);
+        assert_eq!(positions("U C I C", 0), [0, 1, 2, 3]);
+        assert_eq!(positions("s U1 C U2 C U3 C", 0), [0, 1, 2, 3]);
+        assert_eq!(positions("s U1 C U2 C U3 C", 1), [0, 1, 2, 3, 4, 5, 6]);
+        assert_eq!(positions("U1 U2 U3 U4 U5 U6 U7 D", 1), [0, 1, 2, 3, 4, 7]);
+    }
+}

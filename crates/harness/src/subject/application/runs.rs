@@ -1,0 +1,120 @@
+//! Runs the set-up command, the copies and the checks in turn, all through the proxy.
+
+use super::checks::refusals;
+use super::driver::{Copies, Timing};
+use super::{ApplicationTest, checks, diagnosis};
+use crate::error::Result;
+use crate::findings::{Example, Failure, Step, Violation};
+use crate::property::{Cause, Property};
+use crate::runner::lane::Lane;
+use crate::runner::record::Record;
+use crate::runner::run::Run;
+use crate::schedule::{Millis, Schedule};
+use crate::server::ending;
+
+/// How a copy that has run alone ended, with its output, for an error message.
+pub(super) fn conduct(lane: &Lane, copy: usize, record: &Record) -> String {
+    let (end, output) = match record.exits.first() {
+        Some(exit) => (ending(exit.status), exit.output.clone()),
+        None => ("kept running".to_owned(), lane.workers[copy].output_tail()),
+    };
+    format!("The copy {end}.{}{output}", refusals(record))
+}
+
+impl ApplicationTest {
+    pub(super) fn timing(&self, end: Option<Millis>) -> Timing {
+        Timing {
+            start: 0,
+            every: Some(self.application.every),
+            pause: self.baseline.pause,
+            recovery: self.baseline.recovery,
+            work: self.baseline.work,
+            end,
+        }
+    }
+
+    /// For a run without faults that is as long as one with a pause.
+    pub(super) fn longest_timing(&self, end: Option<Millis>) -> Timing {
+        Timing {
+            recovery: self.baseline.pause + self.baseline.recovery,
+            ..self.timing(end)
+        }
+    }
+
+    /// Runs the set-up command on empty servers, and then the copies.
+    pub(super) fn run_copies(
+        &self,
+        lane: &mut Lane,
+        schedule: &Schedule,
+        timing: Timing,
+        alone: Option<usize>,
+    ) -> Result<Record> {
+        checks::set_up(self, lane)?;
+        Run::start(Copies::new(self, timing), lane, schedule, alone)?.finish()
+    }
+
+    /// Runs a schedule, up to `end` if there is one, and then the checks.
+    pub(super) fn run_and_check(
+        &self,
+        lane: &mut Lane,
+        schedule: &Schedule,
+        end: Option<Millis>,
+    ) -> Result<(Record, Vec<Violation>)> {
+        let baseline = &self.baseline;
+        let mut record = self.run_copies(lane, schedule, self.timing(end), None)?;
+        let mut violations = Vec::new();
+        // The copies have had no time to recover. The report counts the run as unknown.
+        if record.early_end.is_some() {
+            return Ok((record, violations));
+        }
+        for result in checks::run_all(self, lane, record.now)? {
+            if result.has_passed {
+                result.require_evidence(baseline)?;
+                continue;
+            }
+            let (property, seen) = (Property::Check(result.check), result.seen);
+            violations.push(Violation {
+                property,
+                cause: Cause::Unknown,
+                evidence: Vec::new(),
+                message: format!("expected {}, but saw {seen}", result.check.expected()),
+                steps: diagnosis::busy_steps(&record, baseline),
+            });
+            // An exit code is the same for too little work and too much.
+            let is_untouched = result.check.expect.is_some()
+                && baseline.failing_at_first.get(result.check) == Some(&seen);
+            let (symptom, cause) = diagnosis::cause(&record, baseline, is_untouched);
+            record.failures.insert(
+                property,
+                Failure {
+                    seen,
+                    symptom,
+                    cause,
+                },
+            );
+        }
+        Ok((record, violations))
+    }
+
+    /// Drops the end of a timeline, in which the copies seem idle, if a run that stops before it fails in the same way.
+    pub(super) fn shortened(&self, lane: &mut Lane, example: &Example) -> Result<Example> {
+        let (mut example, violation) = (example.clone(), &example.violation);
+        if let ([.., last], [_, .., end]) = example.steps.split_at(violation.steps) {
+            let (_, early) = self.run_and_check(lane, &example.schedule, Some(last.time))?;
+            if early
+                .iter()
+                .any(|it| (it.property, &it.message) == (violation.property, &violation.message))
+            {
+                let text =
+                    "the run ends; the check sees the same without the steps since the last line"
+                        .to_owned();
+                let end = Step {
+                    text,
+                    ..end.clone()
+                };
+                example.steps.splice(violation.steps.., [end]);
+            }
+        }
+        Ok(example)
+    }
+}

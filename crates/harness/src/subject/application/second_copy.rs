@@ -1,0 +1,125 @@
+//! Makes sure that only the servers keep the copies apart.
+//!
+//! The copies share a machine, so a port or a lock on a file can shut one out, and hide a bug that several machines would
+//! have. Copy A is therefore frozen at each of its requests, with all that it holds on this machine. Each further copy gets
+//! servers of its own, must come to send that request too, and is frozen there in turn.
+
+use super::driver::Copies;
+use super::environment::share_files;
+use super::plan::distinct_exchanges;
+use super::runs::conduct;
+use super::{ApplicationTest, checks};
+use crate::application::{ExpectedRequest, LoneRequest};
+use crate::error::{Error, Result};
+use crate::runner::lane::Lane;
+use crate::runner::pool::Pool;
+use crate::runner::record::{Exchange, Record};
+use crate::runner::run::Run;
+use crate::runner::worker::shortened;
+use crate::schedule::{Millis, Schedule, worker_name};
+
+/// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
+/// names the copy, any of its requests may.
+fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<ExpectedRequest> {
+    let expected = |it: &Exchange| ExpectedRequest {
+        pattern: it.pattern.clone(),
+        text: it.text.clone(),
+        words: &*it.words & &*request.words,
+        due: it.point.at.time + work,
+    };
+    let exchanges = lone.exchanges.iter();
+    let counterparts =
+        match request.most_alike(exchanges.filter(|it| it.pattern == request.pattern)) {
+            Some(most_alike) => vec![most_alike],
+            None => distinct_exchanges(&Vec::from_iter(&lone.exchanges), work),
+        };
+    counterparts.into_iter().map(expected).collect()
+}
+
+/// The distinct requests of A, from a lone run of each copy.
+pub(super) fn lone_requests(records: &[Record], work: Millis) -> Vec<LoneRequest> {
+    let lone_request = |request: &Exchange| LoneRequest {
+        number: request.point.request,
+        is_write: request.is_write,
+        of_others: Vec::from_iter(
+            records[1..]
+                .iter()
+                .map(|it| counterparts(request, it, work)),
+        ),
+    };
+    let requests = distinct_exchanges(&Vec::from_iter(&records[0].exchanges), work).into_iter();
+    requests.map(lone_request).collect()
+}
+
+/// Fails unless all copies can be at each of these requests at once.
+pub(super) fn require(
+    test: &ApplicationTest,
+    pool: &mut Pool<'_>,
+    requests: &[LoneRequest],
+) -> Result<()> {
+    // In one job, because the lanes would compete for the same port or file.
+    pool.map(test, vec![requests.to_vec()], |test, lane, requests| {
+        requests.iter().try_for_each(|request| {
+            lane.with_spares(request.of_others.len(), |lane, spares| {
+                compare(test, lane, spares, request)
+            })
+        })
+    })
+    .map(drop)
+}
+
+fn first_missing<'a>(
+    expected: &'a [ExpectedRequest],
+    record: &Record,
+) -> Option<&'a ExpectedRequest> {
+    expected.iter().find(|request| {
+        let mut sent = record.exchanges.iter();
+        !sent.any(|it| it.pattern == request.pattern && it.words.is_superset(&request.words))
+    })
+}
+
+fn compare(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+    spares: &mut [Lane],
+    request: &LoneRequest,
+) -> Result<()> {
+    let (number, schedule) = (request.number, Schedule::of_copies(1 + spares.len()));
+    let driver = |end| Copies::new(test, test.longest_timing(end));
+    // All come first, because `setup` may remove a lock file.
+    for spare in spares.iter_mut() {
+        checks::set_up(test, spare)?;
+    }
+    checks::set_up(test, lane)?;
+
+    let has_arrived = |it: &Record| it.exchanges.iter().any(|it| it.point.request >= number);
+    let mut frozen =
+        vec![Run::start(driver(None), lane, &schedule, Some(0))?.freeze(&has_arrived)?];
+    if !has_arrived(&frozen[0].record) {
+        return Err(Error::new(format!(
+            "copy A does not repeat itself: alone, it has sent a request #{number} once, but not again\n  \
+             Keep its state in the servers or in $TMPDIR, since the project's files are not reset.\n  {}",
+            conduct(lane, 0, &frozen[0].record)
+        )));
+    }
+    for (copy, (spare, expected)) in (1..).zip(spares.iter_mut().zip(&request.of_others)) {
+        share_files(spare, lane)?;
+        let driver = driver(expected.iter().map(|it| it.due).max());
+        let is_over = |it: &Record| first_missing(expected, it).is_none();
+        let run = Run::start(driver, spare, &schedule, Some(copy))?.freeze(&is_over)?;
+        if let Some(missing) = first_missing(expected, &run.record) {
+            return Err(Error::new(format!(
+                "copy {name} cannot work beside {}: something on this machine stops or changes it\n  \
+                 While A waits at its request #{number}, {name} does not send this, as it does alone, even to servers of its own:\n  | {}\n  \
+                 Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Let the copies share data only through servers.\n  {}",
+                if copy == 1 { "copy A" } else { "the others" },
+                shortened(&missing.text),
+                conduct(spare, copy, &run.record),
+                name = worker_name(copy),
+            )));
+        }
+        frozen.push(run);
+    }
+    let mut lanes = std::iter::once(lane).chain(spares).enumerate();
+    lanes.try_for_each(|(copy, lane)| lane.workers[copy].kill())
+}

@@ -1,0 +1,203 @@
+//! The few schedules with a second waiter: the first waiter leaves, or the two race after a holder's crash.
+//!
+//! Their number is limited, so that they add at most a quarter to the time of a search.
+
+use super::setup::Setup;
+use super::{Workers, contract};
+use crate::error::{Error, Result};
+use crate::findings::{Action, Ambiguity};
+use crate::options::Options;
+use crate::report::rules::Rules;
+use crate::runner::lane::Lane;
+use crate::runner::record::{FaultPoint, Record};
+use crate::runner::trial::{Outcome, Priority, Trial};
+use crate::schedule::{Kind, Schedule, Work, Workload, worker_name};
+
+/// At how many of its last requests behind the holder a waiter leaves. By then the other has queued behind it.
+const WAITING_REQUESTS: usize = 2;
+/// How many of the last requests before a takeover are overtaken: a read, a delete and a write of each waiter.
+const RACING_REQUESTS: usize = 6;
+
+#[derive(Clone)]
+pub(super) struct AddedWorker {
+    /// The workload in which a waiter leaves. The holder should outlast that waiter's lease.
+    leaving: Workload,
+    /// The workload in which a holder crashes, whose work then does not matter.
+    racing: Workload,
+}
+
+impl AddedWorker {
+    pub(super) fn of(options: &Options) -> Option<AddedWorker> {
+        let mut workloads = options.adds_worker().then(|| options.workloads())?;
+        workloads.iter_mut().for_each(|it| it.0.push(Work::Short));
+        let racing = workloads.first()?;
+        let leaving = workloads.iter().find(|it| it.0[0] != Work::Short);
+        Some(AddedWorker {
+            leaving: leaving.unwrap_or(racing).clone(),
+            racing: racing.clone(),
+        })
+    }
+
+    /// Why the command cannot run as the added worker, if it cannot. It may know only the names A and B.
+    pub(super) fn obstacle(&self, workers: &Workers, lane: &mut Lane) -> Result<Option<String>> {
+        let worker = self.racing.0.len() - 1;
+        let record = match self.run_alone(workers, lane, worker) {
+            Err(Error::Failed(message)) => {
+                lane.workers.truncate(worker);
+                lane.listeners.truncate(worker);
+                return Ok(message.lines().next().map(str::to_owned));
+            }
+            result => result?,
+        };
+        let breach = contract::breach(&workers.options, lane, &record, worker).or_else(|| {
+            let (hold, key) = (record.holds.first()?, workers.traits.lock_key.as_ref()?);
+            (hold.is_shared || !hold.keys.contains(key))
+                .then(|| "does not take the same exclusive lock as the others".to_owned())
+        });
+        let name = worker_name(worker);
+        if let Some(breach) = breach {
+            return Ok(Some(format!("worker {name} {breach}")));
+        }
+        let others =
+            (0..worker).map(|it| Ok(lock_requests(&self.run_alone(workers, lane, it)?, it)));
+        let others = others.collect::<Result<Vec<_>>>()?;
+        Ok(
+            same_identity(&lock_requests(&record, worker), &others).map(|it| {
+                format!(
+                    "worker {name} uses the lock under {}'s identity",
+                    worker_name(it)
+                )
+            }),
+        )
+    }
+
+    fn run_alone(&self, workers: &Workers, lane: &mut Lane, worker: usize) -> Result<Record> {
+        let setup = Setup::alone(worker);
+        let workload = Workload(vec![Work::Short; self.racing.0.len()]);
+        workers.run(lane, &Schedule::without_faults(workload), setup)
+    }
+
+    /// The schedules without faults.
+    pub(super) fn roots(&self) -> impl Iterator<Item = Trial> {
+        let racing = Some(&self.racing).filter(|it| **it != self.leaving);
+        std::iter::once(&self.leaving)
+            .chain(racing)
+            .map(|it| Trial {
+                priority: Priority::AddedWorker,
+                ..Trial::of(Schedule::without_faults(it.clone()))
+            })
+    }
+
+    /// What to add to one of its schedules.
+    pub(super) fn further_faults(
+        &self,
+        outcome: &Outcome,
+        options: &Options,
+    ) -> Vec<(FaultPoint, Kind)> {
+        let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
+        let mut further = Vec::new();
+        match schedule.faults[..] {
+            [] => {
+                if schedule.workload == self.leaving {
+                    let points = points_of_first_waiter(record)
+                        .unwrap_or_default()
+                        .into_iter();
+                    further.extend(points.flat_map(|it| [(it, Kind::Crash), (it, Kind::Cancel)]));
+                }
+                if schedule.workload == self.racing {
+                    further.extend(point_of_first_holder(record).map(|it| (it, Kind::Crash)));
+                }
+                further.retain(|(point, kind)| options.tries(*kind) && point.admits(*kind));
+            }
+            [only]
+                if only.kind == Kind::Crash
+                    && record.last_hold(only.worker).is_some()
+                    && options.yields() > 0 =>
+            {
+                let takeover = record.holds.get(options.permits()).map(|it| it.from.time);
+                let races = record.races.iter().rev().filter(|it| {
+                    Some(it.at.time) <= takeover
+                        && record.holds_of(it.worker).all(|hold| it.at < hold.from)
+                });
+                further.extend(races.take(RACING_REQUESTS).map(|it| (*it, Kind::Yield)));
+            }
+            _ => {}
+        }
+        further
+    }
+}
+
+/// Turns what an added worker shows into a warning, unless the workers have the current support file.
+/// The older contract promised their number, and no run can prove that a worker does not rely on it.
+pub(super) fn warn_under_old_contract(outcome: &mut Outcome, rules: Rules<'_>) {
+    if outcome.trial.priority != Priority::AddedWorker || rules.findings.traits.reports_errors {
+        return;
+    }
+    let failure = outcome.examples().into_iter().find_map(|(class, it)| {
+        (rules.fails(&it) && !rules.findings.examples.contains_key(&class))
+            .then_some(it.violation.message)
+    });
+    outcome.violations.clear();
+    let early_end = outcome.record.early_end.take();
+    if let Some(text) = failure.or(early_end.map(|_| "the workers never come to rest".to_owned())) {
+        let example = (outcome.trial.schedule.clone(), text);
+        outcome
+            .observations
+            .ambiguities
+            .insert(Ambiguity::AddedWorker, example);
+    }
+}
+
+/// What a worker has sent to the lock servers, without the answers.
+fn lock_requests(record: &Record, worker: usize) -> Vec<String> {
+    let contacts = record.workers[worker].contacts.iter();
+    contacts
+        .map(|it| &record.steps[it.step - 1])
+        .filter(|it| it.action != Action::Notice)
+        .filter_map(|it| it.text.split(" → ").next().map(str::to_owned))
+        .collect()
+}
+
+/// The only other worker that sends the same requests. If several do, requests show no identity.
+fn same_identity<T: PartialEq>(requests: &T, others: &[T]) -> Option<usize> {
+    let mut equal = (0..others.len()).filter(|it| others[*it] == *requests);
+    equal.next().filter(|_| equal.next().is_none())
+}
+
+fn point_of_first_holder(record: &Record) -> Option<FaultPoint> {
+    let hold = record.holds.first()?;
+    record
+        .points
+        .iter()
+        .copied()
+        .find(|it| it.worker == hold.worker && it.at >= hold.from)
+}
+
+/// Its last requests while the lock is held, and its first afterwards, when it may have used up the only wake-up.
+fn points_of_first_waiter(record: &Record) -> Option<Vec<FaultPoint>> {
+    let drop = record.holds.first()?.until.unwrap_or(record.moment());
+    let start_of_hold = |worker| {
+        record
+            .holds_of(worker)
+            .next()
+            .map_or(record.moment(), |it| it.from)
+    };
+    let workers = record.points.iter().map(|it| it.worker);
+    let waiter = workers
+        .filter(|it| start_of_hold(*it) >= drop)
+        .min_by_key(|it| (start_of_hold(*it), *it))?;
+    let points = record
+        .points
+        .iter()
+        .copied()
+        .filter(|it| it.worker == waiter && it.at < start_of_hold(waiter));
+    let (before, after): (Vec<_>, Vec<_>) = points.partition(|it| it.at < drop);
+    Some(
+        before
+            .into_iter()
+            .rev()
+            .take(WAITING_REQUESTS)
+            .chain(after.into_iter().take(1))
+            .collect(),
+    )
+}

@@ -1,0 +1,317 @@
+//! Runs the workers without faults, to check that they keep their contract and to learn how their lock looks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::contract::{self, FLUSH};
+use super::file_checks::check_reset;
+use super::ledger::shortest_lease;
+use super::setup::Setup;
+use super::{Workers, probes};
+use crate::error::{Error, Result};
+use crate::findings::{Action, Traits};
+use crate::options::Options;
+use crate::runner::lane::Lane;
+use crate::runner::pool::Pool;
+use crate::runner::record::{End, Hold, Moment, Record};
+use crate::schedule::{Kind, Millis, Work};
+use crate::server::codec::text::word;
+
+struct SoloRun {
+    hold: Hold,
+    /// The keys at `hold` that had a session or a term, were gone at the end, or are the only one and have versions.
+    candidates: Vec<Vec<u8>>,
+    key_creations: BTreeMap<Vec<u8>, Moment>,
+    writes: bool,
+    lingers: bool,
+    commands: BTreeSet<Kind>,
+    has_fixed_lease: bool,
+    /// How long after `hold` it first sends a request to a lock server.
+    first_renewal: Option<Millis>,
+    stops_alone: bool,
+    ignores_work: bool,
+    reports_errors: bool,
+    accepts_threads: bool,
+    usual_exchanges: Vec<String>,
+    heartbeats: Vec<String>,
+    setup_requests: usize,
+    server: String,
+}
+
+/// How well a key explains the holds of runs without faults. The least is the best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Fit {
+    /// The holds and takeovers that do not agree with it, under contention.
+    contradictions: usize,
+    /// Whether it ends under a lone holder. A lock that renews has one key that does not.
+    lapses: bool,
+    /// A lock is taken before the keys that it protects. All keys are compared in one run, since runs may differ.
+    created: Option<Moment>,
+    has_overlap: bool,
+    drops_late: bool,
+}
+
+/// Returns the traits, and the version of the lock server.
+pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Traits, String)> {
+    let (options, all) = (&workers.options, 0..workers.options.most_workers());
+    let solos = pool.map(workers, all.clone().collect(), run_alone)?;
+    let candidates = candidates(options, &solos)?;
+    let with_creation = |key: &Vec<u8>| (key.clone(), solos[0].key_creations.get(key).copied());
+    let fits = pool.map(workers, candidates.iter().map(with_creation).collect(), fit)?;
+    // If the workers exclude each other and a key says otherwise, it is something else, such as a queue or a counter.
+    let best = (fits.iter().zip(&candidates))
+        .filter(|(it, _)| it.contradictions == 0 || it.has_overlap || options.lock_key.is_some())
+        .min_by_key(|it| it.0);
+    let lock_key = best.map(|it| it.1.clone());
+    if lock_key.is_none() && options.tries(Kind::DeleteKey) {
+        return Err(Error::new(
+            "no key shows who has the lock, so delete-key has nothing to delete; name one with --lock-key",
+        ));
+    }
+    let session = match lock_key {
+        None => pool.run(workers, probes::session)?,
+        Some(_) => probes::Session::default(),
+    };
+    let stated = options.server.file().and_then(|it| it.ends_with_connection);
+    let ends_with_connection = stated.unwrap_or(session.ends_with_connection);
+    // On a lock that needs only its connection, a request after the first lease is the client's own health check.
+    let mut renewals = solos.iter().filter_map(|it| it.first_renewal);
+    let renews = renewals.any(|it| !ends_with_connection || it <= options.lease);
+    let stops_alone = solos.iter().any(|it| it.stops_alone);
+    let extends_lease = renews
+        && (!stops_alone
+            || pool.map(workers, vec![lock_key.clone()], |workers, lane, key| {
+                probes::extends_lease(workers, lane, key.as_deref())
+            })?[0]);
+    // The judge cannot follow two threads that hold at once.
+    let has_threads = solos[0].accepts_threads && options.permits() == 1;
+    if !has_threads && options.schedule.as_ref().is_some_and(|it| it.has_threads) {
+        return Err(Error::new(
+            "/threads needs one permit, and a worker that serves threads or tasks with its support file",
+        ));
+    }
+    let traits = Traits {
+        ends_with_connection,
+        // A session whose end the probe has not seen may well wait for TCP.
+        outlives_isolation: ends_with_connection && session.timeout.is_none(),
+        session_timeout: session.timeout.filter(|_| ends_with_connection),
+        renews,
+        extends_lease,
+        stops_alone,
+        has_threads,
+        reports_errors: solos.iter().all(|it| it.reports_errors),
+        ignores_work: solos.iter().any(|it| it.ignores_work),
+        usual_exchanges: solos
+            .iter()
+            .flat_map(|it| it.usual_exchanges.clone())
+            .collect(),
+        heartbeats: solos.iter().flat_map(|it| it.heartbeats.clone()).collect(),
+        setup_requests: solos[0].setup_requests,
+        drops_late: best.is_some_and(|it| it.0.drops_late),
+        other_keys: candidates
+            .into_iter()
+            .filter(|it| Some(it) != lock_key.as_ref())
+            .collect(),
+        lock_key,
+        is_semaphore: options.permits() > 1,
+        has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
+        lingers: solos.iter().all(|it| it.lingers),
+        has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
+        commands: solos.iter().flat_map(|it| it.commands.clone()).collect(),
+        writers: all.filter(|it| solos[*it].writes).collect(),
+    };
+    Ok((traits, solos[0].server.clone()))
+}
+
+fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
+    let is_exclusive = options.permits() == 1 && solos.iter().all(|it| !it.hold.is_shared);
+    let Some(name) = &options.lock_key else {
+        let is_common =
+            |key: &&Vec<u8>| is_exclusive && solos.iter().all(|it| it.candidates.contains(key));
+        return Ok(solos[0]
+            .candidates
+            .iter()
+            .filter(is_common)
+            .cloned()
+            .collect());
+    };
+    let (key, keys) = (name.as_bytes().to_vec(), &solos[0].hold.keys);
+    if !is_exclusive {
+        Err(Error::new(
+            "a key has one owner, so a shared lock or a semaphore has none; leave out --lock-key",
+        ))
+    } else if keys.contains(&key) {
+        Ok(vec![key])
+    } else {
+        let names: Vec<_> = keys
+            .iter()
+            .map(|it| format!("`{}`", it.escape_ascii()))
+            .collect();
+        let names = if names.is_empty() {
+            "no key".to_owned()
+        } else {
+            names.join(", ")
+        };
+        Err(Error::new(format!(
+            "--lock-key `{}` does not exist when worker A holds; the servers have {names}",
+            word(&key)
+        )))
+    }
+}
+
+fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<SoloRun> {
+    let setup = Setup::alone(worker);
+    let short = workers.run_without_faults(lane, Work::Short, setup)?;
+    if let Some(breach) = contract::breach(&workers.options, lane, &short, worker) {
+        let hint = short.undecoded.first().map(|server| {
+            format!(
+                ". Some of its traffic is not in the protocol of {server}. TLS is not supported, \
+                 and other servers need --server or --store"
+            )
+        });
+        return Err(lane.workers[worker].error(&(breach + &hint.unwrap_or_default())));
+    }
+    check_reset(workers, lane, &short)?;
+    let hold = short.holds[0].clone();
+    let remaining = lane.nodes.majority_keys();
+    let shows_owner = |key: &[u8]| {
+        lane.nodes[1].keys.get(key).is_some_and(|it| {
+            it.session.is_some() || it.term.is_some() || it.is_versioned && hold.keys.len() == 1
+        })
+    };
+    let mut candidates: Vec<_> = hold
+        .keys
+        .iter()
+        .filter(|it| !remaining.contains(it) || shows_owner(it))
+        .filter(|it| !short.collected_keys.contains(*it))
+        .cloned()
+        .collect();
+    // A leaked lock is never gone, because its worker goes on renewing it.
+    let is_leaking = short.changes.last().is_some_and(|it| {
+        hold.until
+            .is_some_and(|drop| it.at.time > drop.time + workers.options.lease)
+    });
+    if candidates.is_empty() && is_leaking && workers.options.policy.watches_leaked_key() {
+        let expires = |key: &&Vec<u8>| {
+            lane.nodes[1]
+                .keys
+                .get(*key)
+                .is_some_and(|it| it.expires.is_some())
+        };
+        candidates.extend(hold.keys.iter().filter(expires).cloned());
+    }
+
+    let buffered = contract::alone(
+        "printed `hold` only together with `drop`, after its work",
+        &format!("Its output is buffered; {FLUSH}"),
+    );
+    let buffered = lane.workers[worker].error(&buffered);
+    let endless = workers.run_without_faults(lane, Work::Endless, setup)?;
+    if contract::is_buffered(&short, &endless) {
+        return Err(buffered);
+    }
+    check_rounds(workers, lane, worker, &short)?;
+    let is_silent = |hold: &Hold| endless.workers[worker].last_request <= hold.from.time;
+    // Later, a lock that does not renew properly gets refusals.
+    let first_lease = hold.from.time + shortest_lease(workers.options.lease);
+    let usual_steps = endless.steps.iter().filter(|it| it.time <= first_lease);
+    let usual_steps = usual_steps.chain(&short.steps[..hold.until.unwrap_or(hold.from).step]);
+    let since_hold = |at: &Moment| {
+        let hold = endless.holds.iter().find(|it| it.includes(*at))?;
+        Some(at.time - hold.from.time)
+            .filter(|it| *it > 0 && endless.steps[at.step - 1].action != Action::Notice)
+    };
+    let length = |hold: &Hold| Some(hold.until?.time - hold.from.time);
+    let longest = endless.holds.first().and_then(length);
+    let contacts = || endless.workers[worker].contacts.iter();
+    Ok(SoloRun {
+        first_renewal: contacts().find_map(since_hold),
+        heartbeats: contacts()
+            .filter(|it| since_hold(it).is_some())
+            .filter_map(|it| endless.steps[it.step - 1].pattern.clone())
+            .collect(),
+        stops_alone: longest.is_some(),
+        ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
+        reports_errors: short.workers[worker].reports_errors,
+        accepts_threads: short.workers[worker].accepts_threads,
+        usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
+        setup_requests: setup_requests(&short, &hold),
+        hold,
+        candidates,
+        key_creations: short.key_creations,
+        writes: !short.writes.is_empty() || short.workers[worker].has_sent_write,
+        commands: short.workers[worker].commands.clone(),
+        lingers: short.workers[worker].exit.is_none(),
+        has_fixed_lease: endless
+            .holds
+            .iter()
+            .any(|it| it.until.is_none() && is_silent(it)),
+        server: lane.nodes[1].version(),
+    })
+}
+
+/// The number of requests before the first that changes a key, or else before the last of the acquisition.
+fn setup_requests(record: &Record, hold: &Hold) -> usize {
+    let change = record.changes.first().map_or(hold.from, |it| it.at);
+    let steps = record.steps[..change.min(hold.from).step].iter();
+    let requests = steps.filter(|it| matches!(it.action, Action::Call | Action::Request));
+    requests.count().saturating_sub(1)
+}
+
+/// A worker that does exactly the same with several rounds as with one does not know of them.
+fn check_rounds(
+    workers: &Workers,
+    lane: &mut Lane,
+    worker: usize,
+    one_round: &Record,
+) -> Result<()> {
+    let rounds = workers.options.rounds();
+    if one_round.holds.len() >= rounds {
+        return Ok(());
+    }
+    let setup = Setup {
+        alone: Some(worker),
+        rounds,
+        lingers: true,
+        ..Setup::ONE_ROUND
+    };
+    let record = workers.run_without_faults(lane, Work::Short, setup)?;
+    if record.digest() != one_round.digest() || record.is_waiting(worker, rounds) {
+        return Ok(());
+    }
+    let advice = "With --rounds, it must take the lock FENCEPOST_ROUNDS times";
+    Err(lane.workers[worker].error(&contract::alone("did not start another round", advice)))
+}
+
+fn fit(
+    workers: &Workers,
+    lane: &mut Lane,
+    (key, created): &(Vec<u8>, Option<Moment>),
+) -> Result<Fit> {
+    let setup = Setup {
+        lock_key: Some(key),
+        ..Setup::ONE_ROUND
+    };
+    let alone = Some(0);
+    let endless = workers.run_without_faults(lane, Work::Endless, Setup { alone, ..setup })?;
+    let record = workers.run_without_faults(lane, Work::Short, setup)?;
+    let end_under = |record: &Record, hold: &Hold| {
+        let end = record
+            .end_of_grant(hold)
+            .filter(|end| hold.until.is_none_or(|it| end.0 < it));
+        end.map(|it| it.1)
+    };
+    let holds = || record.holds.iter();
+    let contradicts = |it: &&Hold| {
+        it.grant.is_none() || matches!(end_under(&record, it), Some(End::Expired | End::Replaced))
+    };
+    Ok(Fit {
+        contradictions: holds().filter(contradicts).count(),
+        lapses: endless
+            .holds
+            .iter()
+            .any(|it| end_under(&endless, it).is_some()),
+        created: *created,
+        has_overlap: holds().any(|new| holds().filter(|it| it.includes(new.from)).count() > 1),
+        drops_late: holds().any(|it| end_under(&record, it) == Some(End::Released)),
+    })
+}

@@ -1,0 +1,126 @@
+//! Checks that a worker that ran alone has kept its contract. One that has not would test nothing.
+
+use crate::findings::Action;
+use crate::options::Options;
+use crate::runner::lane::Lane;
+use crate::runner::record::Record;
+use crate::schedule::worker_name;
+use crate::server::codec::DATA_KEY;
+use crate::server::codec::text::word;
+use crate::server::ending;
+use crate::server::node::STORE;
+
+pub(super) const FLUSH: &str = "flush standard output after each line";
+
+/// What the worker did wrong in a run with short work.
+pub(super) fn breach(
+    options: &Options,
+    lane: &Lane,
+    record: &Record,
+    worker: usize,
+) -> Option<String> {
+    let conduct = &record.workers[worker];
+    let missing = match conduct.exit {
+        Some((_, status)) if !status.success() => return Some(alone(&ending(status), "")),
+        _ if record.holds.is_empty() => "hold",
+        _ if !conduct.has_dropped => "drop",
+        _ => return misplaced_data(options, lane, record, worker),
+    };
+    let output = lane.workers[worker].output();
+    let is_mentioned = output
+        .split(|it: char| !it.is_alphabetic())
+        .any(|it| it.eq_ignore_ascii_case(missing));
+    let advice = if output
+        .lines()
+        .any(|it| it.split_whitespace().next() == Some(missing))
+    {
+        format!("`{missing}` must be alone on a line of standard output, not of standard error")
+    } else if is_mentioned {
+        format!("`{missing}` must be alone on a line of standard output, without a prefix")
+    } else if record
+        .steps
+        .iter()
+        .rfind(|it| it.server.is_some())
+        .is_some_and(|it| it.action == Action::Request)
+    {
+        "Its last request got no answer, so check that the server works".to_owned()
+    } else if conduct.exit.is_none() {
+        format!("If its output is buffered, {FLUSH}")
+    } else {
+        String::new()
+    };
+    let what = match conduct.exit {
+        Some(_) => format!("exited without printing `{missing}`"),
+        None => format!(
+            "did not print `{missing}` within {} leases of virtual time",
+            options.horizon
+        ),
+    };
+    Some(alone(&what, &advice))
+}
+
+pub(super) fn alone(what: &str, advice: &str) -> String {
+    let separator = if advice.is_empty() { "" } else { ". " };
+    format!("{what}, when it ran alone and without faults{separator}{advice}")
+}
+
+/// Whether `hold` came only together with `drop`, after the work. `endless` is the same run with endless work.
+pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
+    let hold = &short.holds[0];
+    let is_together = hold
+        .until
+        .is_some_and(|it| it.time == hold.from.time && it.step == hold.from.step + 1);
+    let follows_sleep = endless
+        .holds
+        .first()
+        .is_none_or(|it| it.from.time != hold.from.time);
+    let follows_write = short.writes.iter().any(|it| it.hold.is_none());
+    let last_contact = short.workers[hold.worker].contacts.last();
+    let follows_release =
+        last_contact.is_some_and(|it| *it < hold.from && short.last_deletion == Some(*it));
+    is_together && (follows_sleep || follows_write || follows_release)
+}
+
+/// Whether a request to the store looks like that of a lone worker which appends its name to the data.
+pub(super) fn is_first_write(request: &str, worker: usize) -> bool {
+    let words = || request.split(|it: char| !it.is_alphanumeric() && it != '_' && it != '-');
+    words().any(|it| it.as_bytes() == DATA_KEY) && words().any(|it| it == worker_name(worker))
+}
+
+fn misplaced_data(
+    options: &Options,
+    lane: &Lane,
+    record: &Record,
+    worker: usize,
+) -> Option<String> {
+    let name = worker_name(worker);
+    let trimmed = |value: &[u8]| {
+        String::from_utf8_lossy(value)
+            .trim_matches([' ', ',', ';', '\n'])
+            .to_owned()
+    };
+    if !record.writes.is_empty() || lane.nodes[STORE].keys.contains_key(DATA_KEY) {
+        let what = format!("did not just append its name, {name}, to the string or list `data`");
+        return (trimmed(&record.data) != name).then(|| alone(&what, ""));
+    }
+    lane.nodes.hosts().find_map(|node| {
+        let (key, _) = lane.nodes[node].keys.iter().find(|(key, it)| {
+            let signs = [
+                key.ends_with(DATA_KEY),
+                trimmed(&it.value).ends_with(name),
+                node == STORE,
+            ];
+            signs.into_iter().filter(|it| *it).count() >= 2
+        })?;
+        let place = if node == STORE {
+            "the store"
+        } else {
+            "a lock server"
+        };
+        let advice = format!(
+            "The data must be {} at FENCEPOST_DATA_PORT",
+            options.store.place()
+        );
+        Some(alone(&format!("wrote `{}` on {place}", word(key)), &advice))
+    })
+}

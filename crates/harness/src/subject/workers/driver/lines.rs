@@ -1,0 +1,162 @@
+//! Reads the lines by which a worker or its support file speaks to the test. Other output is ignored.
+
+use super::{LINGER, Rounds};
+use crate::error::Result;
+use crate::findings::Action;
+use crate::runner::record::{ErrorKind, Hold, ReportedError};
+use crate::runner::run::{Driver, Run};
+use crate::runner::worker::shortened;
+use crate::schedule::{Fault, Kind, Millis, Trigger, Work, named};
+use crate::server::node::STORE;
+use crate::subject::workers::setup::Silence;
+
+/// Precedes each line of a worker's second thread.
+const SECOND: &str = "fencepost second ";
+
+fn labelled(text: &str, is_second: bool) -> String {
+    if is_second {
+        format!("{text} (second thread)")
+    } else {
+        text.to_owned()
+    }
+}
+
+impl Run<'_, Rounds<'_>> {
+    /// Takes in the lines and the end of a worker.
+    pub(super) fn observe_contract(&mut self, worker: usize) -> Result<()> {
+        for line in self.lane.workers[worker].take_lines() {
+            self.read_line(worker, &line)?;
+        }
+        let process = &self.lane.workers[worker];
+        if let (Some(status), None) = (process.status, self.record.workers[worker].exit) {
+            let cause = process
+                .last_error()
+                .filter(|_| status.code().is_some_and(|it| it != 0));
+            let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
+            self.record
+                .mark(worker, Action::Drop, crate::server::ending(status) + &cause);
+            self.record.digest_fact((worker, status.code()));
+            self.record.workers[worker].exit = Some((self.record.moment(), status));
+            for is_second in [false, true] {
+                self.driver
+                    .ledger
+                    .observe_drop(worker, is_second, &mut self.record);
+            }
+        }
+        let lingers = process
+            .last_timer
+            .is_some_and(|it| it.deadline.abs_diff(self.record.now + LINGER) <= 1);
+        if lingers && self.record.is_waiting(worker, self.driver.setup.rounds) {
+            self.record.note(Some(worker), "gives up");
+            self.record.workers[worker].lingers_since = Some(self.record.moment());
+            self.record.workers[worker].has_given_up = true;
+        }
+        Ok(())
+    }
+
+    fn read_line(&mut self, worker: usize, line: &str) -> Result<()> {
+        let (line, is_second) = line
+            .strip_prefix(SECOND)
+            .map_or((line, false), |it| (it, true));
+        let conduct = &mut self.record.workers[worker];
+        let mut hold = Hold {
+            worker,
+            is_second,
+            ..Hold::default()
+        };
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            ["hold"] => self.read_hold(line, hold),
+            ["hold", word] => {
+                (hold.is_shared, hold.token) = (word == "shared", word.parse().ok());
+                if !hold.is_shared && hold.token.is_none() {
+                    let problem = "printed `hold` with a token that is not a whole number";
+                    return Err(self.lane.workers[worker].error(problem));
+                }
+                self.read_hold(line, hold);
+            }
+            ["drop"] => self.read_drop(worker, is_second),
+            ["accept", "cancel"] => {
+                conduct.commands.insert(Kind::Cancel);
+                conduct.is_cancellable = true;
+            }
+            ["accept", "shutdown"] => {
+                conduct.commands.insert(Kind::Shutdown);
+            }
+            ["accept", "threads"] => conduct.accepts_threads = true,
+            ["fencepost", "reports", "errors"] => conduct.reports_errors = true,
+            ["fencepost", "error", kind, ref text @ ..] => {
+                if let Ok(kind) = named(kind, "a kind of error") {
+                    self.read_error(worker, is_second, kind, shortened(&text.join(" ")));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn read_hold(&mut self, line: &str, mut hold: Hold) {
+        let worker = hold.worker;
+        self.record.workers[worker].is_cancellable = false;
+        self.record
+            .mark(worker, Action::Hold, labelled(line.trim(), hold.is_second));
+        if !self.record.is_holding(worker)
+            && self.record.holds_left(worker, self.driver.setup.rounds) > 0
+        {
+            self.extend_horizon(match self.schedule.workload.0[worker] {
+                Work::Endless => 0,
+                work => work.duration(self.driver.options.lease),
+            });
+        }
+        self.silence(worker, Silence::AtHold(self.record.holds.len()));
+        hold.keys = self.lane.nodes.majority_keys();
+        self.driver.ledger.observe_hold(hold, &mut self.record);
+        self.trigger(Trigger::Hold, worker);
+    }
+
+    fn read_drop(&mut self, worker: usize, is_second: bool) {
+        let hold = self.record.open_hold(worker, is_second);
+        self.record
+            .mark(worker, Action::Drop, labelled("drop", is_second));
+        self.record.workers[worker].has_dropped = true;
+        self.record.workers[worker].has_given_up =
+            self.record.last_hold(worker).is_none() && self.driver.setup.rounds == 1;
+        self.driver
+            .ledger
+            .observe_drop(worker, is_second, &mut self.record);
+        if let Some(hold) = hold {
+            self.trigger(Trigger::Drop, worker);
+            self.silence(worker, Silence::AtDrop(hold));
+            if self.record.is_waiting(worker, self.driver.setup.rounds) {
+                self.extend_horizon(0);
+            }
+        }
+    }
+
+    fn read_error(&mut self, worker: usize, is_second: bool, kind: ErrorKind, text: String) {
+        // A waiter that polls would fill the timeline.
+        let last = self.record.workers[worker].errors.last();
+        if kind == ErrorKind::Release || last.is_none_or(|it| it.kind != kind) {
+            self.record
+                .note(Some(worker), labelled(&format!("error: {text}"), is_second));
+            let at = self.record.moment();
+            self.record.workers[worker].errors.push(ReportedError {
+                kind,
+                is_second,
+                text,
+                at,
+            });
+        }
+    }
+
+    /// Isolates the worker, if the setup asks for that here.
+    fn silence(&mut self, worker: usize, place: Silence) {
+        if self.driver.setup.silence == Some(place) {
+            let fault = Fault::new(worker, 0, Kind::Isolate);
+            self.record.apply(fault, STORE, Millis::MAX);
+            let lease = self.driver.options.lease;
+            let impact = self.driver.impact(fault.kind, STORE, lease);
+            self.faults.begin(fault, 0, impact, &self.record);
+            self.extend_horizon(0);
+        }
+    }
+}

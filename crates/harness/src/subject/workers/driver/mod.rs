@@ -1,0 +1,294 @@
+//! Runs workers through their rounds, and keeps the ledger of their grants and writes.
+
+mod lines;
+mod observe;
+mod points;
+
+use std::collections::HashMap;
+use std::ffi::OsString;
+
+use fencepost_audit::Op;
+use fencepost_clock::Mechanism;
+
+use super::Workers;
+use super::contract::is_first_write;
+use super::ledger::Ledger;
+use super::setup::{BURST, Setup};
+use crate::error::Result;
+use crate::findings::EarlyEnd;
+use crate::ignored_requests::IgnoredRequests;
+use crate::options::Options;
+use crate::runner::faults::Impact;
+use crate::runner::lane::{Lane, SECOND};
+use crate::runner::proxy::{Connection, Request};
+use crate::runner::record::{Origin, Record};
+use crate::runner::run::{Driver, Run};
+use crate::runner::worker::FORK_SERVER;
+use crate::runner::worker::program::Program;
+use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, worker_name};
+use crate::server::node::{PRIMARY, STORE};
+use crate::server_file::ServerFile;
+
+/// How long a worker lives on after its last round: longer than any run, and within the limit of Node's timeouts.
+const LINGER: Millis = 1_000_000_000;
+const PORT_ADVICE: &str = "A worker may connect only to 127.0.0.1, at the ports in FENCEPOST_PORTS and FENCEPOST_DATA_PORT.";
+
+struct Rounds<'a> {
+    options: &'a Options,
+    ignored: &'a IgnoredRequests,
+    setup: Setup<'a>,
+    ledger: Ledger,
+    /// The worker whose request the server with the data has received last.
+    store_user: usize,
+    /// Each worker's latest hold when it sent its last such request.
+    store_holds: [Option<usize>; MOST_WORKERS],
+    situations: HashMap<String, usize>,
+}
+
+impl Workers {
+    /// Runs a schedule on empty servers.
+    pub(super) fn run(
+        &self,
+        lane: &mut Lane,
+        schedule: &Schedule,
+        setup: Setup<'_>,
+    ) -> Result<Record> {
+        let (options, lease) = (&self.options, self.options.lease);
+        lane.provide_workers(schedule.workload.0.len(), |lane, it| self.program(lane, it))?;
+        let leases = if setup.is_checking_reset { 0 } else { 2 };
+        lane.reset(leases * lease, SECOND, None)?;
+        let driver = Rounds {
+            options,
+            ignored: &self.ignored,
+            setup,
+            ledger: Ledger::new(setup.lock_key.map(Vec::from), options.nodes.into(), lease),
+            store_user: 0,
+            store_holds: Default::default(),
+            situations: HashMap::new(),
+        };
+        Run::start(driver, lane, schedule, setup.alone)?.finish()
+    }
+
+    pub(super) fn run_without_faults(
+        &self,
+        lane: &mut Lane,
+        work: Work,
+        setup: Setup<'_>,
+    ) -> Result<Record> {
+        let workload = Workload(vec![work; self.options.most_workers()]);
+        self.run(lane, &Schedule::without_faults(workload), setup)
+    }
+
+    /// With short work.
+    pub(super) fn run_with_fault(
+        &self,
+        lane: &mut Lane,
+        worker: usize,
+        request: u32,
+        kind: Kind,
+    ) -> Result<Record> {
+        let workload = Workload(vec![Work::Short; self.options.most_workers()]);
+        let mut schedule = Schedule::without_faults(workload);
+        schedule.faults.push(Fault::new(worker, request, kind));
+        self.run(lane, &schedule, Setup::ONE_ROUND)
+    }
+
+    fn program(&self, lane: &Lane, worker: usize) -> Result<Program> {
+        let (options, directory) = (&self.options, lane.directory.path());
+        let (name, ports) = (worker_name(worker), lane.ports(worker)?);
+        let mut words = Vec::from_iter(options.command.iter().map(OsString::from));
+        if let Some(script) = options.script_position().filter(|_| options.fork) {
+            words.insert(script, directory.join(FORK_SERVER).into());
+        }
+        Ok(Program {
+            title: format!("worker {name}"),
+            id: name,
+            seed: options.seed,
+            words,
+            directory: None,
+            environment: lane.nodes.client_settings(&ports, directory)?,
+            mechanism: Mechanism::for_command(&options.command)?,
+            is_forked: options.fork,
+            ports,
+            port_advice: PORT_ADVICE,
+        })
+    }
+}
+
+impl Driver for Rounds<'_> {
+    const BURST: usize = BURST;
+
+    fn start(run: &mut Run<'_, Self>) -> Result<()> {
+        let workers = run.workers.clone();
+        for &worker in &workers {
+            Self::start_worker(run, worker)?;
+        }
+        workers.iter().try_for_each(|it| run.observe_worker(*it))
+    }
+
+    fn start_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()> {
+        let (options, lease) = (run.driver.options, run.driver.options.lease);
+        let work = run.schedule.workload.0[worker].duration(lease);
+        let rest = run.schedule.rest_of(worker, lease);
+        let second = run.schedule.second_thread_of(worker, lease);
+        run.record.workers[worker].has_second_thread = second.is_some();
+        let second = second.map(|it| it.to_string()).unwrap_or_default();
+        let ports = Vec::from_iter(run.lane.ports(worker)?.iter().map(u16::to_string));
+        let commands = run.lane.workers[worker].commands.path.display().to_string();
+        run.lane.workers[worker].start(vec![
+            ("FENCEPOST_NAME", worker_name(worker).to_owned()),
+            ("FENCEPOST_PORTS", ports[PRIMARY..].join(",")),
+            ("FENCEPOST_DATA_PORT", ports[STORE].clone()),
+            ("FENCEPOST_COMMANDS", commands),
+            ("FENCEPOST_LEASE_MS", lease.to_string()),
+            ("FENCEPOST_SECOND_THREAD_MS", second),
+            ("FENCEPOST_WORK_MS", work.to_string()),
+            ("FENCEPOST_ROUNDS", run.driver.setup.rounds.to_string()),
+            ("FENCEPOST_REST_MS", rest.to_string()),
+            ("FENCEPOST_LINGER_MS", LINGER.to_string()),
+            ("FENCEPOST_PERMITS", options.permits().to_string()),
+        ])?;
+        // Workers start side by side, unless that would mix up their connections.
+        if options.server.file().is_some_and(|it| it.has_shared_port) {
+            run.observe_worker(worker)?;
+        }
+        Ok(())
+    }
+
+    fn ignored(&self, _: &ServerFile) -> IgnoredRequests {
+        self.ignored.clone()
+    }
+
+    fn describe(request: &Request) -> String {
+        request.text()
+    }
+
+    /// The next `hold` does.
+    fn ends_lag(_: usize, _: &Request) -> bool {
+        false
+    }
+
+    fn execute(run: &mut Run<'_, Self>, index: usize, request: Request) -> Result<()> {
+        let Connection { worker, node, .. } = run.connections[index];
+        let key = run.driver.ledger.key_to_watch(worker, &run.record);
+        let is_watched = key.is_some() && node != STORE;
+        if let Some(key) = key.filter(|_| is_watched) {
+            run.lane.nodes[node].service.watch(key)?;
+        }
+        let sent = run.send(index, &request)?;
+        let is_late_write = is_watched && run.lane.nodes[node].service.unwatch()?;
+        let reply = run.receive(index, &request, sent)?;
+        // If the client sends the request again, that one gets the faults.
+        if let (Some(point), false) = (run.fault_point(index, &request), reply.asks_to_resend) {
+            run.offer(point, &request.pattern_with(node, &reply));
+        }
+        run.add_step(index, &request, &reply);
+        if node == STORE {
+            run.record.workers[worker].has_sent_write |= is_first_write(&request.text(), worker);
+        } else if run.record.holds.is_empty() {
+            run.record.acquisition.clone_from(&request.bytes);
+            if let (Some(number), true) = (request.number, request.is_loose_match) {
+                let candidate = (number, request.bytes.clone());
+                run.record.loose_acquisitions.push(candidate);
+            }
+        }
+        if is_late_write {
+            let (ledger, keys) = (&mut run.driver.ledger, &run.lane.nodes[node].keys);
+            ledger.observe_late_write(node - PRIMARY, keys, worker, &mut run.record);
+        }
+        if run.lane.nodes.has_data(node) {
+            run.observe_store_request(worker, node, &request, &reply)?;
+        }
+        Ok(())
+    }
+
+    fn impact(&self, kind: Kind, node: usize, lease: Millis) -> Impact {
+        Impact {
+            node,
+            duration: kind.duration(lease),
+            is_total: true,
+        }
+    }
+
+    fn inject(run: &mut Run<'_, Self>, Fault { worker, kind, .. }: Fault) -> Result<()> {
+        if kind.is_command() {
+            run.record.workers[worker].is_cancellable = false;
+            run.lane.workers[worker].commands.send(kind)?;
+            run.observe_worker(worker)?;
+        } else if let (Kind::DeleteKey, Some(name)) = (kind, run.driver.setup.lock_key) {
+            for node in PRIMARY..run.lane.nodes.len() {
+                let server = &mut run.lane.nodes[node];
+                if server.keys.contains_key(name) {
+                    server.unblock_in_order(|it| it.service.delete(name, &it.keys[name]))?;
+                    run.observe_node(node, Origin::ServerFault)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn observe_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()> {
+        run.observe_contract(worker)
+    }
+
+    fn observe_server(run: &mut Run<'_, Self>, host: usize, origin: Origin) -> Result<()> {
+        let connections = run.connections.iter();
+        for connection in connections.filter(|it| run.lane.nodes.host(it.node) == host) {
+            for &session in connection.codec.sessions() {
+                run.driver
+                    .ledger
+                    .sessions
+                    .insert(session, connection.worker);
+            }
+        }
+        // A write may have waited for another transaction.
+        if run.lane.nodes.has_data(host) {
+            run.observe_writes()?;
+        }
+        if host != STORE {
+            let (ledger, keys) = (&mut run.driver.ledger, &run.lane.nodes[host].keys);
+            ledger.observe_lock(host - PRIMARY, keys, origin, &mut run.record);
+        }
+        Ok(())
+    }
+
+    fn end_instant(run: &mut Run<'_, Self>) -> Millis {
+        run.count_connections();
+        let (record, setup) = (&run.record, run.driver.setup);
+        let is_in_flight = |it: &Connection| !it.requests.is_empty() && !run.faults.blocks(it);
+        if setup.is_checking_reset && !record.holds.is_empty()
+            || !run.is_anyone_running() && !run.connections.iter().any(is_in_flight)
+        {
+            return record.now;
+        }
+        // Once all have had their turn, only a late write or a grant that is left can matter.
+        let is_served =
+            |&it: &usize| !record.is_holding(it) && record.holds_left(it, setup.rounds) == 0;
+        let is_settled = setup.lingers
+            && run.workers.iter().all(is_served)
+            && run.faults.next_end().is_none()
+            && record.grants.iter().all(|it| it.end.is_some());
+        match is_settled {
+            true => run.horizon.min(record.now + run.driver.options.lease),
+            false => run.horizon,
+        }
+    }
+
+    fn finish(run: &mut Run<'_, Self>) -> Result<()> {
+        if run.is_anyone_running() {
+            run.record.note(None, "the run ends");
+        }
+        for &worker in &run.workers {
+            if run.record.is_holding(worker) {
+                run.record.event(Op::Drop, worker);
+            }
+        }
+        if run.record.early_end == Some(EarlyEnd::BusyWait) {
+            return Ok(());
+        }
+        for &worker in &run.workers {
+            run.record.workers[worker].logged_error = run.lane.workers[worker].logged_error();
+        }
+        run.find_lingering_workers()
+    }
+}

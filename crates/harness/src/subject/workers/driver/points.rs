@@ -1,0 +1,89 @@
+//! Records the requests at which further faults and other orders can be tried.
+
+use super::Rounds;
+use crate::runner::record::FaultPoint;
+use crate::runner::run::Run;
+use crate::server::node::STORE;
+
+/// How often a holder's repeated request, such as a renewal, gets faults. A waiter's poll gets them once.
+const HOLDER_REPEATS: usize = 2;
+
+impl Run<'_, Rounds<'_>> {
+    /// Records a place for a further fault or another order, unless an earlier one was much the same or no rival is left.
+    pub(super) fn offer(&mut self, point: FaultPoint, pattern: &str) {
+        let (record, worker) = (&self.record, point.worker);
+        let has_held = |it: usize| record.last_hold(it).is_some();
+        let has_rival = self
+            .workers
+            .iter()
+            .any(|it| *it != worker && self.is_contending(*it));
+        let is_last_use = !has_rival && record.holds_left(worker, self.driver.setup.rounds) == 0;
+        let is_after_faults = record.applied.len() == self.schedule.faults.len()
+            && record
+                .applied
+                .iter()
+                .all(|it| (it.fault.worker, it.fault.request) != (worker, point.request));
+        // Nothing shows which thread has sent any other request than a release.
+        let is_attributable =
+            !self.schedule.has_threads || worker == 0 && record.is_releasing(worker);
+        if !is_after_faults
+            || !is_attributable
+            || record.workers[worker].exit.is_some()
+            || is_last_use
+            || !self.schedule.has_default_times()
+        {
+            return;
+        }
+        let state = |&it: &usize| {
+            (
+                record.is_holding(it),
+                has_held(it),
+                self.is_contending(it),
+                self.faults.is_paused(it),
+            )
+        };
+        let states: Vec<_> = self.workers.iter().map(state).collect();
+        let situation = format!(
+            "{:?}",
+            (worker, pattern, self.driver.ledger.stage(), states)
+        );
+        let repeats = if record.is_holding(worker) {
+            HOLDER_REPEATS
+        } else {
+            1
+        };
+        if point.node != STORE
+            && self.can_be_overtaken(worker)
+            && self.count(format!("race {situation}")) == 1
+        {
+            self.record.races.push(point);
+        }
+        if self.count(situation) <= repeats {
+            self.record.points.push(point);
+        }
+    }
+
+    /// Whether a worker holds, or will ask for the lock.
+    fn is_contending(&self, worker: usize) -> bool {
+        self.record.is_holding(worker) || self.record.is_waiting(worker, self.driver.setup.rounds)
+    }
+
+    /// How often a situation has occurred, this time included.
+    fn count(&mut self, situation: String) -> usize {
+        let entry = self.driver.situations.entry(situation);
+        *entry.and_modify(|it| *it += 1).or_insert(1)
+    }
+
+    /// Whether another worker has a request waiting, or wakes in this instant.
+    fn can_be_overtaken(&self, worker: usize) -> bool {
+        let wakes = |it: usize| {
+            self.lane.workers[it]
+                .next_timer
+                .is_some_and(|it| it.deadline <= self.record.now)
+        };
+        self.connections
+            .iter()
+            .any(|it| it.worker != worker && !it.requests.is_empty())
+            || self.workers.iter().any(|it| *it != worker && wakes(*it))
+    }
+}

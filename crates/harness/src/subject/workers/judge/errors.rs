@@ -1,0 +1,184 @@
+//! The exceptions that a worker reports, and its death.
+
+use std::collections::BTreeSet;
+
+use super::{Judge, Violation, defect, thread_name};
+use crate::defect::Defect;
+use crate::findings::Ambiguity;
+use crate::property::Property;
+use crate::runner::record::{Applied, End, ErrorKind, Hold, Moment, ReportedError};
+use crate::schedule::{Kind, worker_name};
+use crate::server::ending;
+use crate::server::node::STORE;
+
+impl Judge<'_> {
+    /// A worker gets the lock and releases it without an error, unless a fault or the end of its lease explains one.
+    pub(super) fn unexpected_errors(&self, worker: usize) -> impl Iterator<Item = Violation> {
+        let errors = self.record.workers[worker].errors.iter().cloned();
+        errors.chain(self.death(worker)).filter_map(move |error| {
+            let (name, stage) = match error.kind {
+                ErrorKind::Acquire if self.is_fault_free() => (Defect::AcquireError, "acquisition"),
+                ErrorKind::Release if self.should_have_released(worker, &error) => {
+                    (Defect::ReleaseError, "release")
+                }
+                _ => return None,
+            };
+            let message = format!(
+                "the {stage} by {} fails: {}",
+                thread_name(worker, error.is_second),
+                error.text
+            );
+            Some(Violation::of_library(
+                Property::UnexpectedError,
+                [defect(name, worker, error.at)],
+                message,
+                error.at,
+            ))
+        })
+    }
+
+    /// Its end without a fault, unless `worker-failure` reports it. Without a support file, a worker may exit to give up.
+    pub(super) fn death(&self, worker: usize) -> Option<ReportedError> {
+        let conduct = &self.record.workers[worker];
+        let (at, status) = conduct
+            .exit
+            .filter(|(_, status)| conduct.reports_errors || status.code().is_none())?;
+        let kind = match self.record.has_round_left(worker, self.settings.rounds) {
+            true => ErrorKind::Acquire,
+            false if status.success() && self.has_sent_release(worker) => return None,
+            false => ErrorKind::Release,
+        };
+        (self.is_fault_free() && self.worker_failure(worker).is_none()).then(|| ReportedError {
+            kind,
+            is_second: false,
+            text: format!("it {}", ending(status)),
+            at,
+        })
+    }
+
+    /// Whether a request follows its last hold. Other rules judge whether that works.
+    fn has_sent_release(&self, worker: usize) -> bool {
+        self.record
+            .holds_of(worker)
+            .next_back()
+            .is_some_and(|hold| {
+                self.contacts(worker, self.end(hold), self.record.moment())
+                    .any(|it| self.may_concern_lock(it))
+            })
+    }
+
+    /// Whether the error follows a hold that has done its work and still had the lock.
+    fn should_have_released(&self, worker: usize, error: &ReportedError) -> bool {
+        let holds = &self.record.holds;
+        let Some(index) = holds.iter().rposition(|it| {
+            (it.worker, it.is_second) == (worker, error.is_second) && it.from < error.at
+        }) else {
+            return false;
+        };
+        let (hold, end) = (&holds[index], self.end(&holds[index]));
+        let is_done = !self.is_cut_short(index)
+            && (self.has_written(index) || !self.traits.writers.contains(&worker));
+        let has_lock = (self.traits.extends_lease
+            || self.length(hold) < self.settings.fresh_lease())
+            && !self.is_stale(hold, end)
+            && !self.is_overlapped(hold);
+        let is_local =
+            error.at.time == end.time && self.contacts(worker, end, error.at).next().is_none();
+        let mut faults = self.record.applied.iter();
+        is_done
+            && has_lock
+            && (self.is_fault_free()
+                || is_local && faults.all(|it| self.delays_other_thread(it, hold)))
+    }
+
+    /// Whether a fault has delayed a reply for which this holder did not wait, until some time during its hold.
+    fn delays_other_thread(&self, applied: &Applied, hold: &Hold) -> bool {
+        applied.fault.kind == Kind::DelayReply
+            && applied.from < hold.from
+            && applied.until < self.end(hold).time
+            && (hold.from.time < applied.until || self.schedule.has_threads)
+    }
+
+    /// An error without a fault that may only mean that the lock is taken, or that a fixed lease has ended.
+    pub(super) fn ambiguous_error(&self, worker: usize) -> Option<(Ambiguity, String)> {
+        let conduct = self
+            .is_fault_free()
+            .then_some(&self.record.workers[worker])?;
+        let name = worker_name(worker);
+        Some(if conduct.reports_errors {
+            let error = conduct
+                .errors
+                .iter()
+                .find(|it| it.kind == ErrorKind::Undeclared)?;
+            (
+                Ambiguity::UndeclaredError,
+                format!("{name}'s acquisition fails with `{}`", error.text),
+            )
+        } else {
+            (
+                Ambiguity::UnreportedError,
+                format!("{name} prints `{}`", conduct.logged_error.as_ref()?),
+            )
+        })
+    }
+
+    /// A worker may fail if it cannot reach a majority, has lost its lease, or gives up on a lock that is taken.
+    pub(super) fn worker_failure(&self, worker: usize) -> Option<Violation> {
+        let record = self.record;
+        let (at, status) = record.workers[worker].exit.filter(|it| !it.1.success())?;
+        let faults = self.faults_of(worker).filter(|it| it.from <= at);
+        let failed_nodes: BTreeSet<_> = faults
+            .map(|it| (it.fault.kind.fails_one_node() && it.node != STORE).then_some(it.node))
+            .collect::<Option<_>>()?;
+        let last_hold = record.holds_of(worker).next_back();
+        let has_lost_lease = match record.last_grant(worker, at) {
+            Some(grant) => grant
+                .end
+                .is_some_and(|it| it.0 <= at && it.1 != End::Released),
+            None => last_hold.is_some_and(|it| self.expiry(it, self.end(it)).is_some()),
+        };
+        let is_taken = self
+            .workers()
+            .any(|it| it != worker && self.may_have_lock(it, at));
+        let circumstance = match failed_nodes.len() {
+            _ if has_lost_lease || is_taken => return None,
+            0 if last_hold.is_some() => "no fault has touched it",
+            failed @ 1.. if 2 * failed < self.settings.nodes.into() => {
+                "a majority of the servers answers"
+            }
+            _ => return None,
+        };
+        let message = format!(
+            "{} {}, although {circumstance}",
+            worker_name(worker),
+            ending(status)
+        );
+        Some(Violation::of_library(
+            Property::WorkerFailure,
+            None,
+            message,
+            at,
+        ))
+    }
+
+    /// Whether a worker has the lock, or has asked for it in that instant and may have a part of it.
+    fn may_have_lock(&self, worker: usize, at: Moment) -> bool {
+        let record = self.record;
+        let has_grant = record
+            .last_grant(worker, at)
+            .is_some_and(|it| it.end.is_none_or(|it| it.0 > at));
+        let has_asked = record.workers[worker]
+            .contacts
+            .iter()
+            .any(|it| it.time == at.time && *it < at);
+        // Without grants, a worker with a fault can have left the lock behind.
+        let may_have_left_it = !self.sees_grants()
+            && self
+                .faults_of(worker)
+                .any(|it| !it.fault.kind.strikes_server());
+        has_grant
+            || has_asked
+            || may_have_left_it
+            || record.holds_of(worker).any(|it| it.includes(at))
+    }
+}

@@ -1,0 +1,217 @@
+//! How soon the lock passes to a waiter. A release must be faster than the holder's silence, which needs no key to see.
+
+use fencepost_audit::show_duration;
+
+use super::{Control, Judge, Violation, defect};
+use crate::defect::{Defect, Evidence};
+use crate::error::Result;
+use crate::findings::{Action, Ambiguity, Observations};
+use crate::property::Property;
+use crate::runner::record::{End, Hold, Moment, Record, nanos};
+use crate::schedule::{Kind, Millis, Work, worker_name};
+use crate::subject::workers::setup::Silence;
+
+/// The words of requests that ask for notifications.
+const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
+
+/// The time from a `drop` to the end of its grant, if they come in that order.
+fn time_kept(record: &Record, hold: &Hold) -> Option<Millis> {
+    let (end, _) = record.end_of_grant(hold)?;
+    end.time.checked_sub(hold.until?.time)
+}
+
+impl Judge<'_> {
+    /// The first hold of a rival that was waiting when this one ended, if nobody holds in between.
+    fn successor(&self, hold: &Hold) -> Option<&Hold> {
+        let end = hold.until.filter(|it| self.holds_at(*it).is_empty())?;
+        let next = self.record.holds.iter().find(|it| it.from > end)?;
+        let was_waiting = self
+            .contacts(next.worker, Moment::default(), end)
+            .next()
+            .is_some()
+            && self.record.holds_of(next.worker).all(|it| it.from > end);
+        was_waiting.then_some(next)
+    }
+
+    /// The time from a holder's crash, if that is the only fault, to the next `hold`.
+    pub(super) fn takeover(&self) -> Option<Millis> {
+        let [only] = self.record.applied[..] else {
+            return None;
+        };
+        let mut holds = self.record.holds_of(only.fault.worker);
+        let hold = holds.find(|it| only.fault.kind == Kind::Crash && it.includes(only.from))?;
+        let next = self
+            .record
+            .holds
+            .iter()
+            .find(|it| it.from > self.end(hold))?;
+        Some(next.from.time - only.from.time)
+    }
+
+    pub(super) fn slow_handovers(
+        &self,
+        control: &mut Control<'_>,
+        observations: &mut Observations,
+    ) -> Result<Vec<Violation>> {
+        let mut found = Vec::new();
+        for (index, hold) in self.record.holds.iter().enumerate() {
+            let Some(next) = self.successor(hold) else {
+                continue;
+            };
+            let dropped = self.end(hold);
+            let delay = next.from.time - dropped.time;
+            if self.outlives(hold) && self.death(hold.worker).is_none() {
+                observations.handover = observations.handover.max(Some(delay));
+            }
+            if delay <= self.settings.reaction_time()
+                || !self.should_release(hold)
+                || self.is_stale(hold, dropped)
+                || self.unreleased_lock(hold).is_some()
+            {
+                continue;
+            }
+            let silent = control(self.schedule, Silence::AtDrop(index))?;
+            let position = self.record.holds.partition_point(|it| it.from < next.from);
+            let rounding = self.settings.rounding();
+            let takeover = silent.holds.get(position).map(|it| it.from.time);
+            let Some(takeover) = takeover.filter(|it| *it <= next.from.time + rounding) else {
+                continue;
+            };
+            let (holder, waiter) = (worker_name(hold.worker), worker_name(next.worker));
+            let message = format!(
+                "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
+                show_duration(nanos(delay))
+            );
+            let defects = match self.keeps_minimum(index, control)? {
+                true => None,
+                false => self.defects_of_handover(hold, next, takeover + rounding < next.from.time),
+            };
+            match defects {
+                Some(evidence) => found.push(Violation::of_library(
+                    Property::SlowHandover,
+                    evidence,
+                    message,
+                    next.from,
+                )),
+                None => observations
+                    .ambiguities
+                    .extend([(Ambiguity::LateHandover, (self.schedule.clone(), message))]),
+            }
+        }
+        Ok(found)
+    }
+
+    /// Whether the lock's key shows a minimum holding time. That counts from the grant, so longer work leaves less of it.
+    /// Without a key, nothing tells it from a release that fails.
+    fn keeps_minimum(&self, index: usize, control: &mut Control<'_>) -> Result<bool> {
+        let (record, hold) = (self.record, &self.record.holds[index]);
+        let (Some(kept), Some((end, how))) = (time_kept(record, hold), record.end_of_grant(hold))
+        else {
+            return Ok(false);
+        };
+        let mut changes = record.changes.iter();
+        let has_written =
+            changes.any(|it| it.worker == hold.worker && it.is_of_lock && it.at > self.end(hold));
+        // After a whole lease of work, a minimum holding time is over.
+        if !has_written || how == End::Released || self.length(hold) >= self.settings.lease {
+            return Ok(false);
+        }
+        let mut schedule = self.schedule.clone();
+        let work = &mut schedule.workload.0[hold.worker];
+        *work = if *work == Work::Short {
+            Work::Long
+        } else {
+            Work::Short
+        };
+        let other = control(&schedule, Silence::AtDrop(index + 1))?;
+        Ok(other
+            .holds
+            .get(index)
+            .is_some_and(|it| match it.until.zip(time_kept(&other, it)) {
+                // Half of the expected change is enough, since an expiry may be rounded or wait for a poll.
+                Some((dropped, other_kept)) => {
+                    let shift = dropped.time.abs_diff(self.end(hold).time);
+                    kept.abs_diff(other_kept) > shift.min(kept.max(other_kept)) / 2
+                }
+                // That work outlasts the lease, which shows only whether the release has extended it.
+                None => other
+                    .end_of_grant(it)
+                    .is_some_and(|(expiry, _)| end.time <= expiry.time + self.settings.rounding()),
+            }))
+    }
+
+    /// `None` if slow polling explains the delay. It cannot explain a handover that is later than after silence.
+    fn defects_of_handover(
+        &self,
+        hold: &Hold,
+        next: &Hold,
+        is_later: bool,
+    ) -> Option<Vec<Evidence>> {
+        let dropped = self.end(hold);
+        let listens = self.listens(next.worker, dropped);
+        if let Some((freed, End::Released)) = self.record.end_of_grant(hold) {
+            let is_stalled = listens && freed.time + self.settings.reaction_time() < next.from.time;
+            return is_stalled.then(|| vec![defect(Defect::StalledWaiter, next.worker, freed)]);
+        }
+        let mut counts = self.record.workers[hold.worker].connections.windows(2);
+        if self.traits.ends_with_connection
+            && counts.any(|it| it[1].0 >= dropped && it[1].1 < it[0].1)
+        {
+            // Closing the connection is the release.
+            return None;
+        }
+        let mut requests = self.contacts(hold.worker, dropped, next.from);
+        let Some(release) = requests.rfind(|it| self.may_be_release(hold, *it)) else {
+            return Some(vec![defect(Defect::NoRelease, hold.worker, dropped)]);
+        };
+        match is_later || self.is_refused_after(release, next) {
+            true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),
+            false => listens.then(Vec::new),
+        }
+    }
+
+    /// A holder that seems to send nothing, yet keeps the lock for longer than one that is cut off.
+    pub(super) fn ignored_renewal(&self, control: &mut Control<'_>) -> Result<Option<String>> {
+        let Some(hold) = self.record.holds.first().filter(|it| {
+            self.settings.ignores_requests
+                && !self.traits.renews
+                && !self.traits.ends_with_connection
+                && self.length(it) > self.settings.longest_lease()
+        }) else {
+            return Ok(None);
+        };
+        let is_taken_over = |record: &Record| {
+            let rival = record.holds.get(self.settings.permits);
+            rival.is_some_and(|it| it.from.time < self.end(hold).time)
+        };
+        let renews = !is_taken_over(self.record)
+            && is_taken_over(&control(self.schedule, Silence::AtHold(0))?);
+        let name = worker_name(hold.worker);
+        Ok(renews
+            .then(|| format!("{name} keeps the lock by requests that the server file ignores")))
+    }
+
+    /// Whether a waiter relies on the server to wake it: it is in a blocking request, or has subscribed.
+    fn listens(&self, waiter: usize, at: Moment) -> bool {
+        let steps = || {
+            self.contacts(waiter, Moment::default(), at)
+                .map(|it| self.step(it))
+        };
+        let mut words = steps().flat_map(|it| it.text.split([' ', '"']));
+        steps()
+            .rfind(|it| it.action != Action::Call)
+            .is_some_and(|it| it.action == Action::Request)
+            || words.any(|it| SUBSCRIPTIONS.contains(&it.to_lowercase().as_str()))
+    }
+
+    /// Whether the waiter repeats a request after the release, and still has to wait. Its heartbeats do not count.
+    fn is_refused_after(&self, release: Moment, next: &Hold) -> bool {
+        self.contacts(next.worker, release, next.from).any(|it| {
+            let mut earlier = self.contacts(next.worker, Moment::default(), release);
+            it.time + self.settings.reaction_time() < next.from.time
+                && self.may_concern_lock(it)
+                && !self.traits.heartbeats.contains(self.pattern(it))
+                && earlier.any(|earlier| self.request(earlier) == self.request(it))
+        })
+    }
+}

@@ -1,0 +1,322 @@
+//! Finds the violations of one run, each with the evidence for its defects or its excuse.
+
+mod errors;
+mod excuses;
+mod handover;
+mod holder;
+mod progress;
+mod release;
+mod safety;
+mod settings;
+#[cfg(test)]
+mod tests;
+mod waiting;
+mod work;
+
+pub(super) use self::release::is_lock_request;
+use self::settings::Settings;
+use super::setup::Silence;
+use crate::defect::{Defect, Evidence, Reason};
+use crate::error::Result;
+use crate::findings::{Action, Ambiguity, Observations, Step, Traits, Violation};
+use crate::property::{Cause, Property};
+use crate::runner::record::{Applied, Change, Hold, Moment, Record};
+use crate::schedule::{Kind, Millis, Schedule, worker_name};
+
+fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
+    Evidence {
+        reason,
+        worker,
+        time: at.time,
+        steps: at.step,
+    }
+}
+
+fn defect(defect: Defect, worker: usize, at: Moment) -> Evidence {
+    evidence(Reason::Defect(defect), worker, at)
+}
+
+fn thread_name(worker: usize, is_second: bool) -> String {
+    let suffix = if is_second { "'s second thread" } else { "" };
+    format!("{}{suffix}", worker_name(worker))
+}
+
+/// Runs a schedule in which a holder falls silent, to compare a run with it.
+type Control<'a> = dyn FnMut(&Schedule, Silence) -> Result<Record> + 'a;
+
+/// Who could have prevented a violation, and what shows it.
+type Blame = (Cause, Vec<Evidence>);
+
+impl Violation {
+    fn new(
+        property: impl Into<Property>,
+        (cause, mut evidence): Blame,
+        message: String,
+        at: Moment,
+    ) -> Violation {
+        evidence.sort();
+        evidence.dedup_by_key(|it| it.reason);
+        Violation {
+            property: property.into(),
+            cause,
+            evidence,
+            message,
+            steps: at.step,
+        }
+    }
+
+    fn of_library(
+        property: Property,
+        evidence: impl IntoIterator<Item = Evidence>,
+        message: String,
+        at: Moment,
+    ) -> Violation {
+        Violation::new(
+            property,
+            (Cause::Library, Vec::from_iter(evidence)),
+            message,
+            at,
+        )
+    }
+}
+
+/// Keeps the first violation of each class, so that one that is excused or accepted hides no later one.
+fn keep_first(violations: &mut Vec<Violation>) {
+    violations.sort_by_cached_key(|it| (it.class(), it.steps));
+    violations.dedup_by_key(|it| it.class());
+}
+
+/// Names the wall clock in the violations that the same schedule does not have without this fault of a clock.
+pub(super) fn blame_clock(
+    violations: &mut Vec<Violation>,
+    record: &Record,
+    fault: &Applied,
+    control: &[Violation],
+) {
+    let at = Moment {
+        step: fault.from.step + 1,
+        ..fault.from
+    };
+    let is_symptom = |it: &Evidence| match it.defect() {
+        // A waiter deletes a key that looks old.
+        Some(Defect::UncheckedRelease) => record
+            .holds_of(it.worker)
+            .all(|hold| hold.from.step > it.steps),
+        other => other.is_some_and(Defect::can_follow_from_clock),
+    };
+    for violation in violations.iter_mut().filter(|it| it.cause != Cause::Lease) {
+        let class = violation.class();
+        if !control.iter().any(|it| it.class().explains(&class)) {
+            let evidence = &mut violation.evidence;
+            evidence.retain(|it| !is_symptom(it));
+            evidence.push(defect(Defect::WallClock, fault.fault.worker, at));
+        }
+    }
+    keep_first(violations);
+}
+
+pub(super) struct Judge<'a> {
+    pub(super) settings: Settings,
+    pub(super) traits: &'a Traits,
+    pub(super) schedule: &'a Schedule,
+    pub(super) record: &'a Record,
+}
+
+impl Judge<'_> {
+    pub(super) fn examine(
+        &self,
+        control: &mut Control<'_>,
+    ) -> Result<(Vec<Violation>, Observations)> {
+        let mut observations = Observations::default();
+        let holds = &self.record.holds;
+        // Nothing shows which of two holding threads has sent a request, so only their overlap can be judged.
+        if holds.iter().any(|it| self.sibling_hold(it).is_some()) {
+            let mut found = Vec::from_iter(holds.iter().filter_map(|it| self.belief_overlap(it)));
+            keep_first(&mut found);
+            return Ok((found, observations));
+        }
+        let mut found = self.safety_violations()?;
+        found.extend(self.workers().flat_map(|it| self.unexpected_errors(it)));
+        found.extend(self.workers().filter_map(|it| self.spinning(it)));
+        if self.record.early_end.is_none() {
+            found.extend(self.progress_violations());
+        }
+        // These compare times, which even another order may change for a correct lock.
+        if self.record.early_end.is_none() && self.record.applied.is_empty() {
+            found.extend(self.slow_handovers(control, &mut observations)?);
+            found.extend(self.leaked_connections(control)?);
+            observations.wait = self.wait();
+            if let Some(text) = self.ignored_renewal(control)? {
+                let example = (self.schedule.clone(), text);
+                observations
+                    .ambiguities
+                    .insert(Ambiguity::IgnoredRenewal, example);
+            }
+        }
+        observations.takeover = self.takeover();
+        let errors = self.workers().find_map(|it| self.ambiguous_error(it));
+        let stop = (0..holds.len()).find_map(|it| self.early_stop(it));
+        let ambiguities = errors.into_iter().chain(stop);
+        observations
+            .ambiguities
+            .extend(ambiguities.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
+        found.retain(|it| self.traits.obstacle(it.property).is_none());
+        keep_first(&mut found);
+        Ok((found, observations))
+    }
+
+    fn is_fault_free(&self) -> bool {
+        self.record
+            .applied
+            .iter()
+            .all(|it| it.fault.kind == Kind::Yield)
+    }
+
+    /// The hold of its worker's other thread, during which it began.
+    fn sibling_hold(&self, hold: &Hold) -> Option<&Hold> {
+        self.record
+            .holds_of(hold.worker)
+            .find(|it| it.is_second != hold.is_second && it.includes(hold.from))
+    }
+
+    fn length(&self, hold: &Hold) -> Millis {
+        self.end(hold).time - hold.from.time
+    }
+
+    /// The blame for a violation by these holds, which have no excuse.
+    fn blame(&self, mut defects: Vec<Evidence>, holds: &[&Hold], at: Moment) -> Blame {
+        let faults = || {
+            self.record
+                .applied
+                .iter()
+                .filter(|it| it.from <= at && it.fault.kind != Kind::Yield)
+        };
+        let loses_data = |kind: Kind| {
+            kind.breaks_server() || kind == Kind::Restart && self.record.has_lost_unlogged_state
+        };
+        if let Some(fault) = faults().find(|it| loses_data(it.fault.kind)) {
+            if defects.is_empty() {
+                let worker = holds.first().map_or(fault.fault.worker, |it| it.worker);
+                defects.push(defect(Defect::LostGrant, worker, at));
+            }
+            return (Cause::Server, defects);
+        }
+        // A lost token, or a lost lock without a key, shows only in the writes that the replica lacked.
+        if defects.is_empty() {
+            let failovers = self.record.failovers.iter().filter(|it| it.at <= at);
+            defects.extend(
+                failovers.filter_map(|it| {
+                    Some(defect(Defect::UnreplicatedGrant, it.lost_writer?, it.at))
+                }),
+            );
+        }
+        if defects
+            .iter()
+            .any(|it| it.defect() == Some(Defect::UnreplicatedGrant))
+        {
+            return (Cause::Server, defects);
+        }
+        let may_have_lost_lock = |hold: &&Hold| {
+            let mut faults = self.faults_in_round(hold, at);
+            self.expiry(hold, at).is_some()
+                || self.disconnection(hold, at).is_none()
+                    && !self.lacks_grant(hold)
+                    && faults.any(|it| holder::breaks_connection(it) && hold.includes(it.from))
+        };
+        let is_guess = !self.sees_grants()
+            && faults().next().is_some()
+            && holds.iter().any(may_have_lost_lock);
+        (
+            if is_guess {
+                Cause::Unknown
+            } else {
+                Cause::Library
+            },
+            defects,
+        )
+    }
+
+    fn end(&self, hold: &Hold) -> Moment {
+        hold.until.unwrap_or(self.record.moment())
+    }
+
+    /// Whether its worker is still alive when it ends.
+    fn outlives(&self, hold: &Hold) -> bool {
+        let exit = self.record.workers[hold.worker].exit;
+        exit.is_none_or(|(at, _)| at > self.end(hold))
+    }
+
+    fn work_of(&self, worker: usize) -> Millis {
+        self.schedule.workload.0[worker].duration(self.settings.lease)
+    }
+
+    /// The first step at or after a time, or else the end of the run.
+    fn moment_at(&self, time: Millis) -> Moment {
+        let step = self.record.steps.partition_point(|it| it.time < time) + 1;
+        Moment { time, step }.min(self.record.moment())
+    }
+
+    /// When a lock server executed a request of the worker, or sent it something, between these moments.
+    fn contacts(
+        &self,
+        worker: usize,
+        after: Moment,
+        by: Moment,
+    ) -> impl DoubleEndedIterator<Item = Moment> {
+        let all = self.record.workers[worker].contacts.iter().copied();
+        all.filter(move |it| after < *it && *it <= by)
+    }
+
+    fn step(&self, contact: Moment) -> &Step {
+        &self.record.steps[contact.step - 1]
+    }
+
+    fn pattern(&self, contact: Moment) -> &str {
+        self.step(contact).pattern.as_deref().unwrap_or_default()
+    }
+
+    /// The pattern without its answer.
+    fn request(&self, contact: Moment) -> &str {
+        self.pattern(contact)
+            .split(" → ")
+            .next()
+            .unwrap_or_default()
+    }
+
+    fn is_answer(&self, worker: usize, contact: Moment) -> bool {
+        let mut actions = self
+            .contacts(worker, Moment::default(), contact)
+            .rev()
+            .map(|it| self.step(it).action);
+        matches!(
+            (actions.next(), actions.next()),
+            (Some(Action::Call), _) | (Some(Action::Notice), Some(Action::Request))
+        )
+    }
+
+    /// The last request that had changed the lock's key before then.
+    fn change_before(&self, at: Moment) -> Option<&Change> {
+        self.record
+            .changes
+            .iter()
+            .rfind(|it| it.is_of_lock && it.at < at)
+    }
+
+    fn workers(&self) -> impl Iterator<Item = usize> + use<> {
+        0..self.schedule.workload.0.len()
+    }
+
+    fn sees_grants(&self) -> bool {
+        self.traits.lock_key.is_some()
+    }
+
+    /// The faults of a worker, and those of the servers.
+    fn faults_of(&self, worker: usize) -> impl Iterator<Item = &Applied> {
+        let faults = self
+            .record
+            .applied
+            .iter()
+            .filter(|it| it.fault.kind != Kind::Yield);
+        faults.filter(move |it| it.fault.worker == worker || it.fault.kind.strikes_server())
+    }
+}

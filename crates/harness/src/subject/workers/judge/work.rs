@@ -1,0 +1,153 @@
+//! Whether a holder gets its work done.
+
+use fencepost_audit::show_duration;
+
+use super::{Judge, Violation, defect, thread_name};
+use crate::defect::Defect;
+use crate::findings::Ambiguity;
+use crate::property::Property;
+use crate::runner::record::{Hold, nanos};
+use crate::schedule::{Kind, Work, worker_name};
+
+impl Judge<'_> {
+    pub(super) fn has_written(&self, hold: usize) -> bool {
+        self.record.writes.iter().any(|it| it.hold == Some(hold))
+    }
+
+    /// Whether a holder stops before the end of its work, or has nothing to send to the store then.
+    fn skips_write(&self, hold: &Hold) -> bool {
+        let (record, conduct) = (self.record, &self.record.workers[hold.worker]);
+        let is_always_refused =
+            conduct.has_sent_write && record.writes.iter().all(|it| it.worker != hold.worker);
+        let finish = hold.from.time + self.work_of(hold.worker);
+        let mut steps = record.steps[hold.from.step..self.end(hold).step].iter();
+        !is_always_refused
+            && !steps.any(|it| {
+                it.worker == Some(hold.worker)
+                    && it.time >= finish
+                    && it.server.as_deref() == Some("store")
+            })
+    }
+
+    /// A holder that no fault has touched must get its write done, if its work fits in a lease or it has done such work before.
+    pub(super) fn work_done(&self, index: usize) -> Option<Violation> {
+        let (holds, hold) = (&self.record.holds, &self.record.holds[index]);
+        let (worker, at) = (hold.worker, hold.until?);
+        let was_done = |it: usize| {
+            holds[it].worker == worker
+                && self.has_written(it)
+                && !self.is_stale(&holds[it], self.end(&holds[it]))
+        };
+        let can_finish = self.schedule.workload.0[worker] == Work::Short
+            || self.traits.renews && self.skips_write(hold) && (0..index).any(was_done);
+        let should_write = can_finish
+            && self.traits.writers.contains(&worker)
+            && self.faults_of(worker).next().is_none();
+        if !should_write || self.has_written(index) {
+            return None;
+        }
+        let message = format!(
+            "{} holds and suffers no fault, but no write of it is accepted",
+            worker_name(worker)
+        );
+        let evidence = match self.is_stale(hold, at) {
+            true => self.defects_of([(hold, at)]),
+            false => Vec::from_iter(
+                self.skips_write(hold)
+                    .then(|| defect(Defect::AbandonedWork, worker, at)),
+            ),
+        };
+        Some(Violation::of_library(
+            Property::WorkDone,
+            evidence,
+            message,
+            at,
+        ))
+    }
+
+    /// Whether a hold is shorter than its work, and has no write.
+    pub(super) fn is_cut_short(&self, index: usize) -> bool {
+        let hold = &self.record.holds[index];
+        !self.traits.ignores_work
+            && !self.has_written(index)
+            && self.length(hold) + self.settings.work_tolerance() < self.work_of(hold.worker)
+    }
+
+    /// A holder that renews finishes its work, however long. An overlap is a finding of its own.
+    pub(super) fn unfinished_work(&self, index: usize) -> Option<Violation> {
+        let hold = &self.record.holds[index];
+        let at = hold
+            .until
+            .filter(|_| self.is_cut_short(index) && !self.is_overlapped(hold))?;
+        let (name, circumstance) = if self.is_fault_free() && !self.stops_for_fixed_lease(hold) {
+            (Defect::AbandonedWork, "without a fault")
+        } else if self.stops_after_harmless_error(hold) {
+            (Defect::UnretriedError, "because of one error")
+        } else {
+            return None;
+        };
+        let evidence = match self.is_stale(hold, at) {
+            true => self.defects_of([(hold, at)]),
+            false => vec![defect(name, hold.worker, at)],
+        };
+        let message = format!(
+            "{} leaves its work unfinished after {}, {circumstance}",
+            thread_name(hold.worker, hold.is_second),
+            show_duration(nanos(self.length(hold)))
+        );
+        Some(Violation::of_library(
+            Property::UnfinishedWork,
+            evidence,
+            message,
+            at,
+        ))
+    }
+
+    /// A holder that does not renew chooses its own margin, but one of more than half the lease may be a mistake.
+    pub(super) fn early_stop(&self, index: usize) -> Option<(Ambiguity, String)> {
+        let hold = &self.record.holds[index];
+        let is_early = self.is_fault_free()
+            && self.is_cut_short(index)
+            && self.length(hold) < self.settings.fresh_lease()
+            && self.stops_for_fixed_lease(hold)
+            && !self.is_stale(hold, hold.until?);
+        is_early.then(|| {
+            let message = format!(
+                "{} leaves its work unfinished after {}, less than half of its lease",
+                thread_name(hold.worker, hold.is_second),
+                show_duration(nanos(self.length(hold)))
+            );
+            (Ambiguity::EarlyStop, message)
+        })
+    }
+
+    /// Whether the end of a lease that nothing extends explains why it stops.
+    fn stops_for_fixed_lease(&self, hold: &Hold) -> bool {
+        let (end, settings) = (self.end(hold), self.settings);
+        let mut contacts = self.contacts(hold.worker, hold.from, end);
+        let asks = self.traits.renews
+            && contacts.any(|it| it.time > hold.from.time && self.may_concern_lock(it));
+        let is_near_end = (settings.fresh_lease()..=settings.lease).contains(&self.length(hold))
+            || self.is_stale(hold, end);
+        !self.traits.extends_lease
+            && self.schedule.workload.0[hold.worker] != Work::Short
+            && (!asks || is_near_end)
+    }
+
+    /// Whether the only fault has failed one request of a holder that would have gone on, and has left it the lock.
+    fn stops_after_harmless_error(&self, hold: &Hold) -> bool {
+        let [only] = self.record.applied[..] else {
+            return false;
+        };
+        // The server learns of a broken connection after the worker.
+        let keeps_session = self.disconnection(hold, self.record.moment()).is_none();
+        matches!(
+            only.fault.kind,
+            Kind::ErrorReply | Kind::LoseRequest | Kind::LoseReply
+        ) && only.fault.worker == hold.worker
+            && hold.includes(only.from)
+            && !self.traits.stops_alone
+            && !self.is_stale(hold, self.end(hold))
+            && keeps_session
+    }
+}

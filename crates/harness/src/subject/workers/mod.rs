@@ -1,0 +1,180 @@
+//! Tests a lock library through workers, which print `hold` and `drop`.
+//!
+//! [`calibration`] learns what the workers do alone, and [`plan`] chooses the schedules. During a run, the [`driver`] lets
+//! the [`ledger`] turn what changed into a history, which the [`judge`] audits.
+
+mod added_worker;
+mod calibration;
+mod contract;
+mod driver;
+mod file_checks;
+mod judge;
+mod ledger;
+mod order;
+mod plan;
+mod probes;
+mod setup;
+
+use self::added_worker::AddedWorker;
+use self::judge::{Judge, blame_clock};
+use self::setup::Setup;
+use crate::error::Result;
+use crate::findings::{Findings, Traits};
+use crate::ignored_requests::IgnoredRequests;
+use crate::options::Options;
+use crate::property::Cause;
+use crate::report::rules::Rules;
+use crate::runner::lane::Lane;
+use crate::runner::pool::Pool;
+use crate::runner::subject::Subject;
+use crate::runner::trial::{Extension, Outcome, Priority, Trial};
+use crate::schedule::{Fault, Kind};
+use crate::server::nodes::{Layout, Store};
+
+#[derive(Clone)]
+pub(super) struct Workers {
+    options: Options,
+    traits: Traits,
+    /// The entries of the lock server's file that do not match the acquisition.
+    ignored: IgnoredRequests,
+}
+
+impl Workers {
+    pub(super) fn new(options: &Options) -> Workers {
+        let ignored = options.server.file().map(|it| it.ignored.clone());
+        Workers {
+            options: options.clone(),
+            traits: Traits::default(),
+            ignored: ignored.unwrap_or_default(),
+        }
+    }
+}
+
+impl Subject for Workers {
+    fn layout(&self) -> Layout {
+        let options = &self.options;
+        let name = |number| match options.nodes {
+            1 => "lock".to_owned(),
+            _ => format!("lock{number}"),
+        };
+        Layout {
+            store: match options.shares_store() {
+                true => Store::Shared,
+                false => Store::Separate(options.store.server()),
+            },
+            servers: Vec::from_iter((1..=options.nodes).map(|it| (name(it), options.server))),
+            replicas: options.replicas,
+        }
+    }
+
+    fn calibrate(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
+        if !self.ignored.names().is_empty() {
+            self.ignored = pool.run(self, file_checks::without_acquisition)?;
+        }
+        (self.traits, findings.server) = calibration::calibrate(self, pool)?;
+        findings.traits = self.traits.clone();
+        findings.ignored_requests = self.ignored.names();
+        Ok(())
+    }
+
+    fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
+        added_worker::warn_under_old_contract(outcome, Rules::new(&self.options, findings));
+        let (record, schedule) = (&mut outcome.record, &outcome.trial.schedule);
+        let (ends, policy) = (record.triggers.len(), self.options.policy);
+        record.triggers.retain(|it| policy.tries_end(*it));
+        findings.has_untried_ends |= record.triggers.len() < ends;
+        // A worker that gives up after a fault of its own is like one that crashes.
+        let has_given_up = |worker: &usize| {
+            let is_struck = |it: &Fault| {
+                it.worker == *worker && it.kind != Kind::Yield && !it.kind.strikes_server()
+            };
+            let has_held = record.last_hold(*worker).is_some();
+            !(has_held || record.is_waiting(*worker, 1) || schedule.faults.iter().any(is_struck))
+        };
+        if let Some(rival) = (0..schedule.workload.0.len()).find(has_given_up) {
+            findings.gave_up.push((rival, schedule.clone()));
+        }
+    }
+
+    /// A search with faults at these requests would prove nothing, because the judge would take heartbeats for renewals.
+    fn guard_pass(&self, _: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
+        findings
+            .warn_of_loose_matches("They got no faults, so a broken lock can pass if it uses them");
+        Ok(())
+    }
+
+    fn plan_roots(&self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<Vec<Trial>> {
+        let mut roots = self.roots();
+        if let Some(added) = AddedWorker::of(&self.options) {
+            let obstacles = pool.map(self, vec![added.clone()], |workers, lane, it| {
+                it.obstacle(workers, lane)
+            });
+            match obstacles?.remove(0) {
+                None => roots.extend(added.roots()),
+                obstacle => findings.added_worker_obstacle = obstacle,
+            }
+        }
+        Ok(roots)
+    }
+
+    fn plan_extensions(&mut self, outcome: &Outcome, has_room: bool) -> Vec<Extension> {
+        if outcome.trial.priority == Priority::AddedWorker
+            && let Some(added) = AddedWorker::of(&self.options)
+        {
+            let faults = added.further_faults(outcome, &self.options).into_iter();
+            return Vec::from_iter(
+                faults.map(|(point, kind)| (point, kind, Priority::AddedWorker)),
+            );
+        }
+        let mut extensions = self.yields(outcome);
+        if has_room {
+            let faults = self.further_faults(outcome);
+            extensions.extend(order::prioritised(&faults, self.traits.setup_requests));
+        }
+        extensions
+    }
+
+    fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
+        let (options, traits, schedule) = (&self.options, &self.traits, &trial.schedule);
+        let setup = Setup {
+            rounds: options.rounds(),
+            lingers: traits.lingers,
+            lock_key: traits.lock_key.as_deref(),
+            ..Setup::ONE_ROUND
+        };
+        let record = self.run(lane, schedule, setup);
+        let record = record.map_err(|it| options.with_repeat_command(it, schedule))?;
+        let judge = Judge {
+            settings: options.into(),
+            traits,
+            schedule,
+            record: &record,
+        };
+        let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
+            let silence = Some(silence);
+            self.run(lane, schedule, Setup { silence, ..setup })
+        })?;
+        violations.retain(|it| trial.is_new(it, options.policy));
+        // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
+        let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
+        if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
+            && violations.iter().any(|it| it.cause != Cause::Lease)
+        {
+            let mut control = schedule.clone();
+            control.faults.retain(|it| !is_clock(it.kind));
+            let control = self.judge(lane, Trial::of(control))?;
+            blame_clock(&mut violations, &record, fault, &control.violations);
+            violations.retain(|it| trial.is_new(it, options.policy));
+        }
+        Ok(Outcome {
+            trial,
+            record,
+            violations,
+            observations,
+        })
+    }
+
+    fn count_failures(&self, findings: &Findings) -> usize {
+        Rules::new(&self.options, findings).failing_names().len()
+    }
+}

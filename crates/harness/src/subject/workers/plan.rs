@@ -1,0 +1,83 @@
+//! Chooses the first schedules of workers, and the faults and orders that follow from a run.
+
+use std::collections::BTreeSet;
+
+use super::Workers;
+use crate::runner::record::FaultPoint;
+use crate::runner::trial::{Extension, Outcome, Priority, Trial};
+use crate::schedule::{Kind, Schedule, Work};
+
+impl Workers {
+    pub(super) fn roots(&self) -> Vec<Trial> {
+        let workloads = self.options.workloads();
+        let varies_rest = self.options.rounds() > 1 && self.options.policy.varies_rests();
+        let rests = workloads
+            .iter()
+            .filter(|_| varies_rest)
+            .flat_map(Schedule::with_varied_rests);
+        let starts = workloads
+            .iter()
+            .filter(|_| self.options.server.file().is_some())
+            .flat_map(Schedule::with_later_starts);
+        let roots = workloads
+            .iter()
+            .cloned()
+            .map(Schedule::without_faults)
+            .chain(rests)
+            .chain(starts)
+            .chain(self.thread_schedules());
+        roots.map(Trial::of).collect()
+    }
+
+    /// The first thread must finish, and within its lease, for the second to have a turn.
+    fn thread_schedules(&self) -> BTreeSet<Schedule> {
+        let traits = &self.traits;
+        let longest = if traits.extends_lease {
+            Work::Long
+        } else {
+            Work::Short
+        };
+        let workloads = self
+            .options
+            .workloads()
+            .into_iter()
+            .filter(|_| traits.has_threads);
+        workloads
+            .flat_map(|it| Schedule::with_threads(&it, it.0[0].min(longest)))
+            .collect()
+    }
+
+    pub(super) fn yields(&self, Outcome { trial, record, .. }: &Outcome) -> Vec<Extension> {
+        let extension = |it: &FaultPoint| {
+            let priority = match it.request as usize <= self.traits.setup_requests {
+                true => Priority::Other,
+                false => Priority::Yield,
+            };
+            (*it, Kind::Yield, priority.max(trial.priority))
+        };
+        let races = record.races.iter().map(extension);
+        races.filter(|_| self.can_yield(&trial.schedule)).collect()
+    }
+
+    /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
+    fn can_yield(&self, schedule: &Schedule) -> bool {
+        let most = usize::from(self.options.yields());
+        match schedule.faults[..] {
+            [only] if only.kind == Kind::Crash => most > 0,
+            _ => schedule.fault_count() == 0 && schedule.faults.len() < most,
+        }
+    }
+
+    pub(super) fn further_faults(&self, outcome: &Outcome) -> Vec<(FaultPoint, Kind)> {
+        let schedule = &outcome.trial.schedule;
+        let starts = (0..schedule.workload.0.len())
+            .filter(|_| schedule.faults.is_empty() && schedule.has_default_times())
+            .map(FaultPoint::start);
+        let points = starts.chain(outcome.record.points.iter().copied());
+        let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
+        faults
+            .filter(|it| self.options.tries(it.1) && it.0.admits(it.1))
+            .filter(|it| !schedule.has_threads || it.1.applies_to_threads())
+            .collect()
+    }
+}

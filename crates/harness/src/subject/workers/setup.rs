@@ -1,0 +1,41 @@
+//! How workers run a schedule, apart from its faults.
+
+/// The [burst](crate::runner::run::Driver::BURST) from which on a worker is taken to spin.
+pub(super) const BURST: usize = 100;
+
+/// Where a control run cuts a holder off from the lock servers for ever. The number is that of its hold in the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Silence {
+    AtHold(usize),
+    AtDrop(usize),
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Setup<'a> {
+    pub(super) lock_key: Option<&'a [u8]>,
+    pub(super) alone: Option<usize>,
+    pub(super) rounds: usize,
+    /// Whether the workers are known to linger.
+    pub(super) lingers: bool,
+    pub(super) silence: Option<Silence>,
+    /// Whether the run starts within the lease of the last one, and ends at its first `hold`.
+    pub(super) is_checking_reset: bool,
+}
+
+impl Setup<'_> {
+    pub(super) const ONE_ROUND: Self = Setup {
+        lock_key: None,
+        alone: None,
+        rounds: 1,
+        lingers: false,
+        silence: None,
+        is_checking_reset: false,
+    };
+
+    pub(super) fn alone(worker: usize) -> Self {
+        Setup {
+            alone: Some(worker),
+            ..Setup::ONE_ROUND
+        }
+    }
+}
