@@ -501,7 +501,7 @@ fn an_ignored_write_hides_no_failure() {
         "protocol = 'redis'\nignored-requests = ['PING']",
         "protocol = 'redis'\nignored-patterns.ping = '^.*PING'",
         // Without a protocol, each line must match.
-        "ignored-requests = ['*', '$', 'SET', 'PING', 'done']",
+        "url = 'redis://127.0.0.1:$PORT'\nignored-requests = ['*', '$', 'SET', 'PING', 'done']",
     ] {
         let result = ship(keys, "$count; $redis SET SHIPPING done");
         let error = result.map(|it| it.text()).unwrap_err().to_string();
