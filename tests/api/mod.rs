@@ -40,3 +40,5 @@ mod v0_3;
 mod v0_4;
 #[rustfmt::skip]
 mod v0_5;
+#[rustfmt::skip]
+mod v0_6;

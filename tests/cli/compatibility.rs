@@ -1,25 +1,26 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 5, and of 0.5.0. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 6, and of 0.5.0. Never edit them.
 
 use std::process::Output;
 
 use fencepost_loader::ModelFile;
 use serde_json::Value;
 
-use crate::process::{check_text, command, fencepost, stderr, stdout};
+use crate::process::{check_text, command, fencepost, run_in, stderr, stdout};
 
 const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
 const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 5] = [
+const RELEASED_MODELS: [(&str, usize); 6] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
     ("format-4/models", 6),
     ("format-5/models", 5),
+    ("format-6/models", 4),
 ];
 
 fn released(path: &str) -> String {
@@ -76,6 +77,7 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
         (4, "shedlock"),
         (5, "patroni"),
         (5, "redisson"),
+        (6, "redisson"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
@@ -118,6 +120,7 @@ fn small_released_models_pass_without_warnings() {
         (4, "backoff"),
         (4, "leader-polls-marked"),
         (5, "my-lock"),
+        (6, "my-lock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
@@ -198,26 +201,52 @@ fn a_released_history_gets_its_released_report() {
 }
 
 #[test]
-fn a_released_profile_finds_the_overlap_in_its_logs() {
-    let output = command(&[
-        "audit",
-        "pod-a.log",
-        "pod-b.log",
-        "--profile=profile.toml",
-        "--format=json",
-    ])
-    .current_dir(released("0.5.0"))
-    .output()
-    .unwrap();
-    expect_exit(1, &output);
-    let report = json(&output);
-    let properties = report["properties"].as_array().unwrap().iter();
-    let violated = properties.filter(|it| it["verdict"] == "violated");
-    assert_eq!(
-        Vec::from_iter(violated.map(|it| &it["name"])),
-        ["belief-overlap"]
-    );
-    assert_eq!(report["grants"], 2);
+fn released_profiles_find_the_overlap_in_their_logs() {
+    for (profile, logs, property, grants) in [
+        (
+            "0.5.0/profile",
+            "0.5.0/pod-a.log 0.5.0/pod-b.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-6/profiles/client-go",
+            "0.5.0/pod-a.log 0.5.0/pod-b.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-6/profiles/patroni",
+            "format-6/logs/patroni-promoted.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-6/profiles/shedlock",
+            "format-6/logs/shedlock.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-6/profiles/kubernetes-audit",
+            "format-6/logs/lease-stolen.jsonl",
+            "grant-overlap",
+            3,
+        ),
+    ] {
+        let line = format!("audit {logs} --profile={profile}.toml --format=json");
+        let output = run_in(released(""), &line);
+        expect_exit(1, &output);
+        let report = json(&output);
+        let properties = report["properties"].as_array().unwrap().iter();
+        let violated = properties.filter(|it| it["verdict"] == "violated");
+        assert_eq!(
+            Vec::from_iter(violated.map(|it| &it["name"])),
+            [property],
+            "{profile}"
+        );
+        assert_eq!(report["grants"], grants, "{profile}");
+    }
 }
 
 #[test]
@@ -400,7 +429,9 @@ fn json_matches_the_released_schemas() {
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        for release in ["format-2", "format-3", "format-4", "format-5", "0.5.0"] {
+        for release in [
+            "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6",
+        ] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
             let schema: Value = serde_json::from_slice(&schema).unwrap();
@@ -413,28 +444,37 @@ fn json_matches_the_released_schemas() {
 fn released_flags_still_exist() {
     let model = "fencing clients set variant";
     let search = "engine threads no-reductions max-states max-memory timeout";
-    let commands: [(&str, &[&str]); 16] = [
+    let commands: [(&str, &[&str]); 17] = [
         (
             "check",
             &[
                 model,
                 search,
                 "property format out trace-format trace-out report itf-dialect verbose watch hosts process",
+                "accept",
             ],
         ),
         ("explore", &[model, search, "property addr open"]),
         (
             "sweep",
-            &[model, search, "property formula svg png csv json"],
+            &[
+                model,
+                search,
+                "property formula svg png csv json format out",
+            ],
         ),
         (
             "margin",
-            &[model, search, "property resolution from to tolerate format"],
+            &[
+                model,
+                search,
+                "property resolution from to tolerate format out verbose",
+            ],
         ),
-        ("run", &["fencing clients set property verbose"]),
+        ("run", &["fencing clients set property verbose format out"]),
         ("study", &[search]),
         ("models", &[model, "expanded slots format pages verbose"]),
-        ("new", &["worker server"]),
+        ("new", &["worker server application"]),
         ("fmt", &["check"]),
         (
             "export",
@@ -447,7 +487,7 @@ fn released_flags_still_exist() {
             "audit",
             &[
                 "skew ttl time-unit ttl-unit time-zone map property examples format out",
-                "precision profile max-memory",
+                "precision profile max-memory restart accept timeout verbose",
             ],
         ),
         (
@@ -455,9 +495,10 @@ fn released_flags_still_exist() {
             &[
                 "server store nodes replicas lock-key lease workers permits rounds workload fork seed",
                 "faults kinds yields budget horizon schedule threads timeout",
-                "accept expect save-expect history format out",
+                "accept expect save-expect history format out verbose",
             ],
         ),
+        ("explain", &[]),
         ("lsp", &[]),
         ("schema", &[]),
         ("completions", &[]),
@@ -488,4 +529,28 @@ fn a_property_that_format_2_did_not_ask_does_not_fail_its_files() {
         0,
         &check_text(include_str!("models/format-2-too-many-jobs.toml"), &[]),
     );
+}
+
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod with_servers {
+    use super::*;
+    use crate::process::{python_path, words};
+
+    #[test]
+    #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+    fn a_released_application_meets_its_released_expectations() {
+        let line = "test application.toml --fork --kinds pause --yields 0 --expect expectations.toml --format json";
+        let output = command(&words(line))
+            .current_dir(released("format-6/application"))
+            .env("PYTHONPATH", python_path())
+            .env("PYTHONDONTWRITEBYTECODE", "1")
+            .output()
+            .unwrap();
+        expect_exit(0, &output);
+        let check = &json(&output)["properties"][0];
+        assert_eq!(
+            [&check["name"], &check["verdict"]],
+            ["billed-once", "violated"]
+        );
+    }
 }

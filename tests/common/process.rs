@@ -22,6 +22,13 @@ pub(crate) fn fencepost(arguments: &[&str]) -> Output {
     command(arguments).output().expect("the binary starts")
 }
 
+/// The `PYTHONPATH` with the pinned clients of Redis and PostgreSQL.
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+pub(crate) fn python_path() -> String {
+    let libraries = std::env::var("FENCEPOST_LIBRARIES").expect("CI sets FENCEPOST_LIBRARIES");
+    format!("{libraries}/redis-8.2.1:{libraries}/psycopg2-binary-2.9.13")
+}
+
 pub(crate) fn words(line: &str) -> Vec<&str> {
     line.split_whitespace().collect()
 }

@@ -20,6 +20,7 @@ mod with_servers {
     mod lifecycle;
     mod ownership;
     mod released;
+    mod released_clients;
     mod replicas;
     mod reported;
     mod search;

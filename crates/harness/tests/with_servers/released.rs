@@ -1,7 +1,8 @@
 //! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect. `format-2` has the Python
 //! template of 0.4.0, and the expectations that 0.4.0 saved for it. `format-3` has the same of 0.5.0, with its other
 //! templates, its support files and its server file. `designs.py` uses that support file, and 0.5.0 saved `leaks.toml`
-//! for it. Never edit them.
+//! for it. `format-4` has the templates and server files of 0.6.0, and the expectations that it saved for `worker.py`.
+//! Never edit them.
 
 use fencepost_harness::Status;
 use serde_json::Value;
@@ -44,28 +45,32 @@ fn a_released_worker_meets_its_released_expectations() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_released_support_file_meets_its_released_expectations() {
-    let options = format!("--workload short --expect {RELEASED}/format-3/expectations.toml");
-    let report = python(
-        &options,
-        &["redis-8.2.1"],
-        "../released/format-3/worker.py",
-        &[],
-    );
-    assert_eq!(report.status(), Status::Passed, "{}", report.text());
-    assert_eq!(verdict(&report, "lost-update"), "violated");
+    for format in ["format-3", "format-4"] {
+        let options = format!("--workload short --expect {RELEASED}/{format}/expectations.toml");
+        let report = python(
+            &options,
+            &["redis-8.2.1"],
+            &format!("../released/{format}/worker.py"),
+            &[],
+        );
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        assert_eq!(verdict(&report, "lost-update"), "violated");
+    }
 }
 
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_released_server_file_runs() {
-    let options = format!("--server {RELEASED}/format-3/server.toml --schedule short,short");
-    let report = python(
-        &options,
-        &["redis-8.2.1"],
-        "../released/format-3/worker.py",
-        &[],
-    );
-    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    for format in ["format-3", "format-4"] {
+        let options = format!("--server {RELEASED}/{format}/server.toml --schedule short,short");
+        let report = python(
+            &options,
+            &["redis-8.2.1"],
+            &format!("../released/{format}/worker.py"),
+            &[],
+        );
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
 }
 
 #[test]
