@@ -178,21 +178,9 @@ impl<'a> Grants<'a> {
             .calling_rival(lock, at)
             .filter(|_| program.can_miss_grants(client, lock))?;
         let lease = self.leases.lease(lock, server, client, at)?;
-        let everywhere = self.leases.is_replicated(lock);
-        let is_here = |l, s, c| (l, c) == (lock, client) && (everywhere || s == server);
-        let promises = || {
-            self.leases
-                .all
-                .iter()
-                .filter(|it| is_here(it.lock, it.server, it.client) && !it.is_copy)
-                .map(|it| it.from)
-        };
-        let began = promises().rfind(|at| {
-            !self
-                .leases
-                .running(lock, client, *at)
-                .any(|it| is_here(lock, it.server, client))
-        });
+        let is_here = |l, s, c| (l, c) == (lock, client) && self.leases.are_shared(lock, s, server);
+        let promises = || self.promises(lock, server, client);
+        let began = promises().rfind(|at| !self.is_leased(lock, server, client, *at));
         let cleared = history.seen().rfind(|it| it.0 < at && matches!(*it.1, Observation::Cleared { lock, server, client, .. } if is_here(lock, server, client)));
         let since = began
             .max(cleared.map(|it| it.0))
@@ -226,8 +214,7 @@ impl<'a> Grants<'a> {
         ))
     }
 
-    /// Whether a release was meant for an earlier lease: it precedes the acquiring request on their connection,
-    /// or it came another way and does not cancel that request, or its thread was under an older grant.
+    /// Whether a release was meant for an earlier lease than the one that it meets.
     fn is_late(
         &self,
         agents: &Agents<'_>,
@@ -236,51 +223,62 @@ impl<'a> Grants<'a> {
         client: ClientId,
         at: Position,
     ) -> bool {
-        let history = self.history;
-        let sent = history.issued(at);
-        let under = history
+        let (history, sent) = (self.history, self.history.issued(at));
+        let grant = history
             .issuer(at)
             .and_then(|it| agents.grant(it, lock, sent));
-        let has_missed_grant = under.is_some()
-            && under < self.leases.latest(lock, client, sent)
+        let is_under_older_grant = grant.is_some()
+            && grant < self.leases.latest(lock, client, sent)
             && !history.program.uses_lock_in_one_thread(client, lock);
-        let Some(release) = history.records[at].message else {
-            return has_missed_grant;
+        let mut begun_in_flight = self
+            .promises(lock, server, client)
+            .filter(|it| *it > sent && !self.is_leased(lock, server, client, *it));
+        let (Some(release), Some(newest)) =
+            (history.records[at].message, begun_in_flight.next_back())
+        else {
+            return is_under_older_grant;
         };
-        let everywhere = self.leases.is_replicated(lock);
-        let is_here = |it: &Lease| {
-            (it.lock, it.client) == (lock, client) && (everywhere || it.server == server)
-        };
-        let is_leased = |at| self.leases.running(lock, client, at).any(is_here);
-        let links = &history.program.network.links;
-        let sender = history.route(release).0.map(|it| links[it].from.thread);
-        let can_cancel = sender.is_none_or(|it| history.program.is_only_asker(it, lock));
-        let is_wanted_again = |until: Position| {
-            history.seen().any(|it| {
-                (sent..until).contains(&it.0) && *it.1 == Observation::Wanted(client, lock)
-            })
-        };
-        let (mut means_a_lease, mut is_late) = (
-            is_leased(sent) || has_missed_grant || !can_cancel,
-            has_missed_grant,
-        );
-        for lease in self
-            .leases
-            .all
-            .iter()
-            .filter(|it| is_here(it) && !it.is_copy && it.from > sent && !is_leased(it.from))
-        {
-            let mut hops = std::iter::successors(Some(release), |it| history.records[*it].message);
-            let (link, order) = history.route(hops.find(|hop| *hop < lease.from).unwrap_or(sent));
-            let request = history.records[lease.from]
-                .message
-                .map(|it| history.route(it));
-            match request.filter(|(other, _)| *other == link) {
-                Some((_, request)) => (means_a_lease, is_late) = (true, order < request),
-                None => is_late = means_a_lease || is_wanted_again(lease.from),
-            }
+        if let Some(precedes) = self.precedes_request(release, newest) {
+            return precedes;
         }
-        is_late
+        // The release and the request came by different links. The release is in time only if it cancels that request.
+        let had_another_lease = is_under_older_grant
+            || self.is_leased(lock, server, client, sent)
+            || begun_in_flight.any(|it| self.precedes_request(release, it).is_some());
+        let (link, _) = history.route(release);
+        let sender = link.map(|it| history.program.network.links[it].from.thread);
+        let has_another_asker = sender.is_some_and(|it| !history.program.is_only_asker(it, lock));
+        let is_wanted_again = history.seen().any(|(at, seen)| {
+            (sent..newest).contains(&at) && *seen == Observation::Wanted(client, lock)
+        });
+        had_another_lease || has_another_asker || is_wanted_again
+    }
+
+    /// Whether a release was sent before the request that began a lease. `None` unless both were on the same link then.
+    fn precedes_request(&self, release: Position, lease: Position) -> Option<bool> {
+        let history = self.history;
+        let mut hops = std::iter::successors(Some(release), |it| history.records[*it].message);
+        let (release_link, release_order) = history.route(hops.find(|it| *it < lease)?);
+        let (request_link, request_order) = history.route(history.records[lease].message?);
+        (release_link == request_link).then_some(release_order < request_order)
+    }
+
+    fn is_leased(&self, lock: LockId, server: ServerId, client: ClientId, at: Position) -> bool {
+        let mut running = self.leases.running(lock, client, at);
+        running.any(|it| self.leases.are_shared(lock, it.server, server))
+    }
+
+    /// Where a server has granted or renewed a client's lease, oldest first.
+    fn promises(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+    ) -> impl DoubleEndedIterator<Item = Position> {
+        let all = self.leases.all.iter();
+        all.filter(move |it| (it.lock, it.client) == (lock, client) && !it.is_copy)
+            .filter(move |it| self.leases.are_shared(lock, it.server, server))
+            .map(|it| it.from)
     }
 
     /// The grant under which the request that causes a record was issued.

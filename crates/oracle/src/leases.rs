@@ -1,6 +1,6 @@
 //! Leases as intervals in absolute time, the sequence of grants that they form, and their overlaps.
 
-use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
+use fencepost_language::program::{ClientId, Instruction, LockId, Program, ServerId, Type};
 
 use super::history::{History, Position};
 use super::witness::{Action, Claim, Witness};
@@ -20,6 +20,8 @@ pub(super) struct Lease {
 
 pub(super) struct Leases<'a> {
     history: &'a History<'a>,
+    /// By lock.
+    is_replicated: Vec<bool>,
     pub(super) all: Vec<Lease>,
     /// Where a client gains a quorum, in order.
     pub(super) begun: Vec<(Position, LockId, ClientId)>,
@@ -27,8 +29,10 @@ pub(super) struct Leases<'a> {
 
 impl<'a> Leases<'a> {
     pub(super) fn new(history: &'a History<'a>) -> Leases<'a> {
+        let locks = (0..).take(history.program.locks.len());
         Leases {
             history,
+            is_replicated: locks.map(|it| is_replicated(history.program, it)).collect(),
             all: Vec::new(),
             begun: Vec::new(),
         }
@@ -53,7 +57,7 @@ impl<'a> Leases<'a> {
         client: ClientId,
         at: Position,
     ) {
-        let everywhere = self.is_replicated(lock);
+        let everywhere = self.is_replicated[usize::from(lock)];
         for lease in &mut self.all {
             if (lease.lock, lease.client) == (lock, client)
                 && (everywhere || lease.server == server)
@@ -63,13 +67,9 @@ impl<'a> Leases<'a> {
         }
     }
 
-    /// Whether servers copy one another's promises. A release at one of them then ends all.
-    pub(super) fn is_replicated(&self, lock: LockId) -> bool {
-        let program = self.history.program;
-        let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
-        program.reachable_lines().any(|line| {
-            matches!(line, Instruction::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
-        })
+    /// Whether two servers keep the same leases: they are one server, or the lock is replicated.
+    pub(super) fn are_shared(&self, lock: LockId, a: ServerId, b: ServerId) -> bool {
+        a == b || self.is_replicated[usize::from(lock)]
     }
 
     pub(super) fn quorum(&self, lock: LockId) -> usize {
@@ -200,4 +200,12 @@ impl<'a> Leases<'a> {
                 .map(Witness::DoubleGrant)
         })
     }
+}
+
+/// Whether servers copy one another's promises. A release at one of them then ends all.
+fn is_replicated(program: &Program, lock: LockId) -> bool {
+    let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
+    program.reachable_lines().any(|line| {
+            matches!(line, Instruction::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
+        })
 }
