@@ -49,8 +49,8 @@ pub(super) enum Scratch {
     Wrote(DataId),
     /// Whether a loss rule has been charged.
     LossCharged(usize),
-    /// For a belief's slot: `1 + 2 * timer + running` if `hold` was executed in this transition.
-    NewBelief(u16),
+    /// For a belief's slot: what this transition has last reported of its timer (see `holds.rs`).
+    LastReport(u16),
 }
 
 /// Identifies a local that records what an operation has done.

@@ -1,6 +1,8 @@
 //! Lowers `want`, `hold`, `drop` and `under`.
 //!
-//! A belief that depends on a timer is reported again at the end of any transition that starts or stops the timer.
+//! `hold while TIMER` begins a belief, and reports to the monitors whether the timer runs. Any transition that starts
+//! or stops the timer must report it again. So the state says which timer limits the belief, and a scratch variable
+//! says what the current transition has reported last.
 
 use std::sync::Arc;
 
@@ -14,6 +16,22 @@ use super::builder::{Builder, Key, Scratch};
 use super::scope::Scope;
 use crate::ir::{Event, Expr, FALSE, TRUE};
 use crate::layout::{Belief, Believer};
+
+/// The value of [`Belief::slot`] if no timer limits the belief.
+const NO_TIMER: usize = 0;
+
+/// The value of [`Scratch::LastReport`] until this transition reports the belief.
+const UNREPORTED: usize = 0;
+
+/// The value of [`Belief::slot`] for an index into [`Belief::timers`].
+fn limited_by(timer: usize) -> usize {
+    NO_TIMER + 1 + timer
+}
+
+/// The value of [`Scratch::LastReport`] after a report. Each timer has two values: one for over, and one for running.
+fn reported(timer: usize, is_running: &Expr) -> Expr {
+    is_running.plus(UNREPORTED + 1 + 2 * timer)
+}
 
 impl<'a> Builder<'a> {
     fn contender(&self, scope: &Scope, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
@@ -140,11 +158,10 @@ impl<'a> Builder<'a> {
         };
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
         let is_inner = self.program.thread_code(thread).is_inner_drop(pc, lock);
-        let cases = [
-            self.get(mode).is(Mode::Nesting.number()).and(is_inner),
-            self.get(depth).gt(1),
-            self.get(mode).is(Mode::Sharing.number()),
-        ];
+        let gives_up_nesting = self.get(mode).is(Mode::Nesting.number()).and(is_inner);
+        let ends_inner_hold = self.get(depth).gt(1);
+        let ends_shared_hold = self.get(mode).is(Mode::Sharing.number());
+        let cases = [gives_up_nesting, ends_inner_hold, ends_shared_hold];
         self.first_match(&cases, &mut |b, case| match case {
             Some(0) => {}
             Some(1) => b.set(depth, b.get(depth).minus(1)),
@@ -199,6 +216,7 @@ impl<'a> Builder<'a> {
         });
     }
 
+    /// Sets the timer that limits a belief. The caller reports whether it runs.
     pub(super) fn set_belief(
         &mut self,
         client: ClientId,
@@ -216,14 +234,12 @@ impl<'a> Builder<'a> {
                 .timers
                 .iter()
                 .position(|it| Some(&self.get(*it)) == timer);
-            self.set(belief.slot, index.map_or(0, |it| it + 1));
-            let new = self.scratch(Scratch::NewBelief(belief.slot));
-            self.assign(
-                new,
-                timer
-                    .zip(index)
-                    .map_or(FALSE, |(timer, index)| timer.gt(0).plus(1 + 2 * index)),
-            );
+            self.set(belief.slot, index.map_or(NO_TIMER, limited_by));
+            let last_report = self.scratch(Scratch::LastReport(belief.slot));
+            let report = timer
+                .zip(index)
+                .map(|(it, index)| reported(index, &it.gt(0)));
+            self.assign(last_report, report.unwrap_or(UNREPORTED.into()));
         }
     }
 
@@ -236,14 +252,15 @@ impl<'a> Builder<'a> {
 
     /// Reports a belief if its timer has started or stopped since `hold` or the last report, or else since the source state.
     pub(super) fn update_belief(&mut self, belief: &Belief) {
-        let new = self.scratch(Scratch::NewBelief(belief.slot));
+        let last_report = self.scratch(Scratch::LastReport(belief.slot));
         for (index, timer) in belief.timers.iter().enumerate() {
             let running = self.get(*timer).gt(0);
-            let is_old = new.get().is(0).and(self.get(belief.slot).is(index + 1));
-            let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
-            let since_hold = new.get().is(running.not().plus(1 + 2 * index));
-            self.when(since_source.or(since_hold), |b| {
-                b.assign(new, running.plus(1 + 2 * index));
+            let is_limit = self.get(belief.slot).is(limited_by(index));
+            let is_unreported = last_report.get().is(UNREPORTED).and(is_limit);
+            let changed_since_source = is_unreported.and(Expr::Changed(Arc::new(running.clone())));
+            let changed_since_report = last_report.get().is(reported(index, &running.not()));
+            self.when(changed_since_source.or(changed_since_report), |b| {
+                b.assign(last_report, reported(index, &running));
                 b.switch(running, [false, true], |b, now| {
                     b.report_belief(belief, now);
                 });
