@@ -8,6 +8,7 @@ use fencepost_language::program::{
     ClientId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
 };
 
+use super::basis::{Store, Term};
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock};
 use super::uses::Uses;
 use crate::interpreter::observation::Observation;
@@ -172,25 +173,26 @@ impl Attempts {
         self.of_agent(agent).for_each(|it| footprint.read(it.slot));
     }
 
-    /// The slots that a crash clears.
-    pub(crate) fn ended_by(&self, seen: &Observation) -> impl Iterator<Item = SlotIndex> {
-        let ended = self.all.iter().filter(move |it| {
-            matches!(*seen, Observation::Crashed(Machine::Node(node)) | Observation::Restarted(Machine::Node(node)) if node == it.node)
-        });
-        ended.map(|it| it.slot)
+    /// A crash ends the attempts on its node.
+    pub(crate) fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+        if let Observation::Crashed(machine) | Observation::Restarted(machine) = *seen {
+            let ended = self
+                .all
+                .iter()
+                .filter(|it| Machine::Node(it.node) == machine);
+            ended.for_each(|it| store.set(it.slot, Term::number(0)));
+        }
     }
 
-    /// The slots that a signal sets, with their values.
-    pub(crate) fn set_by(&self, signal: &Signal) -> impl Iterator<Item = (SlotIndex, u16)> {
-        self.all.iter().filter_map(move |it| match *signal {
-            Signal::Wants(agent, lock) if (agent, lock) == (it.agent, it.lock) => {
-                Some((it.slot, 1))
-            }
-            Signal::Drops(agent, lock) if (agent, lock) == (it.agent, it.lock) => {
-                Some((it.slot, 0))
-            }
-            Signal::GivesUp(thread) if Agent::Thread(thread) == it.agent => Some((it.slot, 0)),
-            _ => None,
-        })
+    pub(crate) fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        for it in &self.all {
+            let is_open = match *signal {
+                Signal::Wants(agent, lock) if (agent, lock) == (it.agent, it.lock) => true,
+                Signal::Drops(agent, lock) if (agent, lock) == (it.agent, it.lock) => false,
+                Signal::GivesUp(thread) if Agent::Thread(thread) == it.agent => false,
+                _ => continue,
+            };
+            store.set(it.slot, Term::number(is_open.into()));
+        }
     }
 }

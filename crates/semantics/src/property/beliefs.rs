@@ -1,19 +1,21 @@
 //! Ghost state: which clients believe that they hold which lock.
 
+use std::collections::BTreeMap;
+
 use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::basis::{Store, Term};
-use super::client_flags::ClientFlags;
-use super::context::Input;
-use super::layout::{Footprint, Layout};
+use super::count::count;
+use super::layout::{Footprint, Layout, SlotIndex, of_lock};
 use super::older_files::Callbacks;
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property};
 use crate::interpreter::observation::Observation;
+use crate::slots::Owner;
 
 /// A belief lasts from `hold` until `drop` or the expiry of its timer.
 #[derive(Clone, Debug)]
-pub(crate) struct Beliefs(ClientFlags);
+pub(crate) struct Beliefs(BTreeMap<(ClientId, LockId), SlotIndex>);
 
 impl Beliefs {
     pub(crate) fn new(
@@ -23,21 +25,24 @@ impl Beliefs {
         asked: CheckSet,
     ) -> Beliefs {
         let is_read = reads_beliefs(program, asked);
-        let can_be = |client, lock| is_read && uses.can_hold(client, lock);
-        Beliefs(ClientFlags::new(
-            layout,
-            program,
-            "believes it holds the lock",
-            can_be,
-        ))
+        let mut slots = BTreeMap::new();
+        for (client, known) in (0..count(program.clients.len())).zip(&program.clients) {
+            let locks = 0..count(program.locks.len());
+            for lock in locks.filter(|it| is_read && uses.can_hold(client, *it)) {
+                let suffix = of_lock(program, lock);
+                let name = format!("{} believes it holds the lock{suffix}", known.name);
+                slots.insert((client, lock), layout.plain(name, 1, Owner::Client(client)));
+            }
+        }
+        Beliefs(slots)
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
-        self.0.all()
+        self.0.keys().copied()
     }
 
     pub(crate) fn believes(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
-        self.0.is_set(memory, client, lock)
+        self.term(memory, client, lock) == 1
     }
 
     /// [`Beliefs::believes`], for the ghost state without branches.
@@ -48,23 +53,19 @@ impl Beliefs {
         lock: LockId,
     ) -> S::Term {
         self.0
-            .at(client, lock)
-            .map_or(Term::number(0), |it| store.get(it))
+            .get(&(client, lock))
+            .map_or(Term::number(0), |it| store.get(*it))
     }
 
     pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
-        self.0.add_reads(client, lock, footprint);
+        footprint.reads.extend(self.0.get(&(client, lock)));
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
-        if let Some((client, lock, now)) = belief_change(input.seen) {
-            self.0.put(memory, client, lock, now);
-        }
-    }
-
-    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Some((client, lock, _)) = belief_change(input.seen) {
-            self.0.add_write(client, lock, footprint);
+    pub(crate) fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+        if let Some((client, lock, now)) = belief_change(seen)
+            && let Some(slot) = self.0.get(&(client, lock))
+        {
+            store.set(*slot, Term::number(now.into()));
         }
     }
 }

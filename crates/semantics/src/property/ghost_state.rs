@@ -1,5 +1,8 @@
 //! Ghost state shared by the monitors: leases, beliefs, attempts and reads. It is computed from
 //! observations and signals alone, and never affects the model.
+//!
+//! Most components are updated without branches on a [`Store`], so the same code changes a state and computes its
+//! [`Footprint`]. The ledger and its grant orders branch on the state, so they declare their footprints separately.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
@@ -8,7 +11,7 @@ use super::basis::{Bases, Store, Term};
 use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
-use super::layout::{Footprint, Layout, set};
+use super::layout::{Footprint, Layout};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
 use super::uses::Uses;
@@ -126,6 +129,8 @@ impl GhostState {
         (0..count(self.threads.len())).filter(move |it| *it != client)
     }
 
+    /// Each component writes only its own slots. One that reads another's needs the old values, so it comes first: the
+    /// rivals read the ledger's promise, and the grant orders read the attempts.
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
         if let Observation::Granted {
             lock,
@@ -139,20 +144,44 @@ impl GhostState {
             self.rivals
                 .promise(memory, (lock, server, client), thread, &runs.into());
         }
-        self.rivals.record(memory, input.seen);
         self.ledger.record(memory, input);
-        self.beliefs.record(memory, input);
         self.ledger
             .orders()
             .for_each(|it| it.record(&self.attempts, &self.rivals, memory, input));
-        self.attempts
-            .ended_by(input.seen)
-            .for_each(|it| set(memory, it, 0));
         self.bases.record(memory, input.seen);
-        self.record_work(memory, input);
+        self.record_branch_free(memory, input);
     }
 
-    fn record_work<S: Store + ?Sized>(&self, store: &mut S, input: &Input<'_>) {
+    /// Adds the footprint of [`GhostState::record`] for any lease length, and of detecting a grant or a cutoff.
+    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Observation::Granted {
+            lock,
+            server,
+            client,
+            thread,
+            ..
+        } = *input.seen
+        {
+            // The ledger reads whether the promise runs.
+            self.rivals
+                .promise(footprint, (lock, server, client), thread, &Term::number(0));
+            self.rivals.add_reads(client, lock, footprint);
+        }
+        self.ledger.add_footprint(input, footprint);
+        self.ledger
+            .orders()
+            .for_each(|it| it.add_footprint(&self.attempts, input, footprint));
+        self.bases.add_footprint(input.seen, footprint);
+        let is_late = self.older.callbacks.is_late(footprint, input.seen);
+        let cutoffs = is_late.or(self.workers.interrupts(footprint, input.seen));
+        footprint.reads.extend(cutoffs.0);
+        self.record_branch_free(footprint, input);
+    }
+
+    fn record_branch_free<S: Store + ?Sized>(&self, store: &mut S, input: &Input<'_>) {
+        self.rivals.record(store, input.seen);
+        self.beliefs.record(store, input.seen);
+        self.attempts.record(store, input.seen);
         self.workers.record(store, input.seen);
         self.older.record(store, input.seen);
         if let Some((lock, client)) = input.grant {
@@ -160,7 +189,34 @@ impl GhostState {
         }
     }
 
-    fn signal_work<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
+        self.ledger
+            .orders()
+            .for_each(|it| it.signal(memory, signal));
+        self.signal_branch_free(memory, signal);
+    }
+
+    /// Adds the footprint of [`GhostState::signal`] and [`GhostState::lacks_want`].
+    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
+        self.ledger
+            .orders()
+            .for_each(|it| it.add_signal_footprint(signal, footprint));
+        self.signal_branch_free(footprint, signal);
+        if let Some((agent, locks)) = self.attempts.request(signal) {
+            let client = self.client_of(agent);
+            for lock in locks {
+                self.attempts.add_reads(client, *lock, footprint);
+                self.beliefs.add_reads(client, *lock, footprint);
+                self.ledger.add_quorum_reads(*lock, client, footprint);
+            }
+        }
+    }
+
+    fn signal_branch_free<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        self.attempts.signal(store, signal);
+        self.bases.signal(store, signal);
+        self.rivals.signal(store, signal);
+        // The workers read the updated rivals, and the guesses for older files read the updated workers.
         let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);
         let is_separate = |store: &S, rival, lock| self.rivals.is_separate(store, rival, lock);
         self.workers.signal(store, signal, is_separate, believes);
@@ -177,68 +233,5 @@ impl GhostState {
                         && self.ledger.holds_quorum(memory, *lock, client)
             })
         })
-    }
-
-    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
-        self.ledger
-            .orders()
-            .for_each(|it| it.signal(memory, signal));
-        self.attempts
-            .set_by(signal)
-            .for_each(|(slot, value)| set(memory, slot, value));
-        self.bases.signal(memory, signal);
-        self.rivals.signal(memory, signal);
-        self.signal_work(memory, signal);
-    }
-
-    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
-        self.ledger
-            .orders()
-            .for_each(|it| it.add_signal_footprint(signal, footprint));
-        self.attempts
-            .set_by(signal)
-            .for_each(|it| footprint.write(it.0));
-        self.bases.signal(footprint, signal);
-        self.rivals.signal(footprint, signal);
-        self.signal_work(footprint, signal);
-        if let Some((agent, locks)) = self.attempts.request(signal) {
-            let client = self.client_of(agent);
-            for lock in locks {
-                self.attempts.add_reads(client, *lock, footprint);
-                self.beliefs.add_reads(client, *lock, footprint);
-                self.ledger.add_quorum_reads(*lock, client, footprint);
-            }
-        }
-    }
-
-    /// Adds the footprint of detecting a grant and of [`GhostState::record`].
-    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Observation::Granted {
-            lock,
-            server,
-            client,
-            thread,
-            ..
-        } = *input.seen
-        {
-            // The ledger reads whether the promise runs.
-            self.rivals
-                .promise(footprint, (lock, server, client), thread, &Term::number(0));
-            self.rivals.add_reads(client, lock, footprint);
-        }
-        self.rivals.record(footprint, input.seen);
-        self.ledger.add_footprint(input, footprint);
-        self.beliefs.add_footprint(input, footprint);
-        self.ledger
-            .orders()
-            .for_each(|it| it.add_footprint(&self.attempts, input, footprint));
-        self.attempts
-            .ended_by(input.seen)
-            .for_each(|it| footprint.write(it));
-        self.bases.add_footprint(input.seen, footprint);
-        let is_late = self.older.callbacks.is_late(footprint, input.seen);
-        let cutoffs = is_late.or(self.workers.interrupts(footprint, input.seen));
-        footprint.reads.extend(cutoffs.0);
-        self.record_work(footprint, input);
     }
 }

@@ -18,7 +18,6 @@ mod beliefs;
 
 pub mod carrier;
 mod check;
-mod client_flags;
 mod context;
 mod control_flow;
 mod count;
