@@ -1,43 +1,53 @@
 //! The latest acknowledged write of a replicated value, from which the next one must descend.
 //!
-//! It is kept like a request that stays in flight, so every row says whether it includes that write.
+//! A write is acknowledged when its call has enough answers. If two such writes reach different replicas and neither
+//! descends from the other, an update is lost although no replica has seen both.
+//!
+//! The latest one is kept as a [`Request`] that stays in flight. Like any write, it has a row, which lists its
+//! ancestors, and a column, in which the other rows list it as theirs.
 
 use super::store::{Store, Term};
 use super::table::{Party, Request, Table};
 
+/// The write of a thread's call, with the ancestors that the newest answer reports.
+fn answered_write(thread: &Party) -> Request {
+    Request {
+        row: thread.newest,
+        column: thread.request.column,
+        answers: Vec::new(),
+    }
+}
+
 impl Table {
-    /// Whether the answers that a thread is taking are to a write, which the latest acknowledged one does not include.
-    fn is_newer<S: Store + ?Sized>(&self, store: &S, thread: &Party, latest: &Request) -> S::Term {
-        let is_included = self.inherits(store, latest.row, &thread.request);
-        self.inherits(store, thread.newest, &thread.request)
-            .and(is_included.is(0))
-    }
-
-    /// Whether neither of these two writes includes the other.
+    /// Whether neither the write that a thread has answers for nor the latest acknowledged one includes the other.
     pub(super) fn diverges<S: Store + ?Sized>(&self, store: &S, thread: &Party) -> S::Term {
-        self.acknowledged
-            .as_ref()
-            .map_or(Term::number(0), |latest| {
-                let exists = self.inherits(store, latest.row, latest);
-                let is_lacking = self.inherits(store, thread.newest, latest).is(0);
-                exists
-                    .and(is_lacking)
-                    .and(self.is_newer(store, thread, latest))
-            })
+        let Some(latest) = &self.acknowledged else {
+            return Term::number(0);
+        };
+        let answered = &answered_write(thread);
+        self.is_missing_from(store, latest, answered)
+            .and(self.is_missing_from(store, answered, latest))
     }
 
+    /// Makes the write that a thread has answers for the latest acknowledged one, unless that includes it already.
     pub(super) fn acknowledge<S: Store + ?Sized>(&self, store: &mut S, thread: &Party) {
-        let Some(latest) = &self.acknowledged else {
-            return;
-        };
-        if thread.request.column.is_some() {
-            let answered = Request {
-                row: thread.newest,
-                column: thread.request.column,
-                answers: Vec::new(),
-            };
-            let is_newer = self.is_newer(store, thread, latest);
-            self.copy_request_if(store, is_newer, &answered, latest);
+        let answered = &answered_write(thread);
+        if let Some(latest) = &self.acknowledged
+            && answered.column.is_some()
+        {
+            let is_newer = self.is_missing_from(store, answered, latest);
+            self.copy_request_if(store, is_newer, answered, latest);
         }
+    }
+
+    /// Whether `write` has been applied, which makes it its own ancestor, and is no ancestor of `other`.
+    fn is_missing_from<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        write: &Request,
+        other: &Request,
+    ) -> S::Term {
+        let is_applied = self.inherits(store, write.row, write);
+        is_applied.and(self.inherits(store, other.row, write).is(0))
     }
 }
