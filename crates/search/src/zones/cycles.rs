@@ -1,5 +1,6 @@
 //! Searches a candidate component for a cycle that can repeat with fixed delays.
 
+use std::cell::Cell;
 use std::collections::{HashMap, VecDeque};
 use std::hash::BuildHasher;
 
@@ -37,6 +38,25 @@ pub(super) struct Cycles<'a> {
     pub(super) seed: u64,
     /// Makes a lasso of a stem and a cycle, if they have one.
     pub(super) build: &'a Build<'a>,
+    /// How many more calls of `build` are allowed. They are what costs most.
+    pub(super) budget: &'a Cell<usize>,
+    /// A cheap test of a stem and a cycle. Those that fail it use none of the budget.
+    pub(super) is_feasible: fn(&mut Automaton, &[EdgeId], &[EdgeId]) -> bool,
+}
+
+impl Cycles<'_> {
+    fn lasso(
+        &self,
+        automaton: &mut Automaton,
+        stem: &[EdgeId],
+        cycle: &[EdgeId],
+    ) -> Option<Counterexample> {
+        if self.budget.get() == 0 || !(self.is_feasible)(automaton, stem, cycle) {
+            return None;
+        }
+        self.budget.set(self.budget.get() - 1);
+        (self.build)(automaton, stem, cycle)
+    }
 }
 
 type Build<'a> = dyn Fn(&mut Automaton, &[EdgeId], &[EdgeId]) -> Option<Counterexample> + 'a;
@@ -54,7 +74,6 @@ pub(super) fn shortest(
         entry,
         acceptance,
         part,
-        build,
         ..
     } = *cycles;
     let abstraction = Abstraction::new(cycles.abstraction.loops.min(Loops::WithoutFaults));
@@ -72,7 +91,7 @@ pub(super) fn shortest(
         let (node, (at, unmet, timers), zone) = waiting.pop_front()?;
         if at == entry.location && unmet == 0 && timers.is_empty() {
             tried += 1;
-            if let Some(lasso) = build(automaton, &entry.path, &paths.to(node)) {
+            if let Some(lasso) = cycles.lasso(automaton, &entry.path, &paths.to(node)) {
                 return Some(lasso);
             }
         }
@@ -115,7 +134,7 @@ pub(super) fn on_long_run(
         part,
         ref abstraction,
         seed,
-        build,
+        ..
     } = *cycles;
     let successors = |automaton: &mut Automaton, at, zone: &Zone| {
         let mut all = abstraction.successors(automaton, at, zone, &|it, _| part.has_edge(it));
@@ -151,7 +170,7 @@ pub(super) fn on_long_run(
             edges.sort_unstable();
             if !tried.contains(&edges) {
                 tried.push(edges);
-                let lasso = build(automaton, stem, cycle);
+                let lasso = cycles.lasso(automaton, stem, cycle);
                 if lasso.is_some() || tried.len() == MAX_SEGMENTS {
                     return lasso;
                 }

@@ -56,7 +56,7 @@ pub(super) fn lasso(
     let mut search = Guided::new(reduced, prompt(), &distances, order);
     let entries = std::iter::from_fn(|| search.next(reduced, BUDGET)).take(MAX_RUNS);
     let entries = Vec::from_iter(entries);
-    let translations_left = Cell::new(MAX_TRANSLATIONS);
+    let budget = Cell::new(MAX_TRANSLATIONS);
     // Most runs end in a dead end or in a long search, so many short ones find a cycle sooner.
     for (seed, entry) in (0..).zip(entries.iter().cycle().take(MAX_RUNS)) {
         let (acceptance, part) = candidates
@@ -68,18 +68,14 @@ pub(super) fn lasso(
             part,
             abstraction: prompt(),
             seed,
+            budget: &budget,
+            is_feasible,
             build: &|reduced, stem, cycle| {
-                let rounds = cycle.repeat(ROUNDS * period(reduced, cycle));
-                let path = [stem, &rounds].concat();
-                if translations_left.get() == 0 || !is_feasible(reduced, &path) {
-                    return None;
-                }
-                translations_left.set(translations_left.get() - 1);
-                lasso_along(reduced, property, &path)
+                lasso_along(reduced, property, &unrolled(reduced, stem, cycle))
             },
         };
         let found = cycles::on_long_run(reduced, &cycles, &mut 0);
-        if found.is_some() || translations_left.get() == 0 {
+        if found.is_some() || budget.get() == 0 {
             return found;
         }
     }
@@ -104,8 +100,13 @@ fn period(reduced: &Automaton, cycle: &[EdgeId]) -> usize {
     std::iter::successors(Some(Permutation::default()), after_round).count()
 }
 
-/// Whether the timers allow a path. This costs much less than its translation.
-fn is_feasible(automaton: &mut Automaton, path: &[EdgeId]) -> bool {
+fn unrolled(reduced: &Automaton, stem: &[EdgeId], cycle: &[EdgeId]) -> Vec<EdgeId> {
+    [stem, &cycle.repeat(ROUNDS * period(reduced, cycle))].concat()
+}
+
+/// Whether the timers allow a few rounds of a cycle. This costs much less than their translation.
+fn is_feasible(automaton: &mut Automaton, stem: &[EdgeId], cycle: &[EdgeId]) -> bool {
+    let path = &unrolled(automaton, stem, cycle);
     let abstraction = prompt();
     let initial = abstraction.initial(automaton, 0);
     abstraction.follow_path(automaton, path, initial).is_some()

@@ -181,7 +181,7 @@ fn find_lasso(
     loops: Loops,
     max_cycles: usize,
 ) -> Answer<Counterexample> {
-    let cycles_left = Cell::new(max_cycles);
+    let lasso_budget = Cell::new(max_cycles);
     let mut by_location: HashMap<LocationId, Vec<_>> = HashMap::new();
     let mut min = u32::MAX;
     for candidate in candidates {
@@ -228,15 +228,16 @@ fn find_lasso(
                     part,
                     abstraction: Abstraction::new(stem_loops),
                     seed: 0,
+                    budget: &lasso_budget,
+                    is_feasible: |_, _, _| true,
                     build: &|automaton, stem, cycle| {
-                        cycles_left.set(cycles_left.get().checked_sub(1)?);
                         concretise::lasso(automaton, stem, cycle, stem_loops, &accepts)
                     },
                 };
                 if let Some(lasso) = close(automaton, &cycles, &mut zones) {
                     return Answer::Found(lasso, is_cheapest);
                 }
-                if cycles_left.get() == 0 {
+                if lasso_budget.get() == 0 {
                     return Answer::Undecided;
                 }
             }
