@@ -169,17 +169,11 @@ impl Search {
         else {
             return false;
         };
-        let trace = self.trace(found);
-        let events = trace.steps.iter().map(|it| it.event.clone()).collect();
-        let witness = fencepost_oracle::witness(
-            &self.query.model.program,
-            Property::BeliefWithoutEnd,
-            events,
-            found.loop_from,
-        );
-        let Ok(Witness::BeliefWithoutEnd(belief)) = witness else {
+        let witness = self.witness(Property::BeliefWithoutEnd.into());
+        let Some(Witness::BeliefWithoutEnd(belief)) = witness else {
             return false;
         };
+        let trace = self.trace(found);
         let mut repeated = found
             .loop_from
             .iter()

@@ -1,9 +1,11 @@
 //! [`Search`]: runs the driver on a model, has the oracle confirm the counterexamples, and answers by [`PropertyId`].
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use fencepost_loader::Model;
+use fencepost_oracle::Witness;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
     Abort, Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Pass, Stop,
@@ -207,6 +209,7 @@ pub struct Search {
     pub(crate) enforced: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
+    witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
 }
 
 impl Search {
@@ -219,6 +222,7 @@ impl Search {
             assumed: None,
             enforced: None,
             views: None,
+            witnesses: OnceLock::new(),
         }
     }
 
@@ -245,6 +249,19 @@ impl Search {
             Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
             verdict => verdict,
         }
+    }
+
+    /// The oracle's witness for a counterexample of this search. Only the first call replays the counterexamples.
+    pub(crate) fn witness(&self, id: PropertyId) -> Option<&Witness> {
+        let replay = |(&check, found): (&CheckId, &Counterexample)| {
+            let events = self.trace(found).steps.into_iter().map(|it| it.event);
+            let program = &self.query.model.program;
+            let witness =
+                fencepost_oracle::witness(program, check, events.collect(), found.loop_from);
+            Some((check, witness.ok()?))
+        };
+        let all = || self.found.violations.iter().filter_map(replay).collect();
+        self.witnesses.get_or_init(all).get(&self.query.check(id))
     }
 
     /// The bounds within which the proofs hold.

@@ -9,7 +9,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
-use super::evidence::{annotation, witness};
+use super::evidence::annotation;
 use crate::check::{PropertyResult, place};
 
 /// Why a thread of an older file prevents a proof.
@@ -39,11 +39,8 @@ pub(super) fn place_of(row: &PropertyResult) -> Option<(&str, usize, usize)> {
 fn at_work(row: &PropertyResult) -> Option<Obstacle> {
     let search = row.search.enforced.as_ref()?;
     let search = search.earlier_with(row.id).unwrap_or(search);
-    let (model, trace) = (
-        &search.query.model,
-        search.trace(search.verdict(row.id).counterexample()?),
-    );
-    let (code, claim) = worker(model, &witness(&model.program, &trace, row.check())?)?;
+    let model = &search.query.model;
+    let (code, claim) = worker(model, search.witness(row.id)?)?;
     let thread = Declaration::of(model, code)?;
     let when = match row.id == Property::ForeignRelease.into() {
         true => "when its client releases the lock",

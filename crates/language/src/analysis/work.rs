@@ -3,7 +3,7 @@
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
 //! `drop` or next `want`, the end of its own `while` timer, or its end. A `background` thread is never at work.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::work::Change;
@@ -125,7 +125,10 @@ impl Program {
         });
         // With a variable index, it is only certain that the starter holds one of all locks.
         for locks in locks.chunks(1).chain([&locks[..]]) {
-            threads.retain(|it| !self.jobs(kind, locks).contains(it));
+            if !threads.is_empty() {
+                let jobs = self.jobs(kind, locks);
+                threads.retain(|it| !jobs.contains(it));
+            }
         }
         threads
     }
@@ -184,15 +187,15 @@ impl Program {
             }
             _ => can_work && joins.contains(&at),
         };
+        let inner_lines = |lock| {
+            self.code(id)
+                .inner_lines(lock, &|it| self.is_under(id, it, lock))
+        };
+        let inner = BTreeMap::from_iter(locks.iter().map(|it| (it, inner_lines(*it))));
         let ends = |at: &usize| match &lines[*at] {
-            Instruction::Drop(lock) | Instruction::Want(lock) => {
-                locks.contains(lock)
-                    && !(can_work
-                        && self
-                            .code(id)
-                            .inner_lines(*lock, &|it| self.is_under(id, it, *lock))
-                            .contains(at))
-            }
+            Instruction::Drop(lock) | Instruction::Want(lock) => inner
+                .get(lock)
+                .is_some_and(|it| !(can_work && it.contains(at))),
             line => !can_work && (line.ends_step() || line.can_wait()),
         };
         let entry = (!(can_work && is_job)).then_some(0);
