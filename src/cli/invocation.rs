@@ -2,6 +2,8 @@
 
 use std::net::SocketAddr;
 
+use fencepost_language::document::wording::for_a_shell;
+
 use crate::report::Invocation;
 
 pub(super) fn default_address() -> SocketAddr {
@@ -24,7 +26,7 @@ pub(super) fn without_option(option: &str) -> String {
         if argument == option {
             arguments.next();
         } else if argument.split_once('=').is_none_or(|it| it.0 != option) {
-            command += &format!(" {}", shlex::try_quote(&argument).unwrap_or_default());
+            command += &format!(" {}", for_a_shell(&argument));
         }
     }
     command

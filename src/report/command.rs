@@ -1,9 +1,9 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_language::document::Override;
+use fencepost_language::document::wording::for_a_shell;
 use fencepost_loader::CLIENT_COUNT;
 use fencepost_semantics::property::PropertyId;
-use fencepost_trace::escape::printable;
 
 use crate::check::{CheckPlan, Query};
 
@@ -73,7 +73,10 @@ pub(super) fn option(set: &Override) -> String {
     let is_plain = value
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || "=.-".contains(c));
-    format!("{flag} {}", if is_plain { value } else { quoted(&value) })
+    format!(
+        "{flag} {}",
+        if is_plain { value } else { for_a_shell(&value) }
+    )
 }
 
 /// Each argument is followed by a space.
@@ -90,7 +93,7 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
         .into_iter()
         .chain(variant)
         .chain(set)
-        .map(|argument| format!("{} ", quoted(&argument)))
+        .map(|argument| format!("{} ", for_a_shell(&argument)))
         .collect()
 }
 
@@ -106,10 +109,4 @@ fn override_arguments(set: &Override) -> [String; 2] {
         flag.to_string(),
         value.trim().trim_matches(['"', '\'']).to_string(),
     ]
-}
-
-/// Shell-quotes an argument. Control characters are replaced: a broken command is safer than a disguised one.
-fn quoted(argument: &str) -> String {
-    let quoted = shlex::try_quote(argument);
-    printable(quoted.as_deref().unwrap_or(argument))
 }

@@ -16,11 +16,7 @@ pub fn truncated(text: &str, width: usize) -> String {
 /// User text in backticks: single-line, sanitised and abbreviated.
 pub fn quoted(text: &str) -> String {
     let one_line = harmless(text).replace(['\n', '\r', '\t'], " ");
-    let mut shown: String = one_line.chars().take(MAX_QUOTE_LEN).collect();
-    if shown.len() < one_line.len() {
-        shown.push('…');
-    }
-    format!("`{shown}`")
+    format!("`{}`", truncated(&one_line, MAX_QUOTE_LEN))
 }
 
 /// "1 tick", "2 ticks", "0 processes"; of a [`grouped`] number "10,000 states".
@@ -46,7 +42,8 @@ pub fn grouped(number: usize) -> String {
     parts.join(",")
 }
 
-/// Shell-quotes an argument for a message, on one line.
+/// Shell-quotes an argument for a message, on one line. Control characters are replaced: a broken command is safer than
+/// a disguised one.
 pub fn for_a_shell(argument: &str) -> String {
     let quoted = shlex::try_quote(argument);
     harmless_line(quoted.as_deref().unwrap_or(argument))

@@ -3,6 +3,7 @@
 
 use std::fmt::Write as _;
 
+use fencepost_language::document::wording::for_a_shell;
 use fencepost_loader::ModelFile;
 use serde::Deserialize;
 
@@ -183,7 +184,7 @@ fn timing(model: &ModelFile, row: &Row) -> String {
 /// The `--set` options of a shell command, each after a space.
 fn options(settings: &[String]) -> String {
     let option = |it: &String| match it.contains([' ', '"']) {
-        true => format!(" --set '{it}'"),
+        true => format!(" --set {}", for_a_shell(it)),
         false => format!(" --set {it}"),
     };
     settings.iter().map(option).collect()
