@@ -10,7 +10,7 @@ use super::versions::{Versions, Write};
 use super::{Options, coverage, near_misses, renewals};
 use crate::error::Error;
 use crate::event::{Op, Outcome};
-use crate::history::{Begins, Id};
+use crate::history::{Begins, Extent, Id};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::Nanos;
@@ -51,9 +51,13 @@ impl Span {
         })
     }
 
+    pub(super) fn extent<'a>(&self, timeline: &Timeline<'a>) -> Option<&'a Extent> {
+        timeline.history.extents.get(&(self.first as usize))
+    }
+
     /// The longest that a belief may have lasted.
     pub(super) fn possible(mut self, timeline: &Timeline<'_>) -> Span {
-        if let Some(extent) = timeline.history.extents.get(&(self.first as usize)) {
+        if let Some(extent) = self.extent(timeline) {
             self.from.time = extent.from.as_ref().map_or(self.from.time, |it| it.time);
             self.until.time = extent.until.as_ref().map_or(self.until.time, |it| it.time);
         }

@@ -121,9 +121,10 @@ fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
     }
     if timeline.history.logs_only_holds {
         for pair in spans.windows(2) {
-            compare_unbounded(&pair[0], &pair[1], found);
-            compare_tasks(&pair[0], &pair[1], found);
-            compare_acquisitions(&pair[0], &pair[1], found);
+            let (old, new) = (&pair[0], &pair[1]);
+            if let Some(evidence) = unlogged_overlap(timeline, old, new) {
+                found.add(property, Verdict::Possible, new.first, || evidence);
+            }
         }
         shared_names(&spans, found);
     }
@@ -148,67 +149,43 @@ fn shared_names(spans: &[Span], found: &mut Collector<'_>) {
     }
 }
 
-/// A leader does not acquire what it holds, so its file may be from two processes.
-fn compare_acquisitions(old: &Span, new: &Span, found: &mut Collector<'_>) {
-    let timeline = found.timeline;
-    let extent = timeline.history.extents.get(&(old.first as usize));
-    if timeline.client_name(old.first) == timeline.client_name(new.first)
-        && extent.is_some_and(|it| it.is_acquired_again)
-    {
-        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
-            message: format!(
-                "{} acquires again with no end of its hold, so its log may mix two leaders. Give a file for each process, or a field that tells them apart with `--map client=NAME`{}",
-                timeline.client(old.first),
-                restart_advice(timeline, old)
-            ),
-            events: vec![old.first],
-            skew: None,
-        });
-    }
-}
-
-/// A hold without a logged end may overlap the next one, if that has no logged start.
-fn compare_unbounded(old: &Span, new: &Span, found: &mut Collector<'_>) {
-    let timeline = found.timeline;
+/// Why two consecutive holds may overlap although their logged times do not.
+fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<Evidence> {
+    let [first, second] = [old, new].map(|it| timeline.client(it.first));
     if timeline.record(new.first).begins == Begins::EarlierHold && !old.has_end(timeline) {
-        let [first, second] = [old, new].map(|it| timeline.client(it.first));
-        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
-            message: format!("{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"),
+        return Some(Evidence {
+            message: format!(
+                "{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"
+            ),
             events: [old.first].into_iter().chain(new.last).collect(),
             skew: None,
         });
     }
-}
-
-/// A task without a logged end may still run when its own process starts the next.
-fn compare_tasks(old: &Span, new: &Span, found: &mut Collector<'_>) {
-    let timeline = found.timeline;
-    let extent = timeline.history.extents.get(&(old.first as usize));
-    let until = extent.and_then(|it| it.until.as_ref());
-    if timeline.client_name(old.first) == timeline.client_name(new.first)
-        && !timeline.history.is_election
-        && until.is_some_and(|it| it.time >= new.from.time)
-    {
-        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
-            message: format!(
-                "{} may run two tasks at once: it starts one, and logs no end of the one before{}",
-                timeline.client(old.first),
-                restart_advice(timeline, old)
-            ),
-            events: vec![old.first],
-            skew: None,
-        });
-    }
+    let is_one_client = timeline.client_name(old.first) == timeline.client_name(new.first);
+    let extent = old.extent(timeline).filter(|_| is_one_client)?;
+    let until = extent.until.as_ref();
+    let may_still_run = until.is_some_and(|it| it.time >= new.from.time);
+    let reason = if may_still_run && !timeline.history.is_election {
+        "may run two tasks at once: it starts one, and logs no end of the one before"
+    } else if extent.is_acquired_again {
+        "acquires again with no end of its hold, so its log may mix two leaders. \
+         Give a file for each process, or a field that tells them apart with `--map client=NAME`"
+    } else {
+        return None;
+    };
+    Some(Evidence {
+        message: format!("{first} {reason}{}", restart_advice(timeline, old)),
+        events: vec![old.first],
+        skew: None,
+    })
 }
 
 /// How to state that the lines which extend a hold are from a new process.
 fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> String {
-    let history = timeline.history;
-    let extent = history.extents.get(&(hold.first as usize));
-    match extent.and_then(|it| it.restart.as_ref()) {
+    match hold.extent(timeline).and_then(|it| it.restart.as_ref()) {
         Some((place, pattern)) => format!(
             ". If only a restart logs a line like {place}, pass `--restart={}`",
-            history.text(*pattern)
+            timeline.history.text(*pattern)
         ),
         None if hold.has_end(timeline) => String::new(),
         None => {
@@ -300,8 +277,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             .calendar_time(from.time)
             .map(|it| format!(", from {it}")),
     );
-    let extent = |it: &Span| history.extents.get(&(it.first as usize));
-    if let Some(bound) = extent(old).and_then(|it| it.until.as_ref()) {
+    if let Some(bound) = old.extent(timeline).and_then(|it| it.until.as_ref()) {
         let reason = match old.has_end(timeline) {
             true => "may still be stepping down",
             false => "logs no end of its hold, and is still running",
@@ -309,7 +285,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
         message += &format!(". {first} {reason} at {}", bound.place);
         message += &restart_advice(timeline, old);
     }
-    if let Some(bound) = extent(new).and_then(|it| it.from.as_ref()) {
+    if let Some(bound) = new.extent(timeline).and_then(|it| it.from.as_ref()) {
         message += &format!(
             ". {second} logs no start of its hold, which may reach back to {}",
             bound.place

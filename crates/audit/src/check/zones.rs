@@ -99,7 +99,7 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
 }
 
 fn lease(timeline: &Timeline<'_>, hold: &Span) -> Option<Nanos> {
-    let extent = timeline.history.extents.get(&(hold.first as usize))?;
+    let extent = hold.extent(timeline)?;
     Some(extent.expiry?.saturating_sub(hold.from.time))
 }
 
