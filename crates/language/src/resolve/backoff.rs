@@ -5,7 +5,8 @@ use super::lower::Lower;
 use super::tabulation::lookup;
 use super::types::{self, number};
 use crate::program::{Base, Expr, Instruction, Literal, Place, Ticks};
-use crate::syntax::ast::{self, DOUBLING, Span, SpannedExpr};
+use crate::syntax::ast::{Span, SpannedExpr};
+use crate::syntax::extensions::as_doubling;
 
 /// The variable that holds the next interval, and the intervals in order.
 pub(super) struct Backoff {
@@ -16,12 +17,7 @@ pub(super) struct Backoff {
 impl Lower<'_, '_> {
     /// If the interval doubles, emits what precedes the first attempt.
     pub(super) fn begin_backoff(&mut self, interval: &SpannedExpr) -> Option<Backoff> {
-        let ast::Expr::Call(call) = &interval.node else {
-            return None;
-        };
-        let ([first, cap], DOUBLING) = (&call.args[..], call.operation.node.as_str()) else {
-            return None;
-        };
+        let [first, cap] = as_doubling(&interval.node)?;
         let intervals = self.intervals(first, cap, &interval.span);
         let intervals = intervals.unwrap_or_else(|| vec![Expr::Value(Literal::Number(1))]);
         let highest = intervals.iter().filter_map(constant_index).max();

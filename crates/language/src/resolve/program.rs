@@ -18,6 +18,7 @@ use crate::program::{
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
+use crate::syntax::extensions::is_background;
 use crate::syntax::limits;
 
 struct ProgramBuilder<'e, 'p, 'r> {
@@ -304,18 +305,11 @@ impl ProgramBuilder<'_, '_, '_> {
         let (domains, condition, within) = head;
         self.check_bindings(&domains, &item.span);
         let routine = &self.codes[usize::from(code)];
-        let known = Service {
-            state: self.env.services[service]
-                .state
-                .iter()
-                .map(variable)
-                .collect(),
-            ..empty_service(built.servers)
-        };
+        let known = &self.env.services[service];
         let action = InternalAction {
             name,
             binders: domains,
-            of_each_server: summary::is_of_each_server(Some(&condition), routine, &known),
+            of_each_server: summary::is_of_each_server(Some(&condition), routine, known),
             condition,
             within,
             code,
@@ -372,19 +366,12 @@ impl ProgramBuilder<'_, '_, '_> {
         self.check_bindings(&head.0, &name.span);
         let always = Expr::Value(crate::program::Literal::YesNo(true));
         let condition = Some(head.1).filter(|condition| *condition != always);
-        let known = Service {
-            state: self.env.services[service]
-                .state
-                .iter()
-                .map(variable)
-                .collect(),
-            ..empty_service(built.servers)
-        };
+        let known = &self.env.services[service];
         let routine = &self.codes[usize::from(code)];
         built.faults.push(Fault {
             name: name.node.clone(),
             binders: head.0,
-            of_each_server: summary::is_of_each_server(condition.as_ref(), routine, &known),
+            of_each_server: summary::is_of_each_server(condition.as_ref(), routine, known),
             condition,
             budget: adversary::budget(self.env.decl, &built.name, &name.node),
             code,
@@ -444,7 +431,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
-            if body.first().is_some_and(|it| it.node.is_background()) {
+            if body.first().is_some_and(|it| is_background(&it.node)) {
                 self.env.annotations.background.push(code);
             }
             threads.push(ThreadKind {
@@ -542,19 +529,6 @@ impl ProgramBuilder<'_, '_, '_> {
                     _ => true,
                 });
         }
-    }
-}
-
-fn empty_service(servers: u8) -> Service {
-    Service {
-        name: String::new(),
-        servers,
-        state: Vec::new(),
-        shared: Vec::new(),
-        operations: Vec::new(),
-        acts: Vec::new(),
-        faults: Vec::new(),
-        on_restart: None,
     }
 }
 

@@ -18,7 +18,7 @@ use super::types::{Ty, is_assignable, type_name};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
-use crate::syntax::limits;
+use crate::syntax::{extensions, limits};
 use grants::Lease;
 
 impl Lower<'_, '_> {
@@ -26,10 +26,10 @@ impl Lower<'_, '_> {
         self.depth += 1;
         let mut marked = Vec::new();
         for statement in block {
-            if statement.node.is_background() {
+            if extensions::is_background(&statement.node) {
                 continue;
             }
-            if let Some(locks) = annotations::as_mark(&statement.node) {
+            if let Some(locks) = extensions::as_indefinitely(&statement.node) {
                 marked.push((&statement.span, locks));
                 continue;
             }

@@ -3,11 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use super::env::{Env, members};
+use super::env::{Env, ServiceEnv, members};
 use crate::program::operands::Operand;
-use crate::program::{
-    Base, Code, DataId, DataPlace, Expr, Instruction, LockId, Place, Service, Type,
-};
+use crate::program::{Base, Code, DataId, DataPlace, Expr, Instruction, LockId, Place, Type};
 
 #[derive(Debug, Default)]
 pub(super) struct Summary {
@@ -70,7 +68,11 @@ fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
 }
 
 /// Whether an action accesses per-server state.
-pub(super) fn is_of_each_server(condition: Option<&Expr>, code: &Code, service: &Service) -> bool {
+pub(super) fn is_of_each_server(
+    condition: Option<&Expr>,
+    code: &Code,
+    service: &ServiceEnv<'_>,
+) -> bool {
     if service.servers == 1 && service.state.is_empty() {
         return false;
     }

@@ -446,6 +446,21 @@ pub struct Call {
     pub within: Option<Box<SpannedExpr>>,
 }
 
+impl Call {
+    /// A call without clauses.
+    pub(crate) fn new(service: Option<Name>, operation: Name, args: Vec<SpannedExpr>) -> Call {
+        Call {
+            service,
+            operation,
+            args,
+            to: CallTarget::Unsaid,
+            enough: None,
+            gather: None,
+            within: None,
+        }
+    }
+}
+
 /// The servers that are called.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallTarget {
@@ -626,6 +641,3 @@ pub enum StateWord {
     Down,
     Empty,
 }
-
-/// The interval `a doubling to b` is a call of this operator with the arguments `a` and `b`.
-pub(crate) const DOUBLING: &str = "doubling to";

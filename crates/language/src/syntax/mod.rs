@@ -2,6 +2,7 @@
 
 pub mod ast;
 pub mod diagnostic;
+pub(crate) mod extensions;
 pub mod format;
 pub mod function;
 pub mod hints;

@@ -3,30 +3,7 @@
 use crate::program::Instruction;
 use crate::resolve::annotation_sites::is_marked_by;
 use crate::resolve::lower::Lower;
-use crate::syntax::ast::{self, Formula, Span, SpannedExpr, Stmt};
-
-/// The locks that a statement names, if it is a mark.
-pub(super) fn as_mark(statement: &Stmt) -> Option<&[SpannedExpr]> {
-    let Stmt::Do(SpannedExpr {
-        node: ast::Expr::Formula(formula),
-        ..
-    }) = statement
-    else {
-        return None;
-    };
-    match &**formula {
-        Formula::Indefinitely => Some(&[]),
-        Formula::IndefinitelyFor(locks) => Some(locks),
-        _ => None,
-    }
-}
-
-impl Stmt {
-    /// Whether it stands for the word `background` in the declaration of its thread.
-    pub(in crate::resolve) fn is_background(&self) -> bool {
-        matches!(self, Stmt::Do(it) if it.node == ast::Expr::Formula(Formula::Background.into()))
-    }
-}
+use crate::syntax::ast::{self, Span, SpannedExpr};
 
 impl Lower<'_, '_> {
     /// The name and arguments of what looks like a call of a procedure, if the code defines none of that name.

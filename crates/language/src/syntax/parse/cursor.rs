@@ -98,6 +98,15 @@ impl<'a> Cursor<'a> {
         is
     }
 
+    /// Parses an optional clause, which begins with this word.
+    pub(super) fn after<T>(
+        &mut self,
+        word: &str,
+        parse: impl FnOnce(&mut Self) -> ParseResult<T>,
+    ) -> ParseResult<Option<T>> {
+        self.take(&[word]).then(|| parse(self)).transpose()
+    }
+
     pub(super) fn is_at_symbol(&self, symbol: &str) -> bool {
         matches!(self.ahead(0), Some(Token::Symbol(next)) if *next == symbol)
     }

@@ -529,32 +529,11 @@ const THAT: &str = "that";
 
 /// Reinterprets an expression such as `lock.acquire` as a call.
 pub(super) fn into_call(value: SpannedExpr) -> ParseResult<Call> {
-    let blank = |service: Option<Name>, operation: Name| Call {
-        service,
-        operation,
-        args: Vec::new(),
-        to: CallTarget::Unsaid,
-        enough: None,
-        gather: None,
-        within: None,
-    };
     match value.node {
         Expr::Call(call) => Ok(*call),
-        Expr::Name(name) => Ok(blank(
-            None,
-            Spanned {
-                node: name,
-                span: value.span,
-            },
-        )),
+        Expr::Name(name) => Ok(Call::new(None, at(name, value.span), Vec::new())),
         Expr::Field(base, operation) => match base.node {
-            Expr::Name(service) => Ok(blank(
-                Some(Spanned {
-                    node: service,
-                    span: base.span,
-                }),
-                operation,
-            )),
+            Expr::Name(name) => Ok(Call::new(Some(at(name, base.span)), operation, Vec::new())),
             _ => Err(not_a_call(value.span)),
         },
         _ => Err(not_a_call(value.span)),

@@ -12,6 +12,7 @@ mod increment;
 pub(super) mod indent;
 pub(super) mod lookahead;
 pub(super) mod reserved;
+mod simple_stmt;
 mod stmt;
 pub(crate) mod token;
 mod types;
@@ -22,9 +23,10 @@ use self::expr::at;
 use self::stmt::Parser;
 use self::token::{Line, Token};
 use crate::syntax::ast::{
-    Binder, Code, Declaration, Domain, Expr, Formula, Item, Name, Spanned, StateKind, Stmt,
+    Binder, Code, Declaration, Domain, Formula, Item, Name, Spanned, StateKind,
 };
 use crate::syntax::diagnostic::Diagnostic;
+use crate::syntax::extensions::annotation;
 
 /// Parses code into a syntax tree and all syntax errors, in source order.
 #[must_use]
@@ -185,8 +187,7 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
             if line.take(&["stopped"]) {
                 stopped = true;
             } else if line.take(&["background"]) {
-                let word = at(Expr::Formula(Formula::Background.into()), span.clone());
-                body = vec![at(Stmt::Do(word), span)];
+                body = vec![annotation(at(Formula::Background, span))];
             } else {
                 return Err(line.unexpected("`stopped` or `background`"));
             }
@@ -202,22 +203,14 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     }
     if line.take(&["on", "notice"]) {
         let name = line.name("the name of a notice")?;
-        let value = if line.take(&["with"]) {
-            Some(line.name("a name for its value")?)
-        } else {
-            None
-        };
+        let value = line.after("with", |it| it.name("a name for its value"))?;
         return Ok(Item::OnNotice { name, value, body });
     }
     if line.take(&["fault"]) {
         let name = line.name("the name of the fault")?;
         line.eat_symbol(",");
         let binders = binders(line)?;
-        let condition = if line.take(&["when"]) {
-            Some(line.or()?)
-        } else {
-            None
-        };
+        let condition = line.after("when", Cursor::or)?;
         return Ok(Item::Fault {
             name,
             binders,
@@ -233,11 +226,7 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     let binders = binders(line)?;
     line.expect(&["when"])?;
     let condition = line.with_before_clause(true, Cursor::or)?;
-    let within = if line.take(&["within"]) {
-        Some(line.sum()?)
-    } else {
-        None
-    };
+    let within = line.after("within", Cursor::sum)?;
     Ok(Item::When {
         binders,
         condition,

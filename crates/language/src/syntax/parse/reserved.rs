@@ -114,11 +114,13 @@ mod tests {
             include_str!("expr.rs"),
             include_str!("formula.rs"),
             include_str!("mod.rs"),
+            include_str!("simple_stmt.rs"),
             include_str!("stmt.rs"),
             include_str!("types.rs"),
         ]
         .concat();
-        let lists = ["(&[\"", "Some(\""].map(|opening| sources.split(opening).skip(1));
+        let openings = ["(&[\"", "Some(\"", ".after(\""];
+        let lists = openings.map(|opening| sources.split(opening).skip(1));
         let lists = lists.into_iter().flatten();
         let words = lists.flat_map(|rest| rest.split(')').next().unwrap().split('"').step_by(2));
         let words: Vec<_> = words

@@ -1,17 +1,13 @@
-//! Recursive-descent parser for statements and blocks, with error recovery at each line.
+//! Recursive-descent parser for blocks and the statements that take one, with error recovery at each line.
 
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
-use super::expr::{at, into_call};
+use super::expr::at;
 use super::increment::{self, Increment};
-use super::lookahead::begins_with_keyword;
-use super::reserved::STATEMENTS;
-use super::token::{Lexeme, Line, Token};
-use crate::syntax::ast::{
-    Basis, Binder, Block, DOUBLING, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
-};
+use super::token::{Line, Token};
+use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::hints;
+use crate::syntax::extensions::annotation;
 
 pub(super) struct Parser {
     pub(super) errors: Vec<Diagnostic>,
@@ -42,10 +38,7 @@ impl Parser {
         let mut next = 0;
         while next < trees.len() {
             let (statement, used) = self.statement(&trees[next..]);
-            block.extend(self.marked.drain(..).map(|Spanned { node, span: line }| {
-                let mark = Expr::Formula(Box::new(node));
-                at(Stmt::Do(at(mark, line.clone())), line)
-            }));
+            block.extend(self.marked.drain(..).map(annotation));
             block.extend(statement);
             next += used;
         }
@@ -136,12 +129,11 @@ impl Parser {
     }
 
     fn label(&mut self, tree: &Tree<'_>) -> Option<Spanned<Stmt>> {
-        let (Some(Token::Word(_)), Some(Token::Symbol(":"))) =
-            (token(tree.lexemes, 0), token(tree.lexemes, 1))
+        let mut line = Cursor::new(tree.lexemes);
+        let (Some(Token::Word(_)), Some(Token::Symbol(":"))) = (line.ahead(0), line.ahead(1))
         else {
             return None;
         };
-        let mut line = Cursor::new(tree.lexemes);
         let start = line.start();
         let name = match line.name("a label") {
             Ok(name) => name,
@@ -153,10 +145,7 @@ impl Parser {
                     error.help = vec!["leave out the colon".to_string()];
                 }
                 self.errors.push(error);
-                Spanned {
-                    node: String::new(),
-                    span: line.here(),
-                }
+                at(String::new(), line.here())
             }
         };
         let rest = &tree.lexemes[2..];
@@ -218,13 +207,8 @@ impl Parser {
             let over = line.domain()?;
             line.end()?;
             let body = self.required_block(line, &trees[0], "`for each`");
-            return Ok(Some((
-                Stmt::ForEach {
-                    binder: Binder { name, over },
-                    body,
-                },
-                1,
-            )));
+            let binder = Binder { name, over };
+            return Ok(Some((Stmt::ForEach { binder, body }, 1)));
         }
         for (word, of) in [
             ("else", "`if`"),
@@ -267,9 +251,10 @@ impl Parser {
             if next.take(&["if"]) {
                 let condition = next.or().and_then(|condition| {
                     marked.extend(next.take_indefinitely()?);
+                    next.end()?;
                     Ok(condition)
                 });
-                match condition.and_then(|condition| next.end().map(|()| condition)) {
+                match condition {
                     Ok(condition) => {
                         arms.push((condition, self.required_block(&next, tree, "`else if`")));
                     }
@@ -279,9 +264,7 @@ impl Parser {
                     }
                 }
             } else {
-                if let Err(error) = next.end() {
-                    self.errors.push(error);
-                }
+                self.errors.extend(next.end().err());
                 otherwise = Some(self.required_block(&next, tree, "`else`"));
             }
         }
@@ -298,9 +281,7 @@ impl Parser {
         if let Some(tree) = trees.get(1) {
             let mut next = Cursor::new(tree.lexemes);
             if next.take(&["otherwise"]) {
-                if let Err(error) = next.end() {
-                    self.errors.push(error);
-                }
+                self.errors.extend(next.end().err());
                 otherwise = Some(self.required_block(&next, tree, "`otherwise`"));
                 used = 2;
             }
@@ -337,419 +318,4 @@ impl Parser {
         }
         (Stmt::Either(branches), used)
     }
-}
-
-fn token(lexemes: &[Lexeme], at: usize) -> Option<&Token> {
-    lexemes.get(at).map(|lexeme| &lexeme.token)
-}
-
-impl Cursor<'_> {
-    fn simple(&mut self) -> ParseResult<Stmt> {
-        if let Some(assertion) = self.assertion()? {
-            return Ok(assertion);
-        }
-        if let Some(statement) = self.by_keyword()? {
-            return Ok(statement);
-        }
-        self.assignment_or_call()
-    }
-
-    fn by_keyword(&mut self) -> ParseResult<Option<Stmt>> {
-        if !begins_with_keyword(self.rest()) {
-            return Ok(None);
-        }
-        let statement = match self.peek_word() {
-            Some("refuse") => {
-                self.advance();
-                Stmt::Refuse(self.guard()?)
-            }
-            Some("no") if self.word_ahead(1) == Some("answer") => {
-                self.expect(&["no", "answer"])?;
-                Stmt::NoAnswer(self.guard()?)
-            }
-            Some("return") => {
-                self.advance();
-                Stmt::Return(self.list_to_end()?)
-            }
-            Some("raise") => {
-                self.advance();
-                Stmt::Raise(self.place()?)
-            }
-            Some("start") => self.start_()?,
-            Some("stop") => {
-                self.advance();
-                Stmt::Stop(self.optional_place()?)
-            }
-            Some("push") => self.push()?,
-            Some("remove") => {
-                self.advance();
-                let value = self.sum_without_call()?;
-                self.expect(&["from"])?;
-                Stmt::Remove {
-                    value,
-                    from: self.place()?,
-                }
-            }
-            Some("read") => {
-                self.advance();
-                Stmt::Read(self.place()?)
-            }
-            Some("write") => {
-                self.advance();
-                let data = self.place()?;
-                Stmt::Write {
-                    data,
-                    basis: self.basis()?,
-                }
-            }
-            Some("revoke") => {
-                self.advance();
-                Stmt::Revoke(self.place()?)
-            }
-            Some("send") => {
-                self.advance();
-                Stmt::Send(self.call()?)
-            }
-            Some("retry") => self.retry()?,
-            Some("notify") => self.notify()?,
-            Some("await") => self.await_(Vec::new())?,
-            Some("break") => {
-                self.advance();
-                Stmt::Break
-            }
-            Some("continue") => {
-                self.advance();
-                Stmt::Continue
-            }
-            Some("go") => {
-                self.expect(&["go", "to"])?;
-                Stmt::GoTo(self.name("a label")?)
-            }
-            Some("wait") => self.wait()?,
-            Some("want") => {
-                self.advance();
-                Stmt::Want(self.optional_place()?)
-            }
-            Some("drop") => {
-                self.advance();
-                Stmt::Drop(self.optional_place()?)
-            }
-            Some("hold") => self.hold()?,
-            // Alone, the word is parsed as a call, since a procedure may have that name.
-            Some("under") if !self.ends_after(1) => {
-                let start = self.start();
-                let mut call = into_call(at(Expr::Name("under".into()), self.here()))?;
-                self.advance();
-                call.args.push(self.place()?);
-                Stmt::Do(at(Expr::Call(Box::new(call)), self.since(start)))
-            }
-            Some("serve") => {
-                self.advance();
-                Stmt::Serve(self.place()?)
-            }
-            Some("effect") => {
-                self.advance();
-                let name = self.name("the name of the effect")?;
-                let job = if self.take(&["for"]) {
-                    Some(self.or()?)
-                } else {
-                    None
-                };
-                Stmt::Effect { name, job }
-            }
-            _ => return Ok(None),
-        };
-        Ok(Some(statement))
-    }
-
-    fn guard(&mut self) -> ParseResult<Guard> {
-        if self.is_at_end() {
-            Ok(Guard::Always)
-        } else if self.take(&["if"]) {
-            Ok(Guard::If(self.or()?))
-        } else if self.take(&["unless"]) {
-            Ok(Guard::Unless(self.or()?))
-        } else if self.take(&["while"]) {
-            Ok(Guard::While(self.or()?))
-        } else {
-            Err(self.unexpected("`if`, `unless`, `while`, or the end of the line"))
-        }
-    }
-
-    fn list_to_end(&mut self) -> ParseResult<Vec<SpannedExpr>> {
-        let mut values = Vec::new();
-        while !self.is_at_end() {
-            values.push(self.expr()?);
-            if !self.eat_symbol(",") {
-                break;
-            }
-        }
-        Ok(values)
-    }
-
-    fn start_(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        let place = self.place()?;
-        if self.take(&["for"]) {
-            return Ok(Stmt::StartTimer {
-                timer: place,
-                length: self.sum()?,
-            });
-        }
-        match place.node {
-            Expr::Name(name) => Ok(Stmt::StartThread(Spanned {
-                node: name,
-                span: place.span,
-            })),
-            _ => Err(self.unexpected("`for` and how long the timer runs")),
-        }
-    }
-
-    /// An operand before `to` or `from`, which must not parse as call clauses.
-    fn sum_without_call(&mut self) -> ParseResult<SpannedExpr> {
-        self.with_before_clause(true, Cursor::place)
-    }
-
-    fn optional_place(&mut self) -> ParseResult<Option<SpannedExpr>> {
-        if self.is_at_end() {
-            Ok(None)
-        } else {
-            Ok(Some(self.place()?))
-        }
-    }
-
-    fn basis(&mut self) -> ParseResult<Basis> {
-        if self.take(&["blind"]) {
-            Ok(Basis::Blind)
-        } else if self.take(&["from"]) {
-            Ok(Basis::Copy(self.place()?))
-        } else {
-            Ok(Basis::LastRead)
-        }
-    }
-
-    fn retry(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        let mut targets = Vec::new();
-        if self.has_symbol("=") {
-            targets = self.targets()?;
-            self.expect_symbol("=")?;
-        }
-        let call = into_call(self.or()?)?;
-        if self.take(&["every"]) {
-            let interval = self.interval()?;
-            return Ok(Stmt::RetryEvery {
-                targets,
-                call,
-                interval,
-            });
-        }
-        Ok(Stmt::Retry { targets, call })
-    }
-
-    /// `200ms`, or `1s doubling to 16s`.
-    fn interval(&mut self) -> ParseResult<SpannedExpr> {
-        let first = self.expr()?;
-        if !self.take(&["doubling"]) {
-            return Ok(first);
-        }
-        self.expect(&["to"])?;
-        let cap = self.expr()?;
-        let span = first.span.start..cap.span.end;
-        let mut call = into_call(at(Expr::Name(DOUBLING.to_string()), span.clone()))?;
-        call.args = vec![first, cap];
-        Ok(at(Expr::Call(Box::new(call)), span))
-    }
-
-    fn has_symbol(&self, symbol: &str) -> bool {
-        self.rest()
-            .iter()
-            .any(|lexeme| matches!(&lexeme.token, Token::Symbol(it) if *it == symbol))
-    }
-
-    fn targets(&mut self) -> ParseResult<Vec<SpannedExpr>> {
-        let mut targets = vec![self.place()?];
-        while self.eat_symbol(",") {
-            targets.push(self.place()?);
-        }
-        Ok(targets)
-    }
-
-    fn notify(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        let client = self.place()?;
-        self.expect(&["of"])?;
-        let notice = self.name("the name of a notice")?;
-        let value = match self.is_at_end() || self.is_at(&["within"]) {
-            true => None,
-            false => Some(self.with_before_clause(true, Cursor::sum)?),
-        };
-        let within = if self.take(&["within"]) {
-            Some(self.sum()?)
-        } else {
-            None
-        };
-        Ok(Stmt::Notify {
-            client,
-            notice,
-            value,
-            within,
-        })
-    }
-
-    fn await_(&mut self, targets: Vec<SpannedExpr>) -> ParseResult<Stmt> {
-        self.advance();
-        let notice = self.name("the name of a notice")?;
-        let within = if self.take(&["within"]) {
-            Some(self.sum()?)
-        } else {
-            None
-        };
-        Ok(Stmt::Await {
-            targets,
-            notice,
-            within,
-        })
-    }
-
-    fn wait(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        if self.take(&["until"]) {
-            return Ok(Stmt::WaitUntil(self.or()?));
-        }
-        if self.is_at(&["any"]) && self.ends_after(1) {
-            self.advance();
-            return Ok(Stmt::WaitAny);
-        }
-        let min = self.sum()?;
-        let max = match self.eat_symbol("..") {
-            false => None,
-            true if self.take(&["any"]) => Some(MaxWait::Any),
-            true => Some(MaxWait::Ticks(self.sum()?)),
-        };
-        Ok(Stmt::Wait {
-            least: min,
-            most: max,
-        })
-    }
-
-    fn hold(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        let is_clause = |line: &Self| line.is_at(&["while"]) || line.is_at(&["with"]);
-        let lock = match self.is_at_end() || is_clause(self) {
-            true => None,
-            false => Some(self.place()?),
-        };
-        let (mut while_, mut with) = (None, None);
-        loop {
-            if while_.is_none() && self.take(&["while"]) {
-                while_ = Some(self.place()?);
-            } else if with.is_none() && self.take(&["with"]) {
-                with = Some(self.sum()?);
-            } else {
-                return Ok(Stmt::Hold { lock, while_, with });
-            }
-        }
-    }
-
-    fn assignment_or_call(&mut self) -> ParseResult<Stmt> {
-        let begin = self.here();
-        let first_word = self.peek_word().map(str::to_string);
-        if !self.has_symbol("=") {
-            let value = self.or();
-            return match value {
-                Ok(value) if is_call(&value) && self.ends_after(0) => Ok(Stmt::Do(value)),
-                Ok(value) if self.is_at_end() => Err(Diagnostic::new(
-                    value.span.clone(),
-                    "this does nothing",
-                    "expected a statement",
-                )),
-                Ok(Spanned {
-                    node: Expr::Call(_) | Expr::Field(..),
-                    ..
-                }) => Err(self.unexpected("the end of the line")),
-                Ok(_) | Err(_) => Err(self.not_a_statement(begin, first_word.as_deref())),
-            };
-        }
-        let targets = self.targets()?;
-        self.expect_symbol("=")?;
-        if self.is_at(&["await"]) {
-            return self.await_(targets);
-        }
-        if self.take(&["copy", "of"]) {
-            return self.grant(targets, true);
-        }
-        let before = self.mark();
-        let value = self.expr()?;
-        if self.is_at(&["for"]) || self.is_at(&["promised"]) {
-            self.rewind(before);
-            return self.grant(targets, false);
-        }
-        Ok(Stmt::Assign { targets, value })
-    }
-
-    /// The rest of `owner = caller for ttl promised p`, after `=` or `copy of`.
-    fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> ParseResult<Stmt> {
-        let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
-            return Err(self.unexpected("one lock to grant"));
-        };
-        let to = self.or()?;
-        let (length, promised) = (self.lease_clause("for")?, self.lease_clause("promised")?);
-        Ok(Stmt::Grant {
-            target,
-            to,
-            joins,
-            length,
-            promised,
-        })
-    }
-
-    fn lease_clause(&mut self, word: &'static str) -> ParseResult<Option<SpannedExpr>> {
-        self.take(&[word]).then(|| self.sum()).transpose()
-    }
-
-    fn push(&mut self) -> ParseResult<Stmt> {
-        self.advance();
-        let joins = self.take(&["copy", "of"]);
-        let value = self.sum_without_call()?;
-        self.expect(&["to"])?;
-        let target = self.place()?;
-        let (length, promised) = (self.lease_clause("for")?, self.lease_clause("promised")?);
-        Ok(match joins || length.is_some() || promised.is_some() {
-            true => Stmt::Grant {
-                target: Spanned {
-                    span: target.span.clone(),
-                    node: Expr::Index(Box::new(target), Box::new(value.clone())),
-                },
-                to: value,
-                joins,
-                length,
-                promised,
-            },
-            false => Stmt::Push { value, to: target },
-        })
-    }
-
-    fn not_a_statement(&self, span: std::ops::Range<usize>, word: Option<&str>) -> Diagnostic {
-        let title = match word {
-            Some(word) => format!("invalid statement starting with `{word}`"),
-            None => "invalid statement".to_string(),
-        };
-        let near = word.and_then(|word| nearest(word, &STATEMENTS));
-        let near = near.map(|near| format!("did you mean `{near}`?"));
-        let foreign = word.and_then(hints::instead_of).map(str::to_string);
-        Diagnostic::new(span, title, "not understood")
-            .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
-            .help(foreign.or(near))
-    }
-}
-
-fn is_call(value: &SpannedExpr) -> bool {
-    matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
-}
-
-fn nearest<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
-    let distance = |word: &&&str| strsim::damerau_levenshtein(written, word);
-    let near = words.iter().min_by_key(distance)?;
-    (distance(&near) <= 2 && written.len() > 2).then_some(*near)
 }

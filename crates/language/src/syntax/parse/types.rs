@@ -51,11 +51,7 @@ impl Cursor<'_> {
             return Ok(TypeExpr::Copy(Box::new(self.place()?)));
         }
         if self.take(&["server"]) {
-            let of = if self.take(&["of"]) {
-                Some(self.name("the name of a service")?)
-            } else {
-                None
-            };
+            let of = self.after("of", |it| it.name("the name of a service"))?;
             return Ok(TypeExpr::Server(of));
         }
         if self.is_at(&["queue", "of"]) || self.is_at(&["set", "of"]) {
