@@ -1,5 +1,6 @@
 //! Syntactic queries over a program, by plain traversal. Unreachable code counts too.
 
+use fencepost_language::analysis::types::contains;
 use fencepost_language::program::{
     Base, ClientId, CodeId, Domain, Expr, Instruction, Literal, Program, ThreadId, Type, Variable,
 };
@@ -59,18 +60,6 @@ fn variables(program: &Program) -> impl Iterator<Item = &Variable> {
         .chain(clients)
         .chain(nodes)
         .chain(program.codes.iter().flat_map(|it| &it.locals))
-}
-
-/// Whether a type or one of its parts passes a test.
-pub(crate) fn contains(ty: &Type, test: &dyn Fn(&Type) -> bool) -> bool {
-    test(ty)
-        || match ty {
-            Type::Queue(member, _) | Type::Set(member, _) | Type::Table(_, member) => {
-                contains(member, test)
-            }
-            Type::Record(fields) => fields.iter().any(|(_, ty)| contains(ty, test)),
-            _ => false,
-        }
 }
 
 pub(crate) fn has_type(program: &Program, test: impl Fn(&Type) -> bool) -> bool {

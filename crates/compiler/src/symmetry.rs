@@ -4,6 +4,7 @@
 //! is observable, and faults and clocks treat them equally. They are sufficient, not necessary.
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
+use fencepost_language::analysis::types::contains;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
@@ -12,9 +13,7 @@ use fencepost_language::program::{
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{Monitors, PropertySet};
 
-use crate::inspect::{
-    affects_others, code_has_expr, contains, count_literals, has_expr, has_type, lines,
-};
+use crate::inspect::{affects_others, code_has_expr, count_literals, has_expr, has_type, lines};
 use crate::layout::Layout;
 
 /// The clients and servers that a compiled model without properties would permute. This is much faster than compiling it.

@@ -235,8 +235,8 @@ pub(super) fn numbers(servers: &[ServerId]) -> String {
 }
 
 /// "the only server", "all 5 servers", "server 2 of 3", "servers 1, 2 of 3".
-pub(super) fn servers(program: &Program, lock: LockId, servers: &[ServerId]) -> String {
-    let all = usize::from(servers_of(program, lock));
+pub(super) fn servers(servers: &[ServerId], all: u8) -> String {
+    let all = usize::from(all);
     match servers.len() {
         1 if all == 1 => "the only server".to_string(),
         len if len == all => format!("all {all} servers"),
@@ -251,7 +251,7 @@ pub(super) fn on_some(program: &Program, lock: LockId, servers: &[ServerId]) -> 
     if servers.len() == usize::from(all) {
         String::new()
     } else {
-        format!(" on {}", self::servers(program, lock, servers))
+        format!(" on {}", self::servers(servers, all))
     }
 }
 

@@ -286,13 +286,7 @@ fn data_index(program: &Program, first: DataId, server: ServerId, count: usize) 
 
 /// "the only server", "all 5 servers", "servers 1, 2 of 3".
 pub(super) fn servers(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
-    let all = usize::from(program.services[usize::from(service)].servers);
-    match servers.len() {
-        1 if all == 1 => "the only server".to_string(),
-        len if len == all => format!("all {all} servers"),
-        1 => format!("server {} of {all}", phrase::numbers(servers)),
-        _ => format!("servers {} of {all}", phrase::numbers(servers)),
-    }
+    phrase::servers(servers, program.services[usize::from(service)].servers)
 }
 
 pub(super) fn columns(trace: &Trace, service: ServiceId) -> Vec<String> {

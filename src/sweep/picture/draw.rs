@@ -2,7 +2,7 @@
 
 use plotters::backend::DrawingBackend;
 use plotters::element::{PathElement, Rectangle};
-use plotters::style::Color;
+use plotters::style::{Color, ShapeStyle};
 
 use super::layout::{Layout, Point, axis_name};
 use super::markers::{Area, Drawn, marker};
@@ -38,7 +38,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
         self.area.draw_text(text, &text_style(size, anchor), at)
     }
 
-    fn stroke(&self, points: Vec<Point>, style: plotters::style::ShapeStyle) -> Drawn<B> {
+    fn stroke(&self, points: Vec<Point>, style: ShapeStyle) -> Drawn<B> {
         self.area.draw(&PathElement::new(points, style))
     }
 
@@ -84,22 +84,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
         if self.layout.cell() < 6 {
             return Ok(());
         }
-        let (columns, rows) = (self.grid.columns(), self.grid.rows());
-        for column in 1..columns {
-            let x = self.layout.x(column);
-            self.stroke(
-                vec![(x, self.layout.y(0)), (x, self.layout.y(rows))],
-                line(PAPER, 1),
-            )?;
-        }
-        for row in 1..rows {
-            let y = self.layout.y(row);
-            self.stroke(
-                vec![(self.layout.x(0), y), (self.layout.x(columns), y)],
-                line(PAPER, 1),
-            )?;
-        }
-        Ok(())
+        self.separate(line(PAPER, 1), |_, _| true)
     }
 
     fn markers(&self) -> Drawn<B> {
@@ -120,31 +105,31 @@ impl<B: DrawingBackend> Picture<'_, B> {
     fn boundaries(&self) -> Drawn<B> {
         let (columns, rows) = (self.grid.columns(), self.grid.rows());
         let border = line(INK, if self.layout.cell() < 6 { 1 } else { 2 });
-        for column in 1..columns {
-            let differs = |row: usize| self.kind(column - 1, row) != self.kind(column, row);
-            for (first, last) in runs(rows, differs) {
-                let x = self.layout.x(column);
-                self.stroke(
-                    vec![(x, self.layout.y(first)), (x, self.layout.y(last))],
-                    border,
-                )?;
-            }
-        }
-        for row in 1..rows {
-            let differs = |column: usize| self.kind(column, row - 1) != self.kind(column, row);
-            for (first, last) in runs(columns, differs) {
-                let y = self.layout.y(row);
-                self.stroke(
-                    vec![(self.layout.x(first), y), (self.layout.x(last), y)],
-                    border,
-                )?;
-            }
-        }
+        self.separate(border, |a, b| a != b)?;
         let corners = [
             self.layout.corner(0, rows - 1),
             (self.layout.x(columns), self.layout.y(0)),
         ];
         self.area.draw(&Rectangle::new(corners, line(TEXT, 1)))
+    }
+
+    /// Draws a line between the neighbouring cells whose kinds pass a test.
+    fn separate(&self, style: ShapeStyle, test: fn(Kind, Kind) -> bool) -> Drawn<B> {
+        let (columns, rows) = (self.grid.columns(), self.grid.rows());
+        let point = |column, row| (self.layout.x(column), self.layout.y(row));
+        for column in 1..columns {
+            let has_line = |row| test(self.kind(column - 1, row), self.kind(column, row));
+            for (first, last) in runs(rows, has_line) {
+                self.stroke(vec![point(column, first), point(column, last)], style)?;
+            }
+        }
+        for row in 1..rows {
+            let has_line = |column| test(self.kind(column, row - 1), self.kind(column, row));
+            for (first, last) in runs(columns, has_line) {
+                self.stroke(vec![point(first, row), point(last, row)], style)?;
+            }
+        }
+        Ok(())
     }
 
     fn x_axis(&self) -> Drawn<B> {

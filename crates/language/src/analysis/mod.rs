@@ -18,5 +18,6 @@ pub mod repeated_writes;
 mod sections;
 pub mod steps;
 mod threads;
+pub mod types;
 pub mod unassigned;
 pub mod work;

@@ -1,6 +1,6 @@
 //! What a step tests: which labels must be yield points, and which tests are atomic with the action that they guard.
 
-use crate::program::control_flow::successors;
+use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
 use crate::program::{Base, CodeId, Expr, Instruction, Pc, Program, Type};
 
@@ -61,16 +61,9 @@ impl Program {
     pub fn atomic_time_tests(&self, code: CodeId) -> Vec<Pc> {
         let lines = &self.codes[usize::from(code)].lines;
         let acts_after = |test: usize| {
-            let (mut visited, mut todo) = (vec![false; lines.len()], successors(lines, test));
-            while let Some(at) = todo.pop() {
-                if self.is_external_action(&lines[at]) {
-                    return true;
-                }
-                if !std::mem::replace(&mut visited[at], true) && !self.ends_step(&lines[at]) {
-                    todo.extend(successors(lines, at));
-                }
-            }
-            false
+            let ends_step = |at: usize| self.ends_step(&lines[at]);
+            let reached = reach_from(lines, successors(lines, test), &ends_step);
+            (0..lines.len()).any(|at| reached[at] && self.is_external_action(&lines[at]))
         };
         (0..)
             .zip(lines)

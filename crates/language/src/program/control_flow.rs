@@ -92,16 +92,9 @@ pub(crate) fn reach(
     opens: &dyn Fn(&Instruction) -> bool,
     closes: &dyn Fn(&Instruction) -> bool,
 ) -> Vec<bool> {
-    let mut reached = vec![false; lines.len()];
-    let mut todo: Vec<usize> = (0..lines.len()).filter(|at| opens(&lines[*at])).collect();
-    while let Some(at) = todo.pop() {
-        for next in successors(lines, at) {
-            if !std::mem::replace(&mut reached[next], true) && !closes(&lines[next]) {
-                todo.push(next);
-            }
-        }
-    }
-    reached
+    let opening = (0..lines.len()).filter(|at| opens(&lines[*at]));
+    let after = opening.flat_map(|at| successors(lines, at)).collect();
+    reach_from(lines, after, &|at| closes(&lines[at]))
 }
 
 /// For each line, whether a path leads there from one of the lines in `todo` without leaving a barrier.

@@ -1,6 +1,6 @@
 //! Keeps `read value` and `return value` consistent: each implies the other where it is needed.
 
-use crate::program::control_flow::successors;
+use crate::program::control_flow::reach_from;
 use crate::program::{
     Base, Code, DataPlace, Expr, Instruction, Literal, PathStep, Place, Type, Variable,
 };
@@ -92,14 +92,7 @@ fn contains_current(expr: &Expr, data: &DataPlace) -> Option<Expr> {
 /// Whether some path reaches a line without a read or write of the value.
 fn is_reached_unread(lines: &[Instruction], target: usize, data: &DataPlace) -> bool {
     let blocks = |line: &Instruction| matches!(line, Instruction::Read(it) | Instruction::Write(it, _) if it == data);
-    let mut reached = vec![false; lines.len()];
-    let mut todo = vec![0];
-    while let Some(at) = todo.pop() {
-        if !std::mem::replace(&mut reached[at], true) && !blocks(&lines[at]) {
-            todo.extend(successors(lines, at));
-        }
-    }
-    reached[target]
+    reach_from(lines, vec![0], &|at| blocks(&lines[at]))[target]
 }
 
 /// Makes every positive answer carry a snapshot of the value that the operation reads.

@@ -3,6 +3,7 @@
 use super::clocks;
 use super::lower::{Lower, Typed};
 use super::types::{self, Ty, optional};
+use crate::analysis::types::contains;
 use crate::program::{Expr, Literal, Ticks, Type};
 use crate::syntax::ast::{self, Span, SpannedExpr};
 
@@ -103,10 +104,5 @@ impl Lower<'_, '_> {
 }
 
 fn contains_instant(ty: &Type) -> bool {
-    match ty {
-        Type::Instant { .. } => true,
-        Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => contains_instant(of),
-        Type::Record(fields) => fields.iter().any(|(_, ty)| contains_instant(ty)),
-        _ => false,
-    }
+    contains(ty, &|it| matches!(it, Type::Instant { .. }))
 }

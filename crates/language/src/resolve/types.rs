@@ -1,5 +1,6 @@
 //! Type compatibility, optional types, default values and type names for messages.
 
+use crate::analysis::types::contains;
 use crate::document::wording::listed;
 use crate::program::{Literal, Type};
 
@@ -66,12 +67,7 @@ pub(super) fn is_zero(ty: &Type) -> bool {
 }
 
 pub(super) fn contains_timer(ty: &Type) -> bool {
-    match ty {
-        Type::Timer(_) => true,
-        Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => contains_timer(of),
-        Type::Record(fields) => fields.iter().any(|(_, ty)| contains_timer(ty)),
-        _ => false,
-    }
+    contains(ty, &|it| matches!(it, Type::Timer(_)))
 }
 
 /// Whether `source` is assignable to `target`, ignoring ranges.

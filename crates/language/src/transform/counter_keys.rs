@@ -5,6 +5,7 @@
 //! copies and further raises keep that key. Each key is ranked alone. That is exact until raised values with different
 //! keys are compared, which the interpreter and the compiled model report as an error.
 
+use crate::analysis::types::contains;
 use crate::program::{
     ClassId, Domain, Expr, Instruction, LockId, PathStep, Place, Program, ReplyMode, Type,
 };
@@ -153,11 +154,7 @@ fn indices(place: &Place) -> impl Iterator<Item = (&Expr, &Domain)> {
 
 /// Whether a type is, or contains, a counter of a class.
 fn has(ty: &Type, class: ClassId) -> bool {
-    match ty {
-        Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => has(of, class),
-        Type::Record(fields) => fields.iter().any(|(_, of)| has(of, class)),
-        scalar => *scalar == Type::Counter(class),
-    }
+    contains(ty, &|it| *it == Type::Counter(class))
 }
 
 /// Whether an expression can yield a stored value whose type passes a test, or a new record with a counter of a class.

@@ -1,6 +1,6 @@
 //! Lets an operation remember across a `wait` that it has written, so that a later refusal is no refused write.
 
-use crate::program::control_flow::{reach, successors};
+use crate::program::control_flow::{reach, reach_from};
 use crate::program::{Base, Code, Expr, Instruction, Literal, Place, Type, Variable};
 
 /// No local of a model can have this name.
@@ -18,16 +18,11 @@ impl Code {
             )
         };
         let lines = 0..self.lines.len();
-        let mut todo: Vec<usize> = lines.filter(|at| after_write[*at] && is_wait(at)).collect();
-        let mut reached = vec![false; self.lines.len()];
-        let mut can_refuse = false;
-        while let Some(at) = todo.pop() {
-            if !std::mem::replace(&mut reached[at], true) {
-                can_refuse |= matches!(self.lines[at], Instruction::Refuse | Instruction::NoAnswer);
-                todo.extend(successors(&self.lines, at));
-            }
-        }
-        if !can_refuse {
+        let waits = lines.filter(|at| after_write[*at] && is_wait(at)).collect();
+        let reached = reach_from(&self.lines, waits, &|_| false);
+        let refuses =
+            |at: usize| matches!(self.lines[at], Instruction::Refuse | Instruction::NoAnswer);
+        if !(0..self.lines.len()).any(|at| reached[at] && refuses(at)) {
             return;
         }
         let local = u16::try_from(self.locals.len()).expect("the number of locals is limited");

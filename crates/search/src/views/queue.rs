@@ -3,12 +3,13 @@
 //! Any other queue of clients is kept whole, as a row of names, so enough clients overflow it.
 
 use fencepost_compiler::Compiled;
+use fencepost_language::analysis::types::contains;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{Expr, Instruction, Literal, Place, Program, Type, Variable};
 use fencepost_semantics::next_state::NextState;
 
 use super::Unsupported;
-use super::sites::{self, Site, contains};
+use super::sites::{self, Site};
 
 /// Two clients, a hidden head and one further hidden member.
 const ROOM: u8 = 4;

@@ -3,6 +3,7 @@
 //! Together they ensure that a step depends only on the global state and on its actor, and that its effect on another
 //! client depends only on those and on that client. A construct that is not listed here is rejected.
 
+use fencepost_language::analysis::types::contains;
 use fencepost_language::program::operands::{Access, Operand};
 use fencepost_language::program::{
     Base, Domain, Expr, Instruction, Literal, Machine, PathStep, Place, Program, Type,
@@ -10,7 +11,7 @@ use fencepost_language::program::{
 
 use super::Unsupported;
 use super::queue::{self, OpenQueue};
-use super::sites::{self, Site, contains, is_local};
+use super::sites::{self, Site, is_local};
 
 /// The name of a construct that is not accepted.
 type Verdict = Result<(), &'static str>;

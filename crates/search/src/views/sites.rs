@@ -3,7 +3,7 @@
 use fencepost_language::program::control_flow::successors;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
-    Base, CallTarget, CodeId, Domain, Expr, Instruction, Place, Program, Type, Variable,
+    Base, CallTarget, CodeId, Domain, Expr, Instruction, Place, Program, Variable,
 };
 use fencepost_language::syntax::ast::Span;
 
@@ -118,18 +118,6 @@ pub(super) fn variables(program: &Program) -> impl Iterator<Item = &Variable> {
         .chain(program.kinds.iter().flat_map(|it| &it.state))
         .chain(program.nodes.iter().flat_map(|it| &it.state))
         .chain(codes.flat_map(|it| &program.codes[usize::from(it)].locals))
-}
-
-/// Whether a type or one of its parts passes a test.
-pub(super) fn contains(ty: &Type, test: &dyn Fn(&Type) -> bool) -> bool {
-    test(ty)
-        || match ty {
-            Type::Queue(part, _) | Type::Set(part, _) | Type::Table(_, part) => {
-                contains(part, test)
-            }
-            Type::Record(fields) => fields.iter().any(|it| contains(&it.1, test)),
-            _ => false,
-        }
 }
 
 /// A line from which one transition, with the operations that it calls, may accumulate a weight above 1.

@@ -3,23 +3,12 @@
 //!
 //! Every `can_*` function over-approximates.
 
+use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::{Base, Code, Expr, Instruction, Literal, Place, Program};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 type Pc = usize;
-
-fn successors(code: &Code, pc: Pc) -> Vec<Pc> {
-    match &code.lines[pc] {
-        Instruction::Jump(to) => vec![usize::from(*to)],
-        Instruction::Branch(_, otherwise) => vec![pc + 1, usize::from(*otherwise)],
-        Instruction::Either(branches) => {
-            branches.iter().map(|branch| usize::from(*branch)).collect()
-        }
-        line if ends(line) => Vec::new(),
-        _ => vec![pc + 1],
-    }
-}
 
 fn ends(line: &Instruction) -> bool {
     matches!(
@@ -34,16 +23,7 @@ fn ends(line: &Instruction) -> bool {
 
 /// The instructions reachable from `from`, inclusive, without continuing past `is_cut`.
 fn reached(code: &Code, from: Vec<Pc>, is_cut: impl Fn(&Instruction) -> bool) -> Vec<Pc> {
-    let mut is_reached = vec![false; code.lines.len()];
-    let mut todo = from;
-    while let Some(pc) = todo.pop() {
-        if pc >= code.lines.len() || std::mem::replace(&mut is_reached[pc], true) {
-            continue;
-        }
-        if !is_cut(&code.lines[pc]) {
-            todo.extend(successors(code, pc));
-        }
-    }
+    let is_reached = reach_from(&code.lines, from, &|pc| is_cut(&code.lines[pc]));
     (0..is_reached.len()).filter(|pc| is_reached[*pc]).collect()
 }
 
@@ -59,7 +39,7 @@ pub(crate) fn can_end_without(code: &Code, is_kind: impl Fn(&Instruction) -> boo
 pub fn can_execute_twice(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let lines = 0..code.lines.len();
     let after = lines.filter(|pc| is_kind(&code.lines[*pc]));
-    let after = after.flat_map(|pc| successors(code, pc)).collect();
+    let after = after.flat_map(|pc| successors(&code.lines, pc)).collect();
     let later = reached(code, after, |_| false);
     later.iter().any(|pc| is_kind(&code.lines[*pc]))
 }
@@ -73,7 +53,8 @@ pub(crate) fn can_stay_after(
 ) -> bool {
     let after = (0..code.lines.len())
         .filter(|pc| is_kind(&code.lines[*pc]))
-        .map(|pc| pc + 1);
+        .map(|pc| pc + 1)
+        .filter(|pc| *pc < code.lines.len());
     let lines = reached(code, after.collect(), &is_cut);
     let open: Vec<Pc> = lines
         .into_iter()
@@ -130,7 +111,7 @@ fn loops(code: &Code, lines: &[Pc]) -> Vec<Vec<Pc>> {
     let mut graph = DiGraph::<Pc, ()>::new();
     let nodes: Vec<NodeIndex> = lines.iter().map(|pc| graph.add_node(*pc)).collect();
     for (from, pc) in nodes.iter().zip(lines) {
-        for next in successors(code, *pc) {
+        for next in successors(&code.lines, *pc) {
             if let Ok(at) = lines.binary_search(&next) {
                 graph.add_edge(*from, nodes[at], ());
             }
@@ -243,7 +224,7 @@ fn is_reached_unchecked(code: &Code, target: Pc, place: &Place) -> bool {
             continue;
         }
         from.extend(
-            successors(code, pc)
+            successors(&code.lines, pc)
                 .into_iter()
                 .filter(|next| !blocks(pc, *next)),
         );

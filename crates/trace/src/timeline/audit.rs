@@ -45,7 +45,8 @@ fn row(trace: &Trace, group: &LeaseGroup) -> [String; 5] {
 }
 
 fn servers(trace: &Trace, group: &LeaseGroup) -> String {
-    let servers = phrase::servers(trace.program(), group.lock, &group.servers);
+    let all = phrase::servers_of(trace.program(), group.lock);
+    let servers = phrase::servers(&group.servers, all);
     let copy = if group.is_copy { "copy on " } else { "" };
     format!(
         "{copy}{servers}{}",

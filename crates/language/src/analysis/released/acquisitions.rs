@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::program::control_flow::{reach, successors};
+use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::{
     Base, Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, LossKind, PathStep,
     Pc, Place, Program, ThreadId, Type,
@@ -91,10 +91,11 @@ impl Program {
                 Instruction::Hold { lock, .. } | Instruction::Drop(lock) => locks.contains(lock),
                 line => *line == Instruction::WaitAny,
             };
-            let from_entry = has_path(lines, vec![0], at, &wants);
+            let lacks_want = |from| reach_from(lines, from, &|it| wants(&lines[it]))[at];
+            let from_entry = lacks_want(vec![0]);
             let has_want = !from_entry && !reach(lines, &closes, &wants)[at];
             let repeats = !(has_want && is_retry)
-                && (restarts && from_entry || has_path(lines, successors(lines, at), at, &wants));
+                && (restarts && from_entry || lacks_want(successors(lines, at)));
             let blocks = matches!(lines[at], Instruction::Call(_)) && self.can_block(call);
             let mut own = self.siblings(site.thread).flat_map(|it| self.lines_of(it));
             found.is_incomplete |= matches!(lines[at], Instruction::Send(_))
@@ -313,22 +314,6 @@ fn only_extends(lines: &[Instruction]) -> bool {
         }
     }
     checks_identity && !checks_vacancy
-}
-
-/// Whether a path leads from one of the lines in `todo` to `target` without passing a barrier.
-fn has_path(
-    lines: &[Instruction],
-    mut todo: Vec<usize>,
-    target: usize,
-    is_barrier: &dyn Fn(&Instruction) -> bool,
-) -> bool {
-    let mut reached = vec![false; lines.len()];
-    while let Some(at) = todo.pop() {
-        if !std::mem::replace(&mut reached[at], true) && !is_barrier(&lines[at]) {
-            todo.extend(successors(lines, at));
-        }
-    }
-    reached[target]
 }
 
 /// Whether an operation grants a lock and is not a plain renewal, which tests for the caller and not for nobody.

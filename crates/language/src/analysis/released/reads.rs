@@ -1,6 +1,6 @@
 //! Released questions about reads and writes. The checker does not ask them.
 
-use crate::program::control_flow::successors;
+use crate::program::control_flow::{reach_from, successors};
 use crate::program::{Code, DataId, Expr, Instruction, Link, Pc, Program, ServerId, ThreadId};
 
 impl Program {
@@ -104,10 +104,9 @@ impl Code {
         });
         written
             .filter(|data| {
-                !self.is_reached_without(
-                    pc.into(),
-                    |line| matches!(line, Instruction::Write(it, _) if it == *data),
-                )
+                let writes =
+                    |at: usize| matches!(&self.lines[at], Instruction::Write(it, _) if it == *data);
+                !reach_from(&self.lines, vec![0], &writes)[usize::from(pc)]
             })
             .map(|data| data.first + if data.of_each_server { server } else { 0 })
             .collect()
@@ -135,16 +134,5 @@ impl Code {
             }
             false
         })
-    }
-
-    fn is_reached_without(&self, target: usize, blocks: impl Fn(&Instruction) -> bool) -> bool {
-        let mut reached = vec![false; self.lines.len()];
-        let mut todo = vec![0];
-        while let Some(at) = todo.pop() {
-            if !std::mem::replace(&mut reached[at], true) && !blocks(&self.lines[at]) {
-                todo.extend(successors(&self.lines, at));
-            }
-        }
-        reached[target]
     }
 }

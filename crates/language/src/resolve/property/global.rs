@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::formula::any;
+use crate::analysis::types::contains;
 use crate::document::wording::{listed, quoted};
 use crate::program::initial_state::VariableOwner;
 use crate::program::properties::{Ghost, Probe};
@@ -537,20 +538,9 @@ const ABSTRACTED: (&str, &str) = (
     "these are tracked only as precisely as the code compares them; use an `assert` in the code",
 );
 
-fn contains(ty: &Type, test: fn(&Type) -> bool) -> bool {
-    test(ty)
-        || match ty {
-            Type::Queue(part, _) | Type::Set(part, _) | Type::Table(_, part) => {
-                contains(part, test)
-            }
-            Type::Record(fields) => fields.iter().any(|(_, it)| contains(it, test)),
-            _ => false,
-        }
-}
-
 /// Whether the search may merge different values of a type.
 fn is_abstracted(ty: &Type) -> bool {
-    contains(ty, |it| {
+    contains(ty, &|it| {
         matches!(it, Type::Instant { .. } | Type::Copy(_) | Type::Version(_))
     })
 }
@@ -559,6 +549,6 @@ fn is_abstracted(ty: &Type) -> bool {
 fn has_abstracted_set(ty: &Type) -> bool {
     contains(
         ty,
-        |it| matches!(it, Type::Set(member, _) if is_abstracted(member)),
+        &|it| matches!(it, Type::Set(member, _) if is_abstracted(member)),
     )
 }
