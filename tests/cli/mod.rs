@@ -49,5 +49,7 @@ mod timed;
 mod timed_search;
 mod toml_files;
 mod trace_files;
+#[cfg(unix)]
+mod tutorials;
 mod user_properties;
 mod watch;
