@@ -233,11 +233,14 @@ fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
 #[test]
 #[ignore = "exhaustive"]
 fn every_note_on_delay_and_drift_names_a_violation() {
+    let mut checked = 0;
     for row in rows() {
         for note in row["notes"].as_array().into_iter().flatten() {
             assert!(!holds(&row, note, []), "{note}");
+            checked += 1;
         }
     }
+    assert!(checked >= 4, "only {checked} notes");
 }
 
 /// Without a timeout, a lost message blocks its caller for ever as soon as the user adds a delay.

@@ -307,7 +307,7 @@ fn the_help_examples_run() {
         .filter_map(|line| line.trim().strip_prefix("fencepost check"))
         // It never ends, and has tests of its own.
         .filter(|line| !line.contains("--watch"));
-    let mut tried = 0;
+    let (mut passed, mut failed) = (0, Vec::new());
     for example in examples {
         // The description follows two spaces.
         let arguments = example.split("  ").next().expect("a command");
@@ -317,14 +317,22 @@ fn the_help_examples_run() {
         let mut command = command(&arguments);
         let output = command.current_dir(here.path()).output();
         let output = output.expect("the binary starts");
-        assert!(
-            matches!(output.status.code(), Some(0 | 1)),
-            "{arguments:?}: {}",
-            stderr(&output)
-        );
-        tried += 1;
+        match output.status.code() {
+            Some(0) => passed += 1,
+            Some(1) => failed.push(arguments.join(" ")),
+            _ => panic!("{arguments:?}: {}", stderr(&output)),
+        }
     }
-    assert!(tried > 4, "{help}");
+    assert!(passed > 4, "{help}");
+    assert_eq!(
+        failed,
+        [
+            "check --fencing off",
+            "check no-expiry --variant unfenced",
+            "check --set lock.servers=51 --property stale-overwrite",
+            "check --fencing on --property lost-update --trace-format mermaid"
+        ]
+    );
 }
 
 /// A report never replaces a model that is checked, nor another report, however the path is spelled.

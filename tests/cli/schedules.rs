@@ -504,7 +504,7 @@ fn a_model_path_is_relative_to_the_schedule() {
     std::fs::write(directory.path().join("mine.toml"), model).unwrap();
     let output = fencepost(&["run", file.to_str().unwrap()]);
     assert_eq!(stderr(&output), "");
-    assert!(matches!(output.status.code(), Some(0 | 1)));
+    assert_eq!(output.status.code(), Some(0));
     assert!(stdout(&output).contains("mine.toml"), "{}", stdout(&output));
 }
 
@@ -521,13 +521,11 @@ fn study_prints_all_sections_and_succeeds() {
     assert!(text.contains(&stdout(&one)));
 }
 
-/// Whether each event of the execution is enabled in its state. True if the schedule cannot be
-/// executed.
+/// Whether each event of the execution is enabled in its state. Panics if the schedule cannot be executed.
 fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
     let model = file.in_model(overrides).unwrap();
-    let Ok(events) = fencepost::schedule::execute(&model, plan) else {
-        return true;
-    };
+    let events = fencepost::schedule::execute(&model, plan).unwrap();
+    assert!(!events.is_empty());
     let checked = Product::new(&model.program, PropertySet::EMPTY);
     let mut node = checked.initial();
     events.into_iter().all(|event| {
@@ -548,10 +546,11 @@ fn every_built_in_schedule_is_a_path_of_its_model() {
 
 proptest! {
     #![proptest_config(cases(8, 64))]
+    /// A releases in tick 3, so it cannot pause later.
     #[test]
     #[ignore = "exhaustive"]
     fn random_schedules_are_paths_of_the_model(
-        ttl in 1..30_u16, from in 1..20_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,
+        ttl in 1..30_u16, from in 1..=3_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,
     ) {
         let file = catalogue::resolve_built_in("study-guide").unwrap();
         let overrides = [Override::parse(&format!("lock.ttl={ttl}")).unwrap()];

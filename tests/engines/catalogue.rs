@@ -5,7 +5,7 @@ use std::path::Path;
 
 use fencepost::catalogue;
 use fencepost::search::{Engine, Fast, Outcome, Verdict};
-use fencepost_loader::{Model, ModelFile, Override, SpecError};
+use fencepost_loader::{Model, ModelFile, Override, SpecError, Variant};
 use fencepost_search::{Limits, Reference};
 use fencepost_semantics::property::Property;
 
@@ -182,24 +182,50 @@ fn every_case_meets_its_expectations() {
     check_directory("models/cases");
 }
 
+/// Violations that are not the subject of their case, and remain in its repair.
+const UNREPAIRED: [(&str, Property); 2] = [
+    ("extend-sets-the-key-again", Property::WorkDone),
+    ("write-lands-after-the-fence", Property::BeliefWithoutEnd),
+];
+
+/// One variant proves what the first broken variant violates.
 #[test]
 fn every_case_has_a_broken_and_a_repaired_variant() {
     let cases = files_in("models/cases");
     assert!(cases.len() >= 34, "{cases:?}");
     for name in &cases {
         let file = catalogue::get(name).unwrap();
-        let broken: Vec<bool> = file
-            .variants
-            .iter()
-            .map(|variant| {
-                variant
-                    .expectations
-                    .values()
-                    .any(|it| it.word == "violated")
-            })
-            .collect();
-        assert!(broken.contains(&true), "{name} is not broken");
-        assert!(broken.len() > 1, "{name} is not repaired");
+        let has = |variant: &Variant, word| {
+            let all = variant.expectations.iter();
+            BTreeSet::from_iter(
+                all.filter(|(_, it)| it.word.starts_with(word))
+                    .map(|(id, _)| *id),
+            )
+        };
+        let mut violations = file.variants.iter().map(|it| has(it, "violated"));
+        let mut broken = violations
+            .find(|it| !it.is_empty())
+            .unwrap_or_else(|| panic!("{name} is not broken"));
+        // A fence repairs a case although a paused client still believes that it holds the lock.
+        if broken.len() > 1 {
+            broken.remove(&Property::BeliefOverlap.into());
+        }
+        for (_, property) in UNREPAIRED.iter().filter(|(case, _)| case == name) {
+            assert!(
+                broken.remove(&(*property).into()) && !broken.is_empty(),
+                "{name}"
+            );
+        }
+        // A property may no longer apply, as `foreign-release` does not if each release checks the owner.
+        let repairs = |it: &Variant| {
+            let proved = has(it, "proved");
+            let mut others = broken.difference(&proved);
+            !broken.is_disjoint(&proved) && others.all(|id| !it.expectations.contains_key(id))
+        };
+        assert!(
+            file.variants.iter().any(repairs),
+            "no variant of {name} proves {broken:?}"
+        );
     }
 }
 

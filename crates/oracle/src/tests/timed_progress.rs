@@ -1,5 +1,7 @@
 //! Progress in timed models: beside safety, and with lassos from a reduced automaton.
 
+use std::time::Duration;
+
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_search::driver::refute;
 use fencepost_search::{Fast, Findings, Hints, Limits, PauseRange, Task};
@@ -136,7 +138,15 @@ fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
         "clock.drift=1%",
     ];
     let model = model(catalogue::text("redlock"), Some("defaults"), &settings);
-    let findings = check(&model, [Property::StuckLock].into_iter().collect(), None).unwrap();
+    // An endless search for a lasso stores no further zones, so only a timeout ends it.
+    let limits = Limits {
+        time: Some(Duration::from_secs(600)),
+        ..Limits::default()
+    };
+    let asked = [Property::StuckLock].into_iter().collect();
+    let (findings, program) =
+        check_program(&Fast::default(), &model.program, asked, &limits).unwrap();
+    assert_eq!(confirm_all(&program, &findings), Ok(()));
     assert_eq!(
         findings.verdict(Property::StuckLock, &[]).word(),
         "violated"
