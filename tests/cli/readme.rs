@@ -4,7 +4,7 @@ use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 use fencepost_test_support::manual;
 
-use crate::process::{command, stdout};
+use crate::process::{command, run, stdout};
 
 #[test]
 fn the_counterexample_is_quoted_exactly() {
@@ -30,6 +30,19 @@ fn the_excerpts_come_from_the_tutorials() {
     }
 }
 
+const UNSAFE: &[&str] = &["stale-overwrite", "lost-update"];
+
+/// Each suggested check, its exit code, and the violations that the README claims for its first variant.
+const CLAIMS: [(&str, i32, &[&str]); 7] = [
+    ("check --fencing on", 0, &["lost-update"]),
+    ("check --fencing reads", 0, &[]),
+    ("check --fencing reads --clients any", 0, &[]),
+    ("check --set lock.servers=51", 1, UNSAFE),
+    ("check recheck", 0, UNSAFE),
+    ("check no-expiry", 0, &["stuck-lock"]),
+    ("check independent-counters", 0, UNSAFE),
+];
+
 #[test]
 #[ignore = "exhaustive"]
 fn the_suggested_checks_run() {
@@ -37,12 +50,23 @@ fn the_suggested_checks_run() {
         .lines()
         .filter(|it| it.starts_with("| `check"))
         .collect();
-    assert!(!rows.is_empty());
-    for row in rows {
-        let arguments: Vec<_> = row.split('`').nth(1).unwrap().split(' ').collect();
-        let status = command(&arguments).output().unwrap().status;
-        let fails = arguments.contains(&"lock.servers=51");
-        assert_eq!(status.code(), Some(i32::from(fails)), "{row}");
+    assert_eq!(rows.len(), CLAIMS.len());
+    for (row, (line, code, violated)) in rows.into_iter().zip(CLAIMS) {
+        assert_eq!(row.split('`').nth(1), Some(line));
+        let output = run(&format!("{line} --format json"));
+        assert_eq!(output.status.code(), Some(code), "{row}");
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let properties = report["runs"][0]["properties"].as_array().unwrap();
+        for name in ["stale-overwrite", "lost-update", "stuck-lock"] {
+            let property = properties.iter().find(|it| it["name"] == name).expect(name);
+            let verdict = property["verdict"].as_str().unwrap();
+            let expected = if violated.contains(&name) {
+                "violated"
+            } else {
+                "proved"
+            };
+            assert!(verdict.starts_with(expected), "{name} is {verdict}: {row}");
+        }
     }
 }
 
