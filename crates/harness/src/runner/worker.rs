@@ -206,14 +206,10 @@ impl Worker {
 
     /// Waits for quiescence. `None` if the worker had already ended.
     fn wait(&mut self) -> Result<Option<Tree>> {
-        let Some(root) = self
-            .process
-            .as_ref()
-            .map(|it| it.child.id())
-            .filter(|_| self.status.is_none())
-        else {
+        let (Some(process), None) = (&self.process, self.status) else {
             return Ok(None);
         };
+        let root = process.child.id();
         let mut files = std::mem::take(&mut self.thread_files);
         let tree = quiescence::wait(root, &mut files, || -> Result<bool> {
             check_stop(&self.stop)?;

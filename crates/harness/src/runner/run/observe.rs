@@ -71,14 +71,8 @@ impl<D: Driver> Run<'_, D> {
         for (worker, node, reply) in replies {
             let name = self.server_name(node);
             let text = format!("   {name} sends {reply}");
-            self.record.message(
-                worker,
-                Action::Notice,
-                name,
-                node != STORE,
-                text.clone(),
-                text,
-            );
+            let (record, pattern) = (&mut self.record, text.clone());
+            record.message(worker, Action::Notice, name, node != STORE, text, pattern);
         }
         Ok(())
     }

@@ -201,7 +201,7 @@ fn the_end_of_a_program_is_reported() {
     }
 }
 
-/// `.ci/runtimes` installs what these need.
+/// `.ci/tools` installs what these need.
 #[cfg(target_arch = "x86_64")]
 mod with_runtimes {
     use super::*;

@@ -25,14 +25,9 @@ const INTERRUPTIONS: [Kind; 5] = [
 /// The exchanges after the last fault began, other than its own.
 fn after_faults(record: &Record) -> Vec<&Exchange> {
     let is_after = |it: &&Exchange| {
-        let FaultPoint {
-            worker,
-            request,
-            at,
-            ..
-        } = it.point;
+        let (place, at) = ((it.point.worker, it.point.request), it.point.at);
         let mut faults = record.applied.iter();
-        faults.all(|it| it.from <= at && (it.fault.worker, it.fault.request) != (worker, request))
+        faults.all(|it| it.from <= at && (it.fault.worker, it.fault.request) != place)
     };
     record.exchanges.iter().filter(is_after).collect()
 }
