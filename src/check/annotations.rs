@@ -134,7 +134,8 @@ impl Search {
             .map(Some)
     }
 
-    /// Searches for the counterexamples that format 6 would give where a thread at work has prevented a proof.
+    /// Searches for the counterexamples that format 6 would give where a thread at work has prevented a proof. In an
+    /// older file, only this search follows work for `belief-without-end`.
     pub(super) fn with_enforced_work(
         &self,
         engine: &dyn Engine,
@@ -152,12 +153,33 @@ impl Search {
             self.query.properties.contains(id)
                 && matches!(self.verdict(*id), Verdict::Unknown(Undecided::Cutoff(_)))
         });
+        let (work, endless) = (
+            &self.query.model.program.annotations().work,
+            Property::BeliefWithoutEnd.into(),
+        );
+        if !work.is_enforced
+            && !work.workers.is_empty()
+            && self.query.properties.contains(&endless)
+            && self.verdict(endless).is_proof()
+        {
+            properties.push(endless);
+        }
         if properties.is_empty() {
             return Ok(None);
         }
         Query::new(threads::enforced(&self.query.model), properties)
             .search_as_written(&Local(engine), limits)
             .map(Some)
+    }
+
+    /// For the result of [`Search::with_enforced_work`], why it does not prove `belief-without-end`.
+    pub(super) fn endless_work(&self) -> Option<Undecided> {
+        let id = Property::BeliefWithoutEnd.into();
+        self.query.properties.contains(&id).then_some(())?;
+        match self.verdict(id) {
+            Verdict::Unknown(why) if why.is_limit() => Some(why),
+            verdict => (!verdict.is_proof()).then_some(Undecided::Cutoff(Cutoff::EndlessWork)),
+        }
     }
 
     /// Whether the counterexample to `belief-without-end` has a belief that ends in each round.

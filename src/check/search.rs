@@ -127,10 +127,17 @@ impl Query {
             .with_assumed_annotations(engine, limits)?
             .map(Arc::new);
         let enforced = search.with_enforced_work(engine, limits)?.map(Arc::new);
+        let mut found = search.found;
+        if let Some(why) = enforced.as_deref().and_then(Search::endless_work) {
+            found
+                .undecided
+                .insert(Property::BeliefWithoutEnd.into(), why);
+        }
         Ok(Search {
+            earlier: search.earlier,
             assumed,
             enforced,
-            ..search
+            ..Search::new(search.query, found)
         })
     }
 
@@ -205,7 +212,7 @@ pub struct Search {
     pub(crate) earlier: Vec<Arc<Search>>,
     /// For an older file, the search with the annotations that it is assumed to mean.
     pub(crate) assumed: Option<Arc<Search>>,
-    /// For an older file, the search that finds which thread is at work without the lock. It changes no verdict.
+    /// For an older file, the search that finds which thread is at work without the lock.
     pub(crate) enforced: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,

@@ -21,6 +21,8 @@ pub(crate) enum Waiver {
     OlderWorkDone,
     /// The file only lacks an annotation that its format did not need.
     MissingAnnotation,
+    /// The checker cannot follow some work, and a warning about the code says so.
+    UnclearWork,
     /// The file expects *unknown* where the rule for threads at work gives a proof.
     NewProof,
     /// The file expects no belief without end, and the belief that was found ends in each round.
@@ -34,16 +36,20 @@ pub(crate) enum Waiver {
 impl Waiver {
     /// Whether reports warn of it.
     pub(crate) fn is_warning(self) -> bool {
-        !matches!(self, Waiver::LeakBesideStuckLock | Waiver::UndecidedNote)
+        !matches!(
+            self,
+            Waiver::LeakBesideStuckLock | Waiver::UndecidedNote | Waiver::UnclearWork
+        )
     }
 }
 
 type Condition = fn(&Evidence<'_>) -> bool;
 
 /// Each waiver, the last model format that gets it, and its condition. The first match applies.
-const WAIVERS: [(Waiver, u16, Condition); 10] = [
+const WAIVERS: [(Waiver, u16, Condition); 11] = [
     (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
     (Waiver::NewerProperty, 4, is_optional_leak),
+    (Waiver::UnclearWork, u16::MAX, has_unclear_work),
     (Waiver::MissingAnnotation, 5, may_lack_background),
     (Waiver::NewProof, 5, expects_older_unknown),
     (Waiver::NewerProperty, 3, is_newer_property),
@@ -184,6 +190,10 @@ fn may_lack_background(it: &Evidence<'_>) -> bool {
     let expected = it.plan.expectation(it.id);
     missing_background(it.verdict).is_some()
         && expected.is_none_or(|it| it.verdict != ExpectedVerdict::Violated)
+}
+
+fn has_unclear_work(it: &Evidence<'_>) -> bool {
+    missing_background(it.verdict) == Some(Cutoff::UnclearWork) && may_lack_background(it)
 }
 
 fn expects_older_unknown(it: &Evidence<'_>) -> bool {

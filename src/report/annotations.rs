@@ -181,7 +181,7 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
     let program = &model.program;
     if matches!(
         property.built_in(),
-        Some(Property::BeliefOverlap | Property::ForeignRelease)
+        Some(Property::BeliefOverlap | Property::ForeignRelease | Property::BeliefWithoutEnd)
     ) {
         program.annotations().work.workers.first()?;
         return threads::advice(model, &witness(program, trace, property)?);

@@ -38,6 +38,7 @@ mod variant_list;
 mod variant_table;
 mod verdict;
 pub(crate) mod warning;
+mod work_assumptions;
 
 pub(crate) use advice::advice;
 pub(crate) use case::Replayed;

@@ -70,7 +70,7 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
 pub(super) fn annotated(model: &Model) -> impl Iterator<Item = String> {
     marks(model)
         .into_iter()
-        .chain(super::threads::assumption(model))
+        .chain(super::work_assumptions::of(model))
 }
 
 /// The lines with `indefinitely`, and the locks that they name.

@@ -7,10 +7,12 @@ use fencepost_oracle::{Claim, Witness};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
-use indexmap::IndexSet;
 
 use super::evidence::annotation;
 use crate::check::{PropertyResult, place};
+
+const HANDLER: &str = "A handler can run after the lock is released or lost. Let it test that before its `under`, or keep \
+                       the lock until it has run. If it does no work under the lock, remove its `under`";
 
 /// Why a thread of an older file prevents a proof.
 pub(super) struct Obstacle {
@@ -24,7 +26,7 @@ pub(super) fn obstacle(row: &PropertyResult) -> Option<Obstacle> {
         return None;
     };
     let is_guess = matches!(cutoff, Cutoff::EndedHold | Cutoff::EndedSharedHold);
-    (is_guess || cutoff.may_lack_background()).then_some(())?;
+    (is_guess || cutoff.may_lack_background() && cutoff != Cutoff::UnclearWork).then_some(())?;
     at_work(row).or_else(|| undeclared(row.model()))
 }
 
@@ -42,9 +44,10 @@ fn at_work(row: &PropertyResult) -> Option<Obstacle> {
     let model = &search.query.model;
     let (code, claim) = worker(model, search.witness(row.id)?)?;
     let thread = Declaration::of(model, code)?;
-    let when = match row.id == Property::ForeignRelease.into() {
-        true => "when its client releases the lock",
-        false => "while another holds the lock",
+    let when = match row.id.built_in() {
+        Some(Property::ForeignRelease) => "when its client releases the lock",
+        Some(Property::BeliefWithoutEnd) => "for ever without the lock",
+        _ => "while another holds the lock",
     };
     let message = format!(
         "the thread `{}` can be at work {when}, and `format = 6` shows how. {}",
@@ -67,13 +70,21 @@ fn undeclared(model: &Model) -> Option<Obstacle> {
 
 /// For a counterexample with a thread at work. Has no full stop.
 pub(super) fn advice(model: &Model, witness: &Witness) -> Option<String> {
-    let (code, claim) = worker(model, witness)?;
+    let Some((code, claim)) = worker(model, witness) else {
+        let by_handler = witness.claims().iter().any(|it| it.at_work.is_some());
+        return by_handler.then(|| HANDLER.to_owned());
+    };
     remedy(model, code, &claim)
 }
 
 fn worker(model: &Model, witness: &Witness) -> Option<(CodeId, Claim)> {
     let mut claims = witness.claims().into_iter();
-    claims.find_map(|it| Some((model.program.threads[usize::from(it.at_work?)].code, it)))
+    claims.find_map(|it| {
+        Some((
+            model.program.threads[usize::from(it.at_work?.thread()?)].code,
+            it,
+        ))
+    })
 }
 
 fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
@@ -83,16 +94,15 @@ fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
         located(model, &thread),
         annotation("drop", program, claim.lock)
     );
-    // On the thread that takes the lock, `background` would mostly hide a defect.
-    if !program.codes[usize::from(code)]
+    // On the thread that takes the lock, `background` can hide a defect.
+    let takes_lock = program.codes[usize::from(code)]
         .lines
-        .contains(&Instruction::Want(claim.lock))
-    {
-        text += &format!(
-            ". If it only renews, watches or cleans up, write `{}`",
-            thread.as_background
-        );
-    }
+        .contains(&Instruction::Want(claim.lock));
+    let harmless = match takes_lock {
+        true => "takes the lock and tells other code, which does the work",
+        false => "renews, watches or cleans up",
+    };
+    text += &format!(". If it only {harmless}, write `{}`", thread.as_background);
     Some(text)
 }
 
@@ -102,22 +112,4 @@ fn located(model: &Model, thread: &Declaration) -> String {
         thread.name,
         place(&model.sources[thread.source], &thread.span)
     )
-}
-
-/// The assumption about the `background` threads, if there are any.
-pub(super) fn assumption(model: &Model) -> Option<String> {
-    let (program, mut names) = (&model.program, IndexSet::new());
-    for thread in &program.threads {
-        if program.annotations().work.background.contains(&thread.code) {
-            names.insert(format!("`{}`", thread.name));
-        }
-    }
-    let names = Vec::from_iter(names);
-    Some(match names.split_last()? {
-        (only, []) => format!("the background thread {only} does no work under the lock"),
-        (last, others) => format!(
-            "the background threads {} and {last} do no work under the lock",
-            others.join(", ")
-        ),
-    })
 }

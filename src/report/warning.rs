@@ -17,7 +17,7 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
     let outdated =
         |change| format!("{name} is {word}: {change}; change its line to {name} = \"{word}\"");
     Some(match row.waiver? {
-        Waiver::LeakBesideStuckLock | Waiver::UndecidedNote => return None,
+        Waiver::LeakBesideStuckLock | Waiver::UndecidedNote | Waiver::UnclearWork => return None,
         Waiver::MissingAnnotation => match annotations::of_row(row) {
             Some(advice) => format!("{waived}: {advice}"),
             None => format!("{waived}: end a thread that gives up its attempt with `stop`"),

@@ -5,12 +5,15 @@ use std::collections::BTreeSet;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::quoted;
 use fencepost_language::program::site::Site;
+use fencepost_language::program::work::Unclear;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_language::resolve::{Remark, RemarkKind};
+use fencepost_language::syntax::ast::Span;
 
 use crate::code::Source;
+use crate::threads::Declaration;
 
-/// Something in a valid model that its author probably did not mean. It changes no verdict and no exit code.
+/// Something in a valid model that its author probably did not mean. By itself, it fails no check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Warning {
@@ -61,13 +64,14 @@ pub(crate) fn worded(
     (rounded, warnings)
 }
 
-/// The annotations of helper threads that may hide a defect.
+/// The annotations that may hide a defect.
 pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Warning> {
     let name = |code: CodeId| quoted(&program.codes[usize::from(code)].name);
-    let warn = |(code, pc, _): Site, message| {
+    let warn = |(code, pc, _): Site, span: Option<Span>, message| {
         let code = &program.codes[usize::from(code)];
         let source = &sources[usize::from(code.source)];
-        let (line, column) = source.line_and_column(&code.spans[usize::from(pc)]);
+        let (line, column) =
+            source.line_and_column(span.as_ref().unwrap_or(&code.spans[usize::from(pc)]));
         Warning {
             origin: source.origin().to_string(),
             line,
@@ -81,7 +85,37 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Wa
              a leak may go unseen; mark the work instead of the renewals",
             name(worker)
         );
-        warn(site, message)
+        warn(site, None, message)
     });
-    Vec::from_iter(mark)
+    let mut warnings = Vec::from_iter(mark);
+    for (&site @ (code, _, lock), why) in &program.annotations().work.unclear {
+        let (thread, lock) = (name(code), &program.locks[usize::from(lock)].name);
+        let declaration = Declaration::in_sources(program, sources, code);
+        let message = match why {
+            Unclear::Background => format!(
+                "this `under` begins no work, because the thread {thread} is `background`; if it works under the lock, \
+                 remove `background`, and otherwise remove this `under`"
+            ),
+            Unclear::NoHolder => "this `under` begins no work, because no client on its node has a `hold`; make this \
+                 code a thread of the holder, or remove the `under` and state the exclusion as an invariant"
+                .to_owned(),
+            Unclear::SeveralHolders => "this `under` begins no work, because several clients on its node have a \
+                 `hold`; make this code a thread of the holder that it works for"
+                .to_owned(),
+            Unclear::Unstated => format!(
+                "the thread {thread} does not say whether it works under `{lock}`; if it does, add `under {lock}` where \
+                 that work begins and `drop {lock}` where it ends, and otherwise move it to a client of its own, or \
+                 declare it `background`"
+            ),
+        };
+        let span = declaration
+            .filter(|_| *why == Unclear::Unstated)
+            .map(|it| it.span);
+        let warning = warn(site, span, message);
+        // Copies with their own parameters have the same text.
+        if !warnings.contains(&warning) {
+            warnings.push(warning);
+        }
+    }
+    warnings
 }

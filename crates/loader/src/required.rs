@@ -101,15 +101,12 @@ impl Model {
         Model::HARM.iter().any(|it| self.not_asked(*it).is_none())
     }
 
-    /// Whether an overlap can do harm that no property shows: one of several locks guards no data, or all writes are
+    /// Whether an overlap can do harm that no property shows: one of several locks guards no data, as a read lock usually does, or all writes are
     /// blind and none is ever refused.
     fn has_unchecked_overlap(&self) -> bool {
         let program = &self.program;
         let guards = |lock| program.data.iter().any(|it| it.guard == Some(lock));
-        let is_idle = |lock| {
-            program.reachable_lines().any(|it| it.holds(lock))
-                && !program.sharing.family(lock).any(guards)
-        };
+        let is_idle = |lock| program.reachable_lines().any(|it| it.holds(lock)) && !guards(lock);
         let mut checks = Model::HARM
             .into_iter()
             .filter(|it| *it != Property::StaleOverwrite)

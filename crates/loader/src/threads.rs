@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use fencepost_language::document::SpecError;
-use fencepost_language::program::CodeId;
 use fencepost_language::program::guesses::Guesses;
+use fencepost_language::program::{CodeId, Program};
 use fencepost_language::syntax::ast::{Item, Span};
 
+use crate::code::Source;
 use crate::model::Model;
 
 /// The declaration of a thread.
@@ -27,14 +28,21 @@ impl Declaration {
     /// `None` if the code is no thread.
     #[must_use]
     pub fn of(model: &Model, code: CodeId) -> Option<Declaration> {
-        let program = &model.program;
+        Declaration::in_sources(&model.program, &model.sources, code)
+    }
+
+    pub(crate) fn in_sources(
+        program: &Program,
+        sources: &[Source],
+        code: CodeId,
+    ) -> Option<Declaration> {
         let mut threads = program
             .kinds
             .iter()
             .flat_map(|it| it.threads.iter().enumerate());
         let (number, thread) = threads.find(|(_, it)| it.code == code)?;
         let source = usize::from(program.codes[usize::from(code)].source);
-        let text = model.sources.get(source)?.code();
+        let text = sources.get(source)?.code();
         let items = fencepost_language::parse(text).0.items.into_iter();
         let item = items
             .filter(|it| matches!(it.node, Item::Thread { .. }))

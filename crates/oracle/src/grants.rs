@@ -139,7 +139,12 @@ impl<'a> Grants<'a> {
                     self.foreign_release =
                         self.rival_release(lock, server, client, at).or_else(|| {
                             self.leases.lease(lock, server, client, at)?;
-                            let work = history.work_beside(history.issuer(at), client, lock, at)?;
+                            let work = history.work_by(
+                                |it| Some(it) != history.issuer(at),
+                                client,
+                                lock,
+                                at,
+                            )?;
                             Some(Witness::ReleaseDuringWork(history.action(client, at), work))
                         });
                 }

@@ -3,6 +3,7 @@
 mod minorities;
 mod starvation;
 
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, DataField, DataId, Instruction, LockId, Pc, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -66,6 +67,28 @@ impl<'a> Cycle<'a> {
 
     /// A running client acts as holder again and again, and never has a quorum.
     pub(super) fn belief_without_end(&self) -> Option<Witness> {
+        self.endless_hold().or_else(|| self.endless_work())
+    }
+
+    /// Likewise for a thread that is not paused, or a handler.
+    fn endless_work(&self) -> Option<Witness> {
+        let is_awake = |it: Agent| it.thread().is_none_or(|it| !self.is_paused(it));
+        let joins = self.history.signals().filter(|(at, signal)| {
+            *at >= self.begin && matches!(signal, Signal::Work(_, _, Change::Joins))
+        });
+        let instants = Vec::from_iter(self.ends.iter().copied().chain(joins.map(|it| it.0 + 1)));
+        let work = |client, lock| {
+            let lacks_quorum = |at: &Position| !self.grants.leases.holds(lock, client, *at);
+            self.ends.iter().all(lacks_quorum).then_some(())?;
+            let mut instants = instants.iter().copied().filter(lacks_quorum);
+            instants.find_map(|at| self.history.work_by(is_awake, client, lock, at))
+        };
+        self.locks()
+            .find_map(|lock| self.history.clients().find_map(|client| work(client, lock)))
+            .map(Witness::BeliefWithoutEnd)
+    }
+
+    fn endless_hold(&self) -> Option<Witness> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
                 let lacks_quorum = |at: &Position| !self.grants.leases.holds(lock, *client, *at);

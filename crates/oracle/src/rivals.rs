@@ -86,7 +86,7 @@ impl History<'_> {
     /// The belief of a client just before a position, or else the work of one of its threads.
     fn acting(&self, client: ClientId, lock: LockId, at: Position) -> Option<Claim> {
         self.belief(client, lock, at)
-            .or_else(|| self.work_beside(None, client, lock, at))
+            .or_else(|| self.work_by(|_| true, client, lock, at))
     }
 
     /// The claims of a client's separate threads, or else its own.

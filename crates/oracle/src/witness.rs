@@ -1,6 +1,7 @@
 //! Witnesses: the events of a history that make a predicate true. A step is an index into the execution.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, ThreadId};
+use fencepost_semantics::interpreter::signal::Agent;
 
 /// A client's lease, grant or belief.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -10,8 +11,8 @@ pub struct Claim {
     pub client: ClientId,
     /// The thread whose own it is, if it competes with others of its client.
     pub rival: Option<ThreadId>,
-    /// The thread whose work it is. In an overlap, there is one only if other code or a timer has ended the hold.
-    pub at_work: Option<ThreadId>,
+    /// The thread or handler whose work it is. In an overlap, there is one only if other code or a timer has ended the hold.
+    pub at_work: Option<Agent>,
     /// The lock.
     pub lock: LockId,
     /// The step in which it began.

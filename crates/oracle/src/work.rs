@@ -9,6 +9,12 @@ use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use super::history::{History, Interval, Position, What};
 use super::witness::Claim;
 
+impl Interval {
+    fn is_of(&self, agent: Agent, lock: LockId) -> bool {
+        (Agent::of_worker(&self.worker), self.worker.lock) == (agent, lock)
+    }
+}
+
 impl History<'_> {
     /// Before format 6, work violates nothing.
     pub(super) fn intervals_of_work(&self) -> Vec<Interval> {
@@ -24,24 +30,18 @@ impl History<'_> {
     }
 
     fn follow_work(&self, all: &mut Vec<Interval>, worker: Worker, at: Position) {
-        let Worker {
-            thread,
-            lock,
-            holder,
-            ..
-        } = worker;
-        let open = |thread| {
-            all.iter().rposition(|it| {
-                (it.worker.thread, it.worker.lock, it.until) == (thread, lock, None)
-            })
+        let (agent, lock, holder) = (Agent::of_worker(&worker), worker.lock, worker.holder);
+        let open = |agent| {
+            all.iter()
+                .rposition(|it| it.is_of(agent, lock) && it.until.is_none())
         };
-        let index = open(thread);
+        let index = open(agent);
         let current = index.map(|it| all[it]);
         let job_of = match self.records[at].what {
             What::Signal(&Signal::Starts(Agent::Thread(starter), _))
-                if !self.program.is_rival(thread, lock) =>
+                if agent.rival(self.program, lock).is_none() =>
             {
-                open(starter).and_then(|it| {
+                open(Agent::Thread(starter)).and_then(|it| {
                     let is_separate = self.program.is_rival(starter, lock)
                         && !self.role(starter, lock, at).shares;
                     (is_separate && all[it].holds.is_some())
@@ -62,31 +62,62 @@ impl History<'_> {
         };
         let is_held = || self.believes(holder, lock, at);
         let next = match self.records[at].what {
-            What::Signal(&Signal::Work(t, l, change)) if (t, l) == (thread, lock) => match change {
+            What::Signal(&Signal::Work(a, l, change)) if (a, l) == (agent, lock) => match change {
                 Change::Holds(runs) => new(Some(runs)),
                 Change::Timer(runs) => current.and_then(|it| new(it.holds.and(Some(runs)))),
                 Change::Joins => current.filter(|it| it.holds != Some(false)).or(new(None)),
                 Change::JoinsIfHeld => current.or(new(None)).filter(|_| is_held()),
-                Change::Ends => None,
+                Change::Resumes => new(None).filter(|_| self.has_outer_work(all, worker, at)),
+                Change::Asks | Change::Ends => None,
             },
-            What::Signal(&Signal::Starts(starter, started)) if started == thread => new(None)
-                .filter(|_| {
-                    starter.thread().and_then(open).is_some()
+            What::Signal(&Signal::Starts(starter, thread)) if Agent::Thread(thread) == agent => {
+                new(None).filter(|_| {
+                    open(starter).is_some()
                         || starter.client(self.program) == holder
                             && is_held()
                             && inherits_hold(self.program, starter.thread(), thread, lock)
-                }),
-            What::Seen(&Observation::Stopped(stopped)) if stopped == thread => None,
-            What::Seen(&(Observation::Crashed(it) | Observation::Restarted(it)))
-                if it == Machine::Node(self.program.node_of(thread)) =>
-            {
-                None
+                })
             }
-            _ => current,
+            what => current.filter(|_| !self.ends(worker, what)),
         };
         if next.map(|it| it.holds) != current.map(|it| it.holds) {
             index.into_iter().for_each(|it| all[it].until = Some(at));
             all.extend(next);
+        }
+    }
+
+    /// Whether a thread has inherited work, or begun some by `under`, since its start or its last outer `drop`.
+    fn has_outer_work(&self, all: &[Interval], worker: Worker, before: Position) -> bool {
+        let (agent, lock) = (Agent::of_worker(&worker), worker.lock);
+        let has_joined = |at: Position| {
+            let mut own = all.iter().filter(|it| it.is_of(agent, lock));
+            own.any(|it| it.holds.is_none() && it.from <= at && it.until.is_none_or(|end| at < end))
+        };
+        let mut earlier = self.signals().rev().filter(|it| it.0 < before);
+        let decided = earlier.find_map(|(at, signal)| match *signal {
+            Signal::Work(a, l, Change::Ends) if (a, l) == (agent, lock) => Some((at, false)),
+            Signal::Work(a, l, Change::Joins) if (a, l) == (agent, lock) && has_joined(at) => {
+                Some((at, true))
+            }
+            Signal::Starts(_, it) if Agent::Thread(it) == agent => Some((at, has_joined(at))),
+            _ => None,
+        });
+        decided.is_some_and(|(from, works)| {
+            let mut since = self.records[from..before].iter();
+            works && !since.any(|it| self.ends(worker, it.what))
+        })
+    }
+
+    /// Whether a record is the end of a worker's thread or handler.
+    fn ends(&self, worker: Worker, what: What<'_>) -> bool {
+        let agent = Agent::of_worker(&worker);
+        match what {
+            What::Signal(&Signal::HandlerEnds(it)) => Agent::Handler(it) == agent,
+            What::Seen(&Observation::Stopped(it)) => Agent::Thread(it) == agent,
+            What::Seen(&(Observation::Crashed(it) | Observation::Restarted(it))) => {
+                it == Machine::Node(self.program.clients[usize::from(worker.client)].node)
+            }
+            _ => false,
         }
     }
 
@@ -107,29 +138,31 @@ impl History<'_> {
 
     fn claim_of(&self, work: &Interval) -> Claim {
         Claim {
-            at_work: Some(work.worker.thread),
+            at_work: Some(Agent::of_worker(&work.worker)),
             ..self.claim(work.worker.holder, work.worker.lock, work.from)
         }
     }
 
-    /// The oldest work for a client just before a position, other than that of one agent.
-    pub(super) fn work_beside(
+    /// The oldest work for a client just before a position, among the agents that count.
+    pub(super) fn work_by(
         &self,
-        agent: Option<Agent>,
+        counts: impl Fn(Agent) -> bool,
         client: ClientId,
         lock: LockId,
         at: Position,
     ) -> Option<Claim> {
         let mut all = self.at_work(client, lock, at);
-        all.find(|it| Some(Agent::Thread(it.worker.thread)) != agent)
+        all.find(|it| counts(Agent::of_worker(&it.worker)))
             .map(|it| self.claim_of(it))
     }
 
     /// The work of a thread by its own `hold`, or that of its job, just before a position.
     pub(super) fn own_work(&self, thread: ThreadId, lock: LockId, at: Position) -> Option<Claim> {
         let mut all = self.at_work(self.program.client_of(thread), lock, at);
-        all.find(|it| it.worker.thread == thread && it.holds.is_some() || it.job_of == Some(thread))
-            .map(|it| self.claim_of(it))
+        all.find(|it| {
+            it.worker.thread == Some(thread) && it.holds.is_some() || it.job_of == Some(thread)
+        })
+        .map(|it| self.claim_of(it))
     }
 
     /// The holder and lock of the work that begins at a position, other than by a `hold`.

@@ -127,6 +127,12 @@ impl Findings {
                     && causes.iter().any(|it| self.cutoffs.contains(it))
             }
             Cutoff::UndeclaredThread => is_in(&[Property::BeliefOverlap, Property::ForeignRelease]),
+            Cutoff::EndlessWork => is_in(&[Property::BeliefWithoutEnd]),
+            Cutoff::UnclearWork => is_in(&[
+                Property::BeliefOverlap,
+                Property::ForeignRelease,
+                Property::BeliefWithoutEnd,
+            ]),
             Cutoff::UnclearHolder => property.is_progress() || is_in(&[Property::BeliefOverlap]),
             Cutoff::MissingUnder | Cutoff::UnderWithoutGrant => {
                 is_in(&[Property::StaleOverwrite, Property::FalseRejection])

@@ -8,6 +8,7 @@ use crate::property::{CheckId, CheckSet, Monitors, Property, Workers};
 
 /// Those that apply to a check of these properties.
 pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
+    let work = &program.annotations().work;
     let guards =
         [
             (Cutoff::InstantRange, program.instants_overflow()),
@@ -36,8 +37,9 @@ pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
             (Cutoff::UnclearHolder, program.unclear_holder().is_some()),
             (
                 Cutoff::UndeclaredThread,
-                Workers::are_read(asked) && !program.annotations().work.undeclared.is_empty(),
+                Workers::are_read(program, asked) && !work.undeclared.is_empty(),
             ),
+            (Cutoff::UnclearWork, !work.unclear.is_empty()),
             (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
             (Cutoff::Jobs, Property::has_untracked_jobs(program)),
             (

@@ -10,7 +10,7 @@ use fencepost_language::program::annotations::{Contender, Mode};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Pc, Place, ThreadId};
 use fencepost_semantics::interpreter::Observation;
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::builder::{Builder, Key, Scratch};
 use super::scope::Scope;
@@ -208,7 +208,11 @@ impl<'a> Builder<'a> {
             Believer::Client => {}
             Believer::Contender(thread) => self.signal_acts(thread, lock, now.into()),
             Believer::Worker(thread) => {
-                return self.signal(Signal::Work(thread, lock, Change::Timer(now)));
+                return self.signal(Signal::Work(
+                    Agent::Thread(thread),
+                    lock,
+                    Change::Timer(now),
+                ));
             }
         }
         self.when(self.any_acts(client, lock).not().or(now), |b| {

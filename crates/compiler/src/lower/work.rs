@@ -2,7 +2,7 @@
 
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::builder::Builder;
 use super::scope::Scope;
@@ -25,12 +25,12 @@ impl Builder<'_> {
             .changes
             .get(&(scope.code, pc, lock));
         if let Some((thread, change)) = self.worker(scope, lock).zip(change) {
-            if *change == Change::Ends {
+            if !change.is_under() {
                 self.set_work_timer(thread, lock, None);
             } else {
                 self.follow_work_timers(self.program.client_of(thread));
             }
-            self.signal(Signal::Work(thread, lock, *change));
+            self.signal(Signal::Work(Agent::Thread(thread), lock, *change));
         }
     }
 
@@ -42,7 +42,11 @@ impl Builder<'_> {
                 timer.map_or(TRUE, |it| it.gt(0)),
                 [false, true],
                 |b, runs| {
-                    b.signal(Signal::Work(thread, lock, Change::Holds(runs)));
+                    b.signal(Signal::Work(
+                        Agent::Thread(thread),
+                        lock,
+                        Change::Holds(runs),
+                    ));
                 },
             );
         }

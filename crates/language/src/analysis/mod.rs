@@ -20,4 +20,6 @@ pub mod steps;
 mod threads;
 pub mod types;
 pub mod unassigned;
+mod unclear_work;
 pub mod work;
+mod work_changes;

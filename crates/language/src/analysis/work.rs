@@ -1,23 +1,23 @@
 //! Finds the threads that can be *at work* under a lock, and the lines at which that changes.
 //!
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
-//! `drop` or next `want`, the end of its own `while` timer, or its end. A `background` thread is never at work.
+//! `drop` or next `want`, the end of its own `while` timer, or its end. After an inner section, the outer work goes on.
+//! A `background` thread is never at work. A handler is at work from its `under` to its end.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::control_flow::{reach, reach_from};
 use crate::program::work::Change;
-use crate::program::{
-    ClientId, ClientKind, Code, CodeId, Instruction, LockId, Pc, Program, ThreadId,
-};
-use crate::syntax::ast::Span;
+use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program, ThreadId};
 
-/// A thread that can be at work.
+/// A thread that can be at work, or the handlers of a client.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Worker {
-    /// The thread.
-    pub thread: ThreadId,
+    /// Its client.
+    pub client: ClientId,
+    /// The thread; `None` for the handlers.
+    pub thread: Option<ThreadId>,
     /// The lock.
     pub lock: LockId,
     /// The client that acts as holder meanwhile: its own or, if that has no `hold`, the one on its node that has.
@@ -32,27 +32,45 @@ impl Program {
         for kind in &self.kinds {
             work.undeclared.extend(self.undeclared_threads(kind));
             for lock in (0..).take(self.locks.len()) {
-                for id in self.working_threads(kind, lock) {
+                let handlers = kind.other_codes().filter(|it| self.joins(*it, lock));
+                for id in self.working_threads(kind, lock).into_iter().chain(handlers) {
                     work.workers.insert((id, lock));
                     let changes = self.changes(id, lock);
                     work.changes
                         .extend(changes.map(|(pc, it)| ((id, pc, lock), it)));
-                    if self
-                        .code(id)
-                        .lines
-                        .iter()
-                        .any(|it| it.holds(lock) && has_timer(it))
-                    {
+                    let mut lines = self.code(id).lines.iter();
+                    if !self.is_handler(id) && lines.any(|it| it.holds(lock) && has_timer(it)) {
                         work.beliefs
                             .insert((id, lock), first_belief + work.beliefs.len());
                     }
                 }
             }
         }
+        work.unclear = self.unclear_work();
         self.properties.annotations.work = work;
     }
 
-    fn is_background(&self, id: CodeId) -> bool {
+    pub(super) fn is_handler(&self, id: CodeId) -> bool {
+        let mut handlers = self.kinds.iter().flat_map(ClientKind::other_codes);
+        handlers.any(|it| it == id)
+    }
+
+    /// Whether a client has a `hold` of a lock.
+    pub(super) fn has_hold(&self, client: ClientId, lock: LockId) -> bool {
+        let mut lines = self.codes_of(client).flat_map(|it| &self.code(it).lines);
+        lines.any(|it| it.holds(lock))
+    }
+
+    /// The clients that a client can work for: itself if it has a `hold`, or else those on its node that have one.
+    pub(super) fn holders_for(&self, client: ClientId, lock: LockId) -> Vec<ClientId> {
+        if self.has_hold(client, lock) {
+            return vec![client];
+        }
+        let on_node = self.inhabitants(self.clients[usize::from(client)].node);
+        on_node.filter(|it| self.has_hold(*it, lock)).collect()
+    }
+
+    pub(super) fn is_background(&self, id: CodeId) -> bool {
         self.annotations().work.background.contains(&id)
     }
 
@@ -76,7 +94,7 @@ impl Program {
         };
         match workers[..] {
             [only]
-                if self.changes(only, lock).all(|(_, it)| it == Change::Ends)
+                if !self.joins(only, lock)
                     && kind.codes().all(|it| it == only || !has(it, &interferes)) =>
             {
                 Vec::new()
@@ -86,34 +104,16 @@ impl Program {
     }
 
     /// Whether a routine has a `hold`, or an `under` that begins work.
-    fn declares_work(&self, id: CodeId, lock: LockId) -> bool {
-        self.code(id).lines.iter().any(|it| it.holds(lock))
-            || self.changes(id, lock).any(|(_, it)| it != Change::Ends)
+    pub(super) fn declares_work(&self, id: CodeId, lock: LockId) -> bool {
+        self.code(id).lines.iter().any(|it| it.holds(lock)) || self.joins(id, lock)
     }
 
-    /// What the `want`s, `under`s and `drop`s of a routine do. An `under` directly before a `drop` only names a grant.
-    fn changes(&self, id: CodeId, lock: LockId) -> impl Iterator<Item = (Pc, Change)> {
-        let code = self.code(id);
-        let is_under = move |at| self.is_under(id, at, lock);
-        let is_want = move |at: usize| code.lines[at] == Instruction::Want(lock);
-        let is_drop = move |at: usize| code.lines[at] == Instruction::Drop(lock);
-        let inner = code.inner_lines(lock, &is_under);
-        (0..=Pc::MAX).take(code.lines.len()).filter_map(move |pc| {
-            let at = usize::from(pc);
-            if is_drop(at) || is_want(at) && !code.all_have(&code.statements_after(at), is_under) {
-                (!inner.contains(&at)).then_some((pc, Change::Ends))
-            } else if !is_under(at) || code.all_have(&code.statements_after(at), is_drop) {
-                None
-            } else if code.all_have(&code.statements_before(at), is_want) {
-                Some((pc, Change::JoinsIfHeld))
-            } else {
-                Some((pc, Change::Joins))
-            }
-        })
+    fn joins(&self, id: CodeId, lock: LockId) -> bool {
+        self.changes(id, lock).any(|(_, it)| it.is_under())
     }
 
     /// In a client that holds, the threads that have no annotation and are no [jobs](Program::jobs).
-    fn undeclared_threads(&self, kind: &ClientKind) -> Vec<CodeId> {
+    pub(super) fn undeclared_threads(&self, kind: &ClientKind) -> Vec<CodeId> {
         let locks: Vec<LockId> = (0..).take(self.locks.len()).collect();
         let mut lines = kind.codes().flat_map(|it| &self.code(it).lines);
         let holds = lines.any(|it| matches!(it, Instruction::Hold { .. }));
@@ -134,7 +134,7 @@ impl Program {
     }
 
     /// The threads that only holders of one of these locks start, and that have no second section.
-    fn jobs(&self, kind: &ClientKind, locks: &[LockId]) -> BTreeSet<CodeId> {
+    pub(super) fn jobs(&self, kind: &ClientKind, locks: &[LockId]) -> BTreeSet<CodeId> {
         let drops =
             |line: &Instruction| matches!(line, Instruction::Drop(it) if locks.contains(it));
         let wants =
@@ -167,7 +167,7 @@ impl Program {
     }
 
     /// For each line of a routine, whether it can be reached while the routine holds none of these locks.
-    fn may_not_hold(
+    pub(super) fn may_not_hold(
         &self,
         kind: &ClientKind,
         id: CodeId,
@@ -185,7 +185,7 @@ impl Program {
             line @ Instruction::Hold { lock, .. } => {
                 locks.contains(lock) && (can_work || !has_timer(line))
             }
-            _ => can_work && joins.contains(&at),
+            _ => !self.is_background(id) && joins.contains(&at),
         };
         let inner_lines = |lock| {
             self.code(id)
@@ -207,31 +207,36 @@ impl Program {
     }
 }
 
-/// The threads whose work the monitors follow.
+/// The threads and handlers whose work the monitors follow.
 pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
-    let pairs = (0..).zip(&program.threads).flat_map(|(thread, known)| {
-        let own = program
-            .annotations()
-            .work
-            .workers
-            .range((known.code, 0)..=(known.code, LockId::MAX));
-        own.map(move |&(_, lock)| (thread, lock))
-    });
-    pairs.filter_map(|(thread, lock)| {
-        let holds = |client: &ClientId| {
-            program
-                .codes_of(*client)
-                .any(|it| program.code(it).lines.iter().any(|it| it.holds(lock)))
-        };
-        let mut on_node = program.inhabitants(program.node_of(thread)).filter(holds);
-        let only = on_node.next().filter(|_| on_node.next().is_none());
-        let holder = Some(program.client_of(thread)).filter(holds).or(only)?;
-        Some(Worker {
-            thread,
-            lock,
-            holder,
+    let locks = |code| {
+        let all = &program.annotations().work.workers;
+        all.range((code, 0)..=(code, LockId::MAX)).map(|it| it.1)
+    };
+    let threads = (0..)
+        .zip(&program.threads)
+        .flat_map(move |(thread, known)| {
+            locks(known.code).map(move |lock| (known.client, Some(thread), lock))
+        });
+    let handlers = (0..)
+        .zip(&program.clients)
+        .flat_map(move |(client, known)| {
+            let codes = program.kinds[usize::from(known.kind)].other_codes();
+            BTreeSet::from_iter(codes.flat_map(locks).map(|lock| (client, None, lock)))
+        });
+    threads
+        .chain(handlers)
+        .filter_map(|(client, thread, lock)| {
+            let [holder] = program.holders_for(client, lock)[..] else {
+                return None;
+            };
+            Some(Worker {
+                client,
+                thread,
+                lock,
+                holder,
+            })
         })
-    })
 }
 
 /// Whether a thread is at work from its start if its client holds, even if its starter is not at work. A contender
@@ -248,50 +253,14 @@ pub fn inherits_hold(
     !program.thread_code(thread).has(Instruction::Want(lock)) && !starter.is_some_and(is_separate)
 }
 
-/// Whether other code of its holder can release the lock of a worker.
+/// Whether other code of its holder can release the lock while a worker is at work.
 pub fn can_release_beside(program: &Program, worker: Worker) -> bool {
-    let own = program.threads[usize::from(worker.thread)].code;
-    program
-        .codes_of(worker.holder)
-        .any(|it| it != own && program.cleared_by(it).contains(&worker.lock))
-}
-
-/// A statement with a variable index has one line for each lock, and generated branches between them.
-impl Code {
-    fn is_generated(&self, at: usize) -> bool {
-        self.spans[at].is_empty()
-            && matches!(
-                self.lines[at],
-                Instruction::Jump(_) | Instruction::Branch(..)
-            )
-    }
-
-    /// The statements that can directly follow a line.
-    fn statements_after(&self, at: usize) -> Vec<&Span> {
-        let reached = reach_from(&self.lines, successors(&self.lines, at), &|it| {
-            !self.is_generated(it)
-        });
-        let next = (0..self.lines.len()).filter(|it| reached[*it] && !self.is_generated(*it));
-        next.map(|it| &self.spans[it]).collect()
-    }
-
-    /// Those that can directly precede the statement of a line.
-    fn statements_before(&self, at: usize) -> Vec<&Span> {
-        let own = &self.spans[at];
-        let others =
-            (0..self.lines.len()).filter(|it| !self.is_generated(*it) && self.spans[*it] != *own);
-        others
-            .filter(|it| self.statements_after(*it).contains(&own))
-            .map(|it| &self.spans[it])
-            .collect()
-    }
-
-    /// Whether there are statements, and each has such a line.
-    fn all_have(&self, statements: &[&Span], test: impl Fn(usize) -> bool) -> bool {
-        let has =
-            |span: &&Span| (0..self.lines.len()).any(|it| self.spans[it] == **span && test(it));
-        !statements.is_empty() && statements.iter().all(has)
-    }
+    worker.thread.is_some_and(|thread| {
+        let own = program.threads[usize::from(thread)].code;
+        program
+            .codes_of(worker.holder)
+            .any(|it| it != own && program.cleared_by(it).contains(&worker.lock))
+    })
 }
 
 pub(super) fn has_timer(line: &Instruction) -> bool {

@@ -15,7 +15,9 @@ pub struct Work {
     pub background: BTreeSet<CodeId>,
     /// The other threads that may run beside a hold of their client without ever being at work.
     pub undeclared: BTreeSet<CodeId>,
-    /// The threads whose work can differ from their client's hold.
+    /// The code that may work under a lock without counting as at work.
+    pub unclear: BTreeMap<Site, Unclear>,
+    /// The threads and handlers whose work can differ from their client's hold.
     pub workers: BTreeSet<(CodeId, LockId)>,
     /// For each of them that has a `hold while`, the number of that belief among those of its client.
     pub beliefs: BTreeMap<(CodeId, LockId), usize>,
@@ -34,6 +36,30 @@ pub enum Change {
     Joins,
     /// `under` directly after `want`. The thread is at work only if its client already holds.
     JoinsIfHeld,
-    /// `drop` or `want`, other than those of an inner section.
+    /// `want`, unless it nests in the thread's own `hold`.
+    Asks,
+    /// The `drop` of an inner section. The work that the thread has inherited, or begun by `under`, goes on.
+    Resumes,
+    /// Any other `drop`, unless it nests in the thread's own `hold`.
     Ends,
+}
+
+impl Change {
+    /// Whether it is that of an `under`.
+    pub fn is_under(self) -> bool {
+        matches!(self, Change::Joins | Change::JoinsIfHeld)
+    }
+}
+
+/// Why code may work under a lock without counting as at work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unclear {
+    /// The `under` is in a `background` thread.
+    Background,
+    /// No client on the node of the `under` has a `hold`.
+    NoHolder,
+    /// Several do, and its own client does not.
+    SeveralHolders,
+    /// The thread that begins here names another lock of its client, but not this one.
+    Unstated,
 }

@@ -199,11 +199,11 @@ impl<'a> Monitors<'a> {
                 let mut block = self.reads.signal(cx, signal, |client, lock| {
                     self.lock(lock).beliefs.holds(client)
                 });
-                for (thread, client, lock) in self.reads.workers.begun_by(signal) {
+                for (agent, client, lock) in self.reads.workers.begun_by(signal) {
                     block.extend(self.check_work(
                         lock,
                         client,
-                        &self.reads.is_at_work(thread, lock),
+                        &self.reads.is_at_work(agent, lock),
                     ));
                 }
                 block.extend(match *signal {

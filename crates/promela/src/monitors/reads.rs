@@ -5,7 +5,7 @@
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
 use fencepost_semantics::property::{OlderFiles, Property, Rivals, Workers};
 
@@ -132,8 +132,8 @@ impl Reads {
         printer.block
     }
 
-    pub(super) fn is_at_work(&self, thread: ThreadId, lock: LockId) -> String {
-        self.workers.is_at_work(&self.printer(), thread, lock).0
+    pub(super) fn is_at_work(&self, agent: Agent, lock: LockId) -> String {
+        self.workers.is_at_work(&self.printer(), agent, lock).0
     }
 
     pub(super) fn any_at_work(&self, client: ClientId, lock: LockId) -> String {

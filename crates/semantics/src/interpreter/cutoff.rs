@@ -62,13 +62,17 @@ pub enum Cutoff {
     OverlappingWork,
     /// In an older file, a thread does not say whether it works under the lock.
     UndeclaredThread,
+    /// In an older file, a thread can stay at work for ever without the lock.
+    EndlessWork,
+    /// Code may work under a lock without counting as at work.
+    UnclearWork,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 28] = [
+    pub const ALL: [Cutoff; 30] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -96,6 +100,8 @@ impl Cutoff {
         Cutoff::ReleaseDuringWork,
         Cutoff::OverlappingWork,
         Cutoff::UndeclaredThread,
+        Cutoff::EndlessWork,
+        Cutoff::UnclearWork,
         Cutoff::LiveIds,
     ];
 
@@ -112,11 +118,15 @@ impl Cutoff {
         )
     }
 
-    /// Whether it may only ask for `background`, which formats before 6 did not need.
+    /// Whether it may only ask for an annotation such as `background`, which the format of the file does not require.
     pub fn may_lack_background(self) -> bool {
         matches!(
             self,
-            Cutoff::ReleaseDuringWork | Cutoff::OverlappingWork | Cutoff::UndeclaredThread
+            Cutoff::ReleaseDuringWork
+                | Cutoff::OverlappingWork
+                | Cutoff::UndeclaredThread
+                | Cutoff::EndlessWork
+                | Cutoff::UnclearWork
         )
     }
 
@@ -203,6 +213,12 @@ impl Cutoff {
             }
             Cutoff::UndeclaredThread => {
                 "a thread does not say whether it works under the lock; add `under` where its work begins, or declare it `background`"
+            }
+            Cutoff::EndlessWork => {
+                "a thread can stay at work for ever without the lock; `stop` it, or declare it `background` if it does no work under the lock"
+            }
+            Cutoff::UnclearWork => {
+                "the checker cannot follow all work under the lock; change the line that the warning names"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

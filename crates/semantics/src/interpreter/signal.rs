@@ -1,5 +1,6 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
+use fencepost_language::analysis::work::Worker;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{
     Call, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ServiceId, ThreadId,
@@ -60,8 +61,8 @@ pub enum Signal {
     Holds(ThreadId, LockId),
     /// Such a thread executes `under`.
     Shares(ThreadId, LockId),
-    /// Whether a thread is at work may change. What that means for the hold of its client is observed next.
-    Work(ThreadId, LockId, Change),
+    /// Whether a thread or handler is at work may change. What that means for the hold of its client is observed next.
+    Work(Agent, LockId, Change),
     /// In an older file, a thread is at a line that relies on its client's hold.
     ReliesOnHold(ClientId, LockId),
     /// A thread is at a yield point inside or outside its [section](fencepost_language::analysis::older_files::jobs).
@@ -148,6 +149,13 @@ impl Agent {
             .chain(has_handlers.then_some(Agent::Handler(client)))
     }
 
+    /// The one that a worker stands for.
+    pub fn of_worker(worker: &Worker) -> Agent {
+        worker
+            .thread
+            .map_or(Agent::Handler(worker.client), Agent::Thread)
+    }
+
     /// The thread that it is.
     pub fn thread(self) -> Option<ThreadId> {
         match self {
@@ -208,6 +216,11 @@ impl Agent {
         let takes = annotations
             .under_at(code, pc)
             .map(move |lock| Signal::TakesGrant(self, lock));
+        // A thread signals its work itself, because that depends on its holds and timers.
+        let works = (annotations.work.changes)
+            .range((code, pc, 0)..=(code, pc, LockId::MAX))
+            .filter(move |_| thread.is_none())
+            .map(move |(site, change)| Signal::Work(self, site.2, *change));
         let relies = annotations
             .guesses
             .shared_work_at(code, pc)
@@ -222,6 +235,7 @@ impl Agent {
         passes
             .into_iter()
             .chain(takes)
+            .chain(works)
             .chain(issues)
             .chain(relies)
             .chain(sections)

@@ -7,7 +7,7 @@ use fencepost_language::program::{ClientId, LockId, Pc, Program, ThreadId};
 
 use super::holds::Believer;
 use super::run::{Fallible, Frame, Run};
-use super::signal::Signal;
+use super::signal::{Agent, Signal};
 use super::state::TimedBelief;
 
 impl Run<'_> {
@@ -26,11 +26,11 @@ impl Run<'_> {
             .changes
             .get(&(frame.code, pc, lock));
         if let Some((thread, change)) = self.worker(frame, lock).zip(change) {
-            if *change == Change::Ends {
+            if !change.is_under() {
                 self.set_work(frame, lock, *change, None);
             } else {
                 self.follow_work_timers(Some(frame), self.program().client_of(thread))?;
-                self.signal(Signal::Work(thread, lock, *change));
+                self.signal(Signal::Work(Agent::Thread(thread), lock, *change));
             }
         }
         Ok(())
@@ -54,7 +54,7 @@ impl Run<'_> {
             {
                 *self.belief(self.program().client_of(thread), Believer::Thread(*index)) = timer;
             }
-            self.signal(Signal::Work(thread, lock, change));
+            self.signal(Signal::Work(Agent::Thread(thread), lock, change));
         }
     }
 
@@ -78,7 +78,11 @@ impl Run<'_> {
                 {
                     let runs = !held.runs;
                     *self.belief(client, believer) = Some(TimedBelief { runs, ..held });
-                    self.signal(Signal::Work(thread, lock, Change::Timer(runs)));
+                    self.signal(Signal::Work(
+                        Agent::Thread(thread),
+                        lock,
+                        Change::Timer(runs),
+                    ));
                 }
             }
         }

@@ -76,8 +76,8 @@ pub(super) fn meets_work(ghost: &GhostState, memory: &[u16], seen: &Observation)
 /// Whether the work that a signal has begun overlaps another holder.
 pub(super) fn work_overlaps(ghost: &GhostState, memory: &[u16], signal: &Signal) -> bool {
     let workers = &ghost.workers;
-    workers.begun_by(signal).any(|(thread, client, lock)| {
-        workers.is_at_work(memory, thread, lock) == 1
+    workers.begun_by(signal).any(|(agent, client, lock)| {
+        workers.is_at_work(memory, agent, lock) == 1
             && overlaps(ghost, memory, Some(workers), (client, lock))
     })
 }

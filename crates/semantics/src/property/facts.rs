@@ -39,7 +39,7 @@ pub(crate) enum Fact {
     /// Clients that neither have a quorum nor ask for one keep so many servers that no quorum is free. This is the same
     /// for every party.
     IsBlockedByMinorities,
-    /// It is running and acts as holder without a quorum.
+    /// It has no quorum, and is running and acts as holder, or has a thread at work that is not paused.
     BelievesWithoutQuorum,
 }
 
@@ -223,7 +223,15 @@ impl View<'_> {
             }),
             Fact::IsBlockedByMinorities => self.is_blocked_by_minorities(lock),
             Fact::BelievesWithoutQuorum => {
-                believes() && (self.is_running)(client) && !has_quorum(client, lock)
+                let works = |agent: Agent| {
+                    ghost.workers.is_at_work(memory, agent, lock) == 1
+                        && agent
+                            .thread()
+                            .is_some_and(|it| !(self.activity)(it).is_paused)
+                };
+                let acts = believes() && (self.is_running)(client)
+                    || ghost.enforces_work && ghost.workers.agents(client, lock).any(works);
+                acts && !has_quorum(client, lock)
             }
         }
     }
@@ -288,10 +296,11 @@ impl Fact {
                 }
                 ghost.ledger.add_quorum_reads(lock, client, footprint);
             }
-            Fact::AwaitsWrite
-            | Fact::HasQuorum
-            | Fact::LacksQuorum
-            | Fact::BelievesWithoutQuorum => {
+            Fact::BelievesWithoutQuorum => {
+                Fact::LacksQuorum.add_reads(ghost, locks, client, lock, footprint);
+                ghost.workers.add_reads(client, lock, footprint);
+            }
+            Fact::AwaitsWrite | Fact::HasQuorum | Fact::LacksQuorum => {
                 ghost.beliefs.add_reads(client, lock, footprint);
                 ghost.ledger.add_quorum_reads(lock, client, footprint);
             }

@@ -7,6 +7,7 @@ mod conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
 use super::acceptance::AcceptanceCondition;
@@ -236,6 +237,13 @@ impl Liveness {
                 (Event::PassesMark(party, _), &Signal::PassesMark(thread, _)) => {
                     party.client == ghost.client(thread)
                 }
+                (
+                    Event::HoldsWithoutQuorum(party, lock),
+                    &Signal::Work(agent, it, Change::Joins),
+                ) => {
+                    let mut agents = ghost.workers.agents(party.client, lock);
+                    ghost.enforces_work && it == lock && agents.any(|it| it == agent)
+                }
                 (Event::IsRefused(party, lock), &Signal::Answered(agent, false)) => {
                     is_own(party, agent, lock)
                 }
@@ -260,6 +268,9 @@ impl Liveness {
             }
             (Event::TriesWrite(Party { client, .. }, lock), _) => {
                 believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client)
+            }
+            (Event::HoldsWithoutQuorum(Party { client, .. }, lock), _) => {
+                !ghost.ledger.holds_quorum(memory, lock, client)
             }
             (Event::IsRefused(_, lock), Signal::Answered(agent, _)) => ghost
                 .attempts
@@ -286,6 +297,9 @@ impl Liveness {
                 }
                 (Event::PassesMark(party, lock) | Event::TriesWrite(party, lock), _) => {
                     Fact::StaysAtMark.add_reads(ghost, self.locks, party.client, lock, footprint);
+                }
+                (Event::HoldsWithoutQuorum(party, lock), _) => {
+                    ghost.ledger.add_quorum_reads(lock, party.client, footprint);
                 }
                 (_, Signal::Answered(agent, _)) => {
                     ghost.attempts.add_agent_reads(*agent, footprint);

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::analysis::work::{can_release_beside, inherits_hold, workers};
+use fencepost_language::analysis::work::{self, can_release_beside, inherits_hold, workers};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ThreadId};
 
@@ -32,11 +32,13 @@ pub struct Workers {
 
 #[derive(Clone, Debug)]
 struct Worker {
-    thread: ThreadId,
+    agent: Agent,
     lock: LockId,
     holder: ClientId,
     node: u8,
     state: SlotIndex,
+    /// Whether it goes on working after an inner section, if it has one.
+    has_outer_work: Option<SlotIndex>,
     /// For each contender with rivals, whether this thread is a job of its separate hold.
     job_of: Vec<(ThreadId, SlotIndex)>,
     /// The starters that pass on the hold of their client.
@@ -48,15 +50,83 @@ struct Worker {
 }
 
 impl Worker {
+    fn new(
+        program: &Program,
+        uses: &Uses<'_>,
+        worker: work::Worker,
+        allocate: &mut Allocate<'_>,
+    ) -> Worker {
+        let (agent, lock, client) = (Agent::of_worker(&worker), worker.lock, worker.client);
+        let name = format!("{}: work{}", agent.name(program), of_lock(program, lock));
+        let owner = Owner::Client(client);
+        let job_of = program
+            .rivals(client, lock)
+            .filter(|_| worker.thread.is_some_and(|it| !program.is_rival(it, lock)))
+            .map(|it| {
+                let name = format!("{name} for {}", program.thread_code(it).name);
+                (it, allocate(name, 1, owner))
+            })
+            .collect();
+        let (codes, mut changes) = (
+            agent.codes(program),
+            program.annotations().work.changes.iter(),
+        );
+        let resumes =
+            changes.any(|(at, it)| codes.contains(&at.0) && at.2 == lock && *it == Change::Resumes);
+        let inherits = |starter: &Agent| {
+            (worker.thread).is_some_and(|it| inherits_hold(program, starter.thread(), it, lock))
+        };
+        let requests = |thread| {
+            let links = program.network.links.iter();
+            let own = links.filter(|it| it.from.thread == thread);
+            own.flat_map(Link::letters).chain([thread]).collect()
+        };
+        let has_releasing_handler = worker
+            .thread
+            .is_some_and(|it| program.shares_connection(it))
+            && (Agent::Handler(client).codes(program).iter())
+                .any(|it| program.cleared_by(*it).contains(&lock));
+        Worker {
+            agent,
+            lock,
+            holder: worker.holder,
+            node: program.clients[usize::from(client)].node,
+            job_of,
+            has_outer_work: resumes.then(|| allocate(format!("{name}, outer"), 1, owner)),
+            state: allocate(name, EXPIRED, owner),
+            inherits_from: Agent::all_of(program, worker.holder)
+                .filter(inherits)
+                .collect(),
+            own_requests: (worker.thread)
+                .filter(|_| can_release_beside(program, worker))
+                .map(requests),
+            of_handler: has_releasing_handler.then(|| {
+                let kind = ("handler's release", 1);
+                ReleaseTags::new(program, uses, (client, lock), kind, allocate)
+            }),
+        }
+    }
+
     fn is_job_of<S: Store + ?Sized>(&self, store: &S, rival: ThreadId) -> S::Term {
         let slot = self.job_of.iter().find(|(it, _)| *it == rival);
         slot.map_or(Term::number(0), |(_, it)| store.get(*it))
     }
 
     fn end<S: Store + ?Sized>(&self, store: &mut S) {
-        store.set(self.state, Term::number(IDLE));
+        self.begin(store, Term::number(0));
         for (_, slot) in &self.job_of {
             store.set(*slot, Term::number(0));
+        }
+    }
+
+    /// Begins work that outlasts an inner section, or else no work.
+    fn begin<S: Store + ?Sized>(&self, store: &mut S, works: S::Term) {
+        store.set(
+            self.state,
+            works.choose(Term::number(JOINED), Term::number(IDLE)),
+        );
+        if let Some(slot) = self.has_outer_work {
+            store.set(slot, store.get(self.state).is(JOINED));
         }
     }
 
@@ -70,6 +140,10 @@ impl Worker {
         let replaced = |from, to| state().is(from).choose(Term::number(to), state());
         let next = match change {
             Change::Ends => return self.end(store),
+            Change::Asks => Term::number(IDLE),
+            Change::Resumes => (self.has_outer_work)
+                .map_or(Term::number(0), |it| store.get(it))
+                .choose(Term::number(JOINED), Term::number(IDLE)),
             Change::Holds(runs) => Term::number(if runs { HOLDS } else { EXPIRED }),
             Change::Timer(true) => replaced(EXPIRED, HOLDS),
             Change::Timer(false) => replaced(HOLDS, EXPIRED),
@@ -81,6 +155,9 @@ impl Worker {
             }
         };
         store.set(self.state, next);
+        if let (Change::Joins, Some(slot)) = (change, self.has_outer_work) {
+            store.set(slot, store.get(slot).or(store.get(self.state).is(JOINED)));
+        }
     }
 
     fn is_at_work<S: Store + ?Sized>(&self, store: &S) -> S::Term {
@@ -93,8 +170,10 @@ impl Worker {
 
 impl Workers {
     /// Whether one of these properties depends on who is at work.
-    pub(crate) fn are_read(asked: CheckSet) -> bool {
-        asked.contains(Property::BeliefOverlap) || asked.contains(Property::ForeignRelease)
+    pub(crate) fn are_read(program: &Program, asked: CheckSet) -> bool {
+        asked.contains(Property::BeliefOverlap)
+            || asked.contains(Property::ForeignRelease)
+            || asked.contains(Property::BeliefWithoutEnd) && program.annotations().work.is_enforced
     }
 
     /// Allocates the slots that the asked properties need. They are all 0 initially.
@@ -105,53 +184,8 @@ impl Workers {
         allocate: &mut Allocate<'_>,
     ) -> Workers {
         let all = workers(program)
-            .filter(|_| Workers::are_read(asked))
-            .map(|worker| {
-                let (thread, lock, client) =
-                    (worker.thread, worker.lock, program.client_of(worker.thread));
-                let name = format!(
-                    "{}: work{}",
-                    program.thread_name(thread),
-                    of_lock(program, lock)
-                );
-                let links = program
-                    .network
-                    .links
-                    .iter()
-                    .filter(|it| it.from.thread == thread);
-                let has_releasing_handler = program.shares_connection(thread)
-                    && (Agent::Handler(client).codes(program).iter())
-                        .any(|it| program.cleared_by(*it).contains(&lock));
-                Worker {
-                    thread,
-                    lock,
-                    holder: worker.holder,
-                    node: program.node_of(thread),
-                    job_of: program
-                        .rivals(client, lock)
-                        .filter(|_| !program.is_rival(thread, lock))
-                        .map(|it| {
-                            let name = format!("{name} for {}", program.thread_code(it).name);
-                            (it, allocate(name, 1, Owner::Client(client)))
-                        })
-                        .collect(),
-                    state: allocate(name, EXPIRED, Owner::Client(client)),
-                    inherits_from: Agent::all_of(program, worker.holder)
-                        .filter(|it| inherits_hold(program, it.thread(), thread, lock))
-                        .collect(),
-                    own_requests: can_release_beside(program, worker)
-                        .then(|| links.flat_map(Link::letters).chain([thread]).collect()),
-                    of_handler: has_releasing_handler.then(|| {
-                        ReleaseTags::new(
-                            program,
-                            uses,
-                            (client, lock),
-                            ("handler's release", 1),
-                            allocate,
-                        )
-                    }),
-                }
-            });
+            .filter(|_| Workers::are_read(program, asked))
+            .map(|it| Worker::new(program, uses, it, allocate));
         Workers { all: all.collect() }
     }
 
@@ -165,10 +199,10 @@ impl Workers {
             .filter(move |it| (it.holder, it.lock) == (client, lock))
     }
 
-    fn find(&self, thread: ThreadId, lock: LockId) -> Option<&Worker> {
+    fn find(&self, agent: Agent, lock: LockId) -> Option<&Worker> {
         self.all
             .iter()
-            .find(|it| (it.thread, it.lock) == (thread, lock))
+            .find(|it| (it.agent, it.lock) == (agent, lock))
     }
 
     /// Whether any thread is at work for a client.
@@ -183,14 +217,14 @@ impl Workers {
             .fold(Term::number(0), Term::or)
     }
 
-    /// Whether a thread is at work.
-    pub fn is_at_work<S: Store + ?Sized>(
-        &self,
-        store: &S,
-        thread: ThreadId,
-        lock: LockId,
-    ) -> S::Term {
-        self.find(thread, lock)
+    /// The threads and handlers that can work for a client.
+    pub(super) fn agents(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = Agent> {
+        self.of(client, lock).map(|it| it.agent)
+    }
+
+    /// Whether a thread or handler is at work.
+    pub fn is_at_work<S: Store + ?Sized>(&self, store: &S, agent: Agent, lock: LockId) -> S::Term {
+        self.find(agent, lock)
             .map_or(Term::number(0), |it| it.is_at_work(store))
     }
 
@@ -201,7 +235,7 @@ impl Workers {
         thread: ThreadId,
         lock: LockId,
     ) -> S::Term {
-        let Some(own) = self.find(thread, lock) else {
+        let Some(own) = self.find(Agent::Thread(thread), lock) else {
             return Term::number(0);
         };
         let jobs = self
@@ -219,18 +253,18 @@ impl Workers {
         }
     }
 
-    /// The thread, holder and lock of the work that a signal can begin. That of a `hold` is checked with its observation.
-    pub fn begun_by(&self, signal: &Signal) -> impl Iterator<Item = (ThreadId, ClientId, LockId)> {
+    /// The agent, holder and lock of the work that a signal can begin. That of a `hold` is checked with its observation.
+    pub fn begun_by(&self, signal: &Signal) -> impl Iterator<Item = (Agent, ClientId, LockId)> {
         let begun = self.all.iter().filter(move |it| match *signal {
             Signal::Work(
-                thread,
+                agent,
                 lock,
-                Change::Joins | Change::JoinsIfHeld | Change::Timer(true),
-            ) => (thread, lock) == (it.thread, it.lock),
-            Signal::Starts(_, thread) => thread == it.thread,
+                Change::Joins | Change::JoinsIfHeld | Change::Resumes | Change::Timer(true),
+            ) => (agent, lock) == (it.agent, it.lock),
+            Signal::Starts(_, thread) => Agent::Thread(thread) == it.agent,
             _ => false,
         });
-        begun.map(|it| (it.thread, it.holder, it.lock))
+        begun.map(|it| (it.agent, it.holder, it.lock))
     }
 
     /// Whether an observation is a client's release of its own lock while another thread than the caller is at work.
@@ -262,7 +296,7 @@ impl Workers {
     pub fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
         for it in &self.all {
             let ends = match *seen {
-                Observation::Stopped(thread) => thread == it.thread,
+                Observation::Stopped(thread) => Agent::Thread(thread) == it.agent,
                 Observation::Crashed(machine) | Observation::Restarted(machine) => {
                     machine == Machine::Node(it.node)
                 }
@@ -288,18 +322,19 @@ impl Workers {
         for it in &self.all {
             let is_held = |store: &S| believes(store, it.holder, it.lock);
             match *signal {
-                Signal::Work(thread, lock, change) if (thread, lock) == (it.thread, it.lock) => {
+                Signal::Work(agent, lock, change) if (agent, lock) == (it.agent, it.lock) => {
                     it.apply(store, change, is_held);
                 }
-                Signal::Starts(starter, thread) if thread == it.thread => {
+                Signal::HandlerEnds(client) if Agent::Handler(client) == it.agent => it.end(store),
+                Signal::Starts(starter, thread) if Agent::Thread(thread) == it.agent => {
                     // The starter's timer does not limit the new thread, even if it is already over.
-                    let own = starter.thread().and_then(|id| self.find(id, it.lock));
+                    let own = self.find(starter, it.lock);
                     for (own, &(rival, slot)) in own.into_iter().cycle().zip(&it.job_of) {
                         let has_held = store
                             .get(own.state)
                             .is(HOLDS)
                             .or(store.get(own.state).is(EXPIRED));
-                        let is_job = match own.thread == rival {
+                        let is_job = match own.agent == Agent::Thread(rival) {
                             true => has_held.and(is_separate(store, rival, it.lock)),
                             false => own.is_job_of(store, rival),
                         };
@@ -311,10 +346,7 @@ impl Workers {
                         .into_iter()
                         .chain(of_client)
                         .fold(Term::number(0), Term::or);
-                    store.set(
-                        it.state,
-                        inherits.choose(Term::number(JOINED), Term::number(IDLE)),
-                    );
+                    it.begin(store, inherits);
                 }
                 Signal::HandlerBegins(client) | Signal::HandlerEnds(client)
                     if client == it.holder =>

@@ -117,7 +117,8 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
         Witness::BeliefWithoutEnd(it) => {
             let (name, lock) = (context.name(it.client), phrase::lock(program, it.lock));
             format!(
-                "{} {name} acts as holder of {lock} for ever, without a quorum of valid leases.",
+                "{}{} {name} acts as holder of {lock} for ever, without a quorum of valid leases.",
+                work::sentences(context, witness),
                 context.loop_start()
             )
         }

@@ -3,6 +3,7 @@
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_oracle::{Action, Claim, Witness};
 use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::signal::Agent;
 
 use super::context::Context;
 use crate::Frame;
@@ -22,8 +23,8 @@ pub(super) struct Party {
     pub lost: Option<usize>,
     /// Whether the violation is about what the servers have promised it, and not about what it does.
     pub is_promised: bool,
-    /// Its thread that is still at work, which the conclusion describes.
-    pub at_work: Option<ThreadId>,
+    /// Its thread or handler that is still at work, which the conclusion describes.
+    pub at_work: Option<Agent>,
 }
 
 impl Party {

@@ -2,6 +2,7 @@
 
 use fencepost_language::program::{Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::signal::Agent;
 
 use super::context::Context;
 use super::facts::{Fact, Rank};
@@ -33,7 +34,7 @@ pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<
     // A heartbeat is usually declared after the work, and says more.
     let threads = context.threads(party.client).rev();
     threads
-        .filter(|it| Some(*it) != party.at_work)
+        .filter(|it| Some(Agent::Thread(*it)) != party.at_work)
         .filter_map(fact)
         .collect()
 }

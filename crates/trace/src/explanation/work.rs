@@ -2,13 +2,18 @@
 
 use fencepost_language::program::Instruction;
 use fencepost_oracle::{Claim, Witness};
+use fencepost_semantics::interpreter::signal::Agent;
 
 use super::context::Context;
 use crate::phrase::plain;
 
 /// "A's thread `job` is still at work, at `wait 5` (line 30)", if the claim is the work of a thread.
 pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
-    let (thread, last) = (claim.at_work?, context.slice.length - 1);
+    let thread = match claim.at_work? {
+        Agent::Thread(thread) => thread,
+        Agent::Handler(it) => return Some(format!("{}'s handler does its work", context.name(it))),
+    };
+    let last = context.slice.length - 1;
     let known = &context.program.threads[usize::from(thread)];
     let (client, name) = (context.name(known.client), plain(&known.name));
     if claim.step == last {
@@ -23,7 +28,7 @@ pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
     Some(format!("{client}'s thread `{name}` is still at work{line}"))
 }
 
-/// One sentence for each such thread of an overlap, each followed by a space.
+/// One sentence for each such thread of a witness, each followed by a space.
 pub(super) fn sentences(context: &Context<'_>, witness: &Witness) -> String {
     let claims = witness.claims().into_iter();
     claims

@@ -72,7 +72,7 @@ impl Criteria {
             criteria.context.extend(last(&|it| grants(it, &claim)));
             criteria
                 .context
-                .extend(claim.at_work.and_then(|it| last(&acts(it))));
+                .extend(claim.at_work.and_then(|it| last(&acts(it.thread()?))));
             if let Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) = witness {
                 // These steps could have ended the belief.
                 let thread = trace.steps[claim.step].thread();

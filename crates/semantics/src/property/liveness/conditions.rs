@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program};
 
 use crate::property::attempts::Party;
@@ -26,6 +27,7 @@ pub(crate) enum Event {
     BeginsOrAsksAsHolder(Party, LockId),
     /// A grant to it begins.
     IsGranted(Party, LockId),
+    /// It executes `hold`, or an `under` that begins work, without a quorum.
     HoldsWithoutQuorum(Party, LockId),
     /// It acts as holder with a quorum, and issues a write that counts as work.
     TriesWrite(Party, LockId),
@@ -197,7 +199,10 @@ impl<'a> Builder<'a> {
         {
             let own = [(party, lock)];
             let instant = select(&own, |_, _| {
+                let work = &self.program.annotations().work;
+                let mut changes = work.changes.iter().filter(|_| work.is_enforced);
                 self.program.can_hold_for_no_time(party.client, lock)
+                    || changes.any(|(at, it)| at.2 == lock && *it == Change::Joins)
             });
             let acts = facts(Fact::BelievesWithoutQuorum, &own)
                 .or(events(Event::HoldsWithoutQuorum, &instant));

@@ -126,7 +126,7 @@ impl Sections {
             .filter(|it| (it.client, it.lock) == (client, lock));
         own.map(|it| {
             let may_work = workers
-                .is_at_work(store, it.thread, lock)
+                .is_at_work(store, Agent::Thread(it.thread), lock)
                 .or(Term::number(it.is_undeclared.into()));
             store.get(it.slot).is(OPEN).and(may_work)
         })

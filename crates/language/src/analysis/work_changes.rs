@@ -1,0 +1,145 @@
+//! Decides what each `want`, `under` and `drop` does to the [work](super::work) of its routine.
+
+use crate::program::control_flow::{reach_from, successors};
+use crate::program::work::Change;
+use crate::program::{Code, CodeId, Instruction, LockId, Pc, Program};
+use crate::syntax::ast::Span;
+
+impl Program {
+    /// The changes of a routine. An `under` directly before a `drop` only names a grant.
+    pub(super) fn changes(&self, id: CodeId, lock: LockId) -> impl Iterator<Item = (Pc, Change)> {
+        let code = self.code(id);
+        let is_under = move |at| self.is_under(id, at, lock);
+        let is_want = move |at: usize| code.lines[at] == Instruction::Want(lock);
+        let is_drop = move |at: usize| code.lines[at] == Instruction::Drop(lock);
+        let nested = code.inner_lines(lock, &is_under);
+        let is_handler = self.is_handler(id);
+        let change = move |at: usize| {
+            if is_drop(at) {
+                (!nested.contains(&at)).then_some(Change::Ends)
+            } else if is_want(at) && !code.all_have(&code.statements_after(at), is_under) {
+                (!nested.contains(&at)).then_some(Change::Asks)
+            } else if !is_under(at)
+                || code.all_have(&code.statements_after(at), is_drop)
+                || is_handler && self.only_manages_lock(id, at, lock)
+            {
+                None
+            } else if code.all_have(&code.statements_before(at), is_want) {
+                Some(Change::JoinsIfHeld)
+            } else {
+                Some(Change::Joins)
+            }
+        };
+        let all = Vec::from_iter((0..code.lines.len()).map(change));
+        (0..=Pc::MAX).take(all.len()).filter_map(move |pc| {
+            let change = all[usize::from(pc)]?;
+            let resumes = change == Change::Ends
+                && !is_handler
+                && self.is_inner_section(code, &all, pc.into(), lock);
+            Some((pc, if resumes { Change::Resumes } else { change }))
+        })
+    }
+
+    /// Whether a `drop` closes the section of a `want`, and the thread goes on working after it. A thread that keeps
+    /// asking for a hold of its own is a contender instead, even if a holder has started it.
+    fn is_inner_section(
+        &self,
+        code: &Code,
+        changes: &[Option<Change>],
+        drop: usize,
+        lock: LockId,
+    ) -> bool {
+        let lines = &code.lines;
+        let wants = |at| code.statement_has(at, &Instruction::Want(lock));
+        let drops = |at| code.statement_has(at, &Instruction::Drop(lock));
+        let outer = (0..lines.len()).filter(|at| drops(*at) || changes[*at] == Some(Change::Joins));
+        let outer = outer.flat_map(|at| successors(lines, at)).chain([0]);
+        let lacks_want = reach_from(lines, outer.collect(), &wants);
+        if lacks_want[drop] {
+            return false;
+        }
+        let ends_outer = |at: usize| lacks_want[at] && drops(at);
+        let after = reach_from(lines, successors(lines, drop), &ends_outer);
+        let mut after = (0..lines.len()).filter(|at| after[*at]);
+        let repeats = |at: usize| {
+            changes[at] == Some(Change::Asks) && reach_from(lines, vec![at], &ends_outer)[drop]
+        };
+        !after.clone().any(repeats) && after.any(|at| ends_outer(at) || self.can_be_work(&lines[at]))
+    }
+
+    /// Whether an `under` only names the grant that is then dropped, released or renewed.
+    pub(super) fn only_manages_lock(&self, id: CodeId, under: usize, lock: LockId) -> bool {
+        let lines = &self.code(id).lines;
+        let drops = |at| self.code(id).statement_has(at, &Instruction::Drop(lock));
+        let manages = |at: usize| drops(at) || self.is_lock_request(&lines[at]);
+        let is_handler = self.is_handler(id);
+        let ends = |at| if is_handler { drops(at) } else { manages(at) };
+        let reached = reach_from(lines, vec![under], &ends);
+        let mut reached = (0..lines.len()).filter(|at| reached[*at]);
+        reached.clone().any(manages)
+            && !reached.any(|at| lines[at].ends_step() || self.can_be_work(&lines[at]))
+    }
+
+    /// Whether a line is a request that can grant or clear a lock, and writes no guarded data.
+    fn is_lock_request(&self, line: &Instruction) -> bool {
+        line.request().is_some_and(|it| {
+            let code = self.callee(it).code;
+            !(self.granted_by(code).is_empty() && self.cleared_by(code).is_empty())
+                && self.guards_of_writes(code).is_empty()
+        })
+    }
+
+    /// Whether a line waits, or does something that others can see, apart from requests about locks.
+    fn can_be_work(&self, line: &Instruction) -> bool {
+        match line {
+            Instruction::Serve(_) | Instruction::Effect { .. } | Instruction::StartThread(_) => {
+                true
+            }
+            Instruction::NextTick => false,
+            _ => (line.can_wait() || line.request().is_some()) && !self.is_lock_request(line),
+        }
+    }
+}
+
+/// A statement with a variable index has one line for each lock, and generated branches between them.
+impl Code {
+    fn is_generated(&self, at: usize) -> bool {
+        self.spans[at].is_empty()
+            && matches!(
+                self.lines[at],
+                Instruction::Jump(_) | Instruction::Branch(..)
+            )
+    }
+
+    /// The statements that can directly follow a line.
+    fn statements_after(&self, at: usize) -> Vec<&Span> {
+        let reached = reach_from(&self.lines, successors(&self.lines, at), &|it| {
+            !self.is_generated(it)
+        });
+        let next = (0..self.lines.len()).filter(|it| reached[*it] && !self.is_generated(*it));
+        next.map(|it| &self.spans[it]).collect()
+    }
+
+    /// Those that can directly precede the statement of a line.
+    fn statements_before(&self, at: usize) -> Vec<&Span> {
+        let own = &self.spans[at];
+        let others =
+            (0..self.lines.len()).filter(|it| !self.is_generated(*it) && self.spans[*it] != *own);
+        others
+            .filter(|it| self.statements_after(*it).contains(&own))
+            .map(|it| &self.spans[it])
+            .collect()
+    }
+
+    /// Whether there are statements, and each has such a line.
+    fn all_have(&self, statements: &[&Span], test: impl Fn(usize) -> bool) -> bool {
+        let has =
+            |span: &&Span| (0..self.lines.len()).any(|it| self.spans[it] == **span && test(it));
+        !statements.is_empty() && statements.iter().all(has)
+    }
+
+    /// Whether the statement of a line has this instruction.
+    fn statement_has(&self, at: usize, line: &Instruction) -> bool {
+        self.all_have(&[&self.spans[at]], |it| self.lines[it] == *line)
+    }
+}

@@ -1,0 +1,133 @@
+//! What a proof assumes about the work of threads, beyond the annotations themselves.
+
+use fencepost_language::analysis::work::workers;
+use fencepost_language::program::work::{Change, Unclear};
+use fencepost_language::program::{CodeId, Instruction, LockId, Program};
+use fencepost_loader::Model;
+use indexmap::IndexSet;
+
+/// One phrase for each assumption that applies.
+pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
+    let program = &*model.program;
+    let mut phrases = IndexSet::new();
+    phrases.extend(background(program));
+    phrases.extend(unclear(model));
+    phrases.extend(own_sections(program));
+    let rules = [
+        (
+            has_timed_hold(program),
+            "work ends with the timer of its `hold while`",
+        ),
+        (
+            shares_permit(program),
+            "the threads of a client use one permit together",
+        ),
+        (
+            has_threads_with_different_locks(program),
+            "a thread works only under the locks that it names or inherits",
+        ),
+    ];
+    phrases.extend(
+        rules
+            .into_iter()
+            .filter(|it| it.0)
+            .map(|it| it.1.to_owned()),
+    );
+    phrases.into_iter()
+}
+
+fn background(program: &Program) -> Option<String> {
+    let mut names = IndexSet::new();
+    for thread in &program.threads {
+        if program.annotations().work.background.contains(&thread.code) {
+            names.insert(format!("`{}`", thread.name));
+        }
+    }
+    let names = Vec::from_iter(names);
+    Some(match names.split_last()? {
+        (only, []) => format!("the background thread {only} does no work under the lock"),
+        (last, others) => format!(
+            "the background threads {} and {last} do no work under the lock",
+            others.join(", ")
+        ),
+    })
+}
+
+fn unclear(model: &Model) -> impl Iterator<Item = String> {
+    let program = &model.program;
+    let all = program.annotations().work.unclear.iter();
+    all.map(|(&(code, pc, lock), why)| {
+        let code = &program.codes[usize::from(code)];
+        if *why == Unclear::Unstated {
+            let lock = &program.locks[usize::from(lock)].name;
+            return format!("the thread `{}` does no work under `{lock}`", code.name);
+        }
+        let source = &model.sources[usize::from(code.source)];
+        let (line, _) = source.line_and_column(&code.spans[usize::from(pc)]);
+        format!("the `under` at line {line} begins no work")
+    })
+}
+
+/// For the threads that can ask for the lock while they have inherited work, or begun some by `under`.
+fn own_sections(program: &Program) -> impl Iterator<Item = String> {
+    let work = &program.annotations().work;
+    let threads = program.kinds.iter().flat_map(|it| &it.threads);
+    let pairs = threads.flat_map(|thread| {
+        let own = work.workers.iter().filter(|it| it.0 == thread.code);
+        own.map(move |it| (thread, it.1))
+    });
+    pairs.filter_map(|(thread, lock)| {
+        let has = |change| has_change(program, thread.code, lock, change);
+        let asks = has(Change::Asks) || has(Change::JoinsIfHeld);
+        let after = if has(Change::Resumes) {
+            ""
+        } else {
+            ", or after `drop`"
+        };
+        (asks && (thread.stopped || has(Change::Joins))).then(|| {
+            format!(
+                "the thread `{}` does no work between `want` and `hold`{after}",
+                thread.name
+            )
+        })
+    })
+}
+
+fn has_change(program: &Program, code: CodeId, lock: LockId, change: Change) -> bool {
+    let mut changes = program.annotations().work.changes.iter();
+    changes.any(|(at, it)| (at.0, at.2, *it) == (code, lock, change))
+}
+
+fn has_timed_hold(program: &Program) -> bool {
+    let mut lines = program.reachable_lines();
+    lines.any(|it| {
+        matches!(
+            it,
+            Instruction::Hold {
+                while_: Some(_),
+                ..
+            }
+        )
+    })
+}
+
+/// Whether several threads work for one client on a lock with a limited number of permits.
+fn shares_permit(program: &Program) -> bool {
+    let mut seen = IndexSet::new();
+    workers(program).any(|it| {
+        (2..usize::MAX).contains(&program.sharing.permits(it.lock))
+            && !seen.insert((it.holder, it.lock))
+    })
+}
+
+fn has_threads_with_different_locks(program: &Program) -> bool {
+    let locks = |code: CodeId| {
+        let lines = &program.codes[usize::from(code)].lines;
+        let all = (0..).take(program.locks.len());
+        Vec::from_iter(all.filter(|lock: &LockId| lines.iter().any(|it| it.holds(*lock))))
+    };
+    program.kinds.iter().any(|kind| {
+        let held = kind.threads.iter().map(|it| locks(it.code));
+        IndexSet::<_>::from_iter(held.filter(|it| !it.is_empty())).len() > 1
+    })
+}
