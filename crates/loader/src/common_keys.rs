@@ -62,12 +62,15 @@ pub(super) const EXPECT: Key<()> = key("expect", r#"{ stale-overwrite = "proved"
 
 /// Only the long form can declare properties.
 pub(super) fn expectations(is_long: bool) -> Value {
+    let all = ExpectedVerdict::ALL.into_iter();
+    let vacuous = all.filter_map(ExpectedVerdict::vacuous_word);
+    let others = Vec::from_iter(vacuous.chain([UNKNOWN]));
     let predefined = |id: PropertyId| {
         let is_note = id.built_in().is_some_and(Property::is_note);
         let verdicts = ExpectedVerdict::ALL
             .into_iter()
             .filter(|verdict| fits(*verdict, is_note));
-        let schema = one_of(verdicts.map(ExpectedVerdict::word).chain([UNKNOWN]));
+        let schema = one_of(verdicts.map(ExpectedVerdict::word).chain(others.clone()));
         let schema = match id.built_in() {
             Some(property) => described(schema, &format!("Proved: {}.", property.promise())),
             None => schema,
@@ -77,7 +80,11 @@ pub(super) fn expectations(is_long: bool) -> Value {
     let properties: Map<_, _> = PropertyId::predefined().map(predefined).collect();
     let words = ExpectedVerdict::ALL.into_iter().map(ExpectedVerdict::word);
     let declared = match is_long {
-        true => one_of(words.chain(["unreachable", "unreachable within bounds", UNKNOWN])),
+        true => one_of(
+            words
+                .chain(["unreachable", "unreachable within bounds"])
+                .chain(others),
+        ),
         false => json!(false),
     };
     json!({ "type": "object", "properties": properties, "additionalProperties": declared })

@@ -32,6 +32,8 @@ pub struct Expectation {
     pub expected: Option<Expected>,
     /// Whether the property is a reachability goal.
     pub is_goal: bool,
+    /// Whether the proof may be vacuous without a warning.
+    pub is_vacuous: bool,
 }
 
 pub(super) struct Bounds<'a> {
@@ -80,7 +82,14 @@ fn expectation(
     let info = model.map(|model| PropertyInfo::new(&model.program, id));
     let is_goal = info.is_some_and(PropertyInfo::is_goal);
     let word = |verdict: ExpectedVerdict| info.map_or(verdict.word(), |it| it.word(verdict.word()));
-    let verdict = verdict(id, is_goal, entry, word);
+    let is_written = |word: &str| {
+        let text = entry.node.text();
+        text.is_some_and(|it| it.eq_ignore_ascii_case(word))
+    };
+    let vacuous = ExpectedVerdict::ALL
+        .into_iter()
+        .find(|it| !is_goal && it.vacuous_word().is_some_and(is_written));
+    let verdict = vacuous.map_or_else(|| verdict(id, is_goal, entry, word), Ok);
     if let Some(model) = model {
         // An older format may have required an expectation for a property that nothing in the model can
         // violate. Expecting it to hold is still correct.
@@ -97,15 +106,12 @@ fn expectation(
                 .help(["leave it out"]));
         }
     }
-    if entry
-        .node
-        .text()
-        .is_some_and(|it| it.eq_ignore_ascii_case(UNKNOWN))
-    {
+    if is_written(UNKNOWN) {
         return Ok(Expectation {
             word: UNKNOWN,
             expected: None,
             is_goal,
+            is_vacuous: false,
         });
     }
     let verdict = verdict?;
@@ -119,6 +125,7 @@ fn expectation(
             column,
         }),
         is_goal,
+        is_vacuous: vacuous.is_some(),
     })
 }
 
