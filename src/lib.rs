@@ -57,6 +57,7 @@ mod api;
 mod atomic_file;
 mod cli;
 mod compat;
+mod expectations;
 mod explain;
 mod resolve;
 

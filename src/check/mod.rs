@@ -22,6 +22,7 @@ mod runtime_error;
 mod search;
 mod status;
 mod waivers;
+mod warnings;
 
 pub(crate) use annotations::is_progress;
 pub use budget::Budget;
@@ -39,3 +40,4 @@ pub use runtime_error::RuntimeError;
 pub use search::{Query, Search};
 pub use status::{Conclusion, Status};
 pub(crate) use waivers::Waiver;
+pub(crate) use warnings::Warning;

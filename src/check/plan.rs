@@ -45,6 +45,10 @@ pub struct CheckPlan {
     pub(crate) expected: BTreeSet<PropertyId>,
     /// Likewise, those that it expects to be unknown.
     pub(crate) expected_unknown: BTreeSet<PropertyId>,
+    /// Likewise, those whose proof it expects to be vacuous.
+    pub(crate) expected_vacuous: BTreeSet<PropertyId>,
+    /// Whether a warning fails the check.
+    pub(crate) denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
     /// The file, if reports are to look for a fix among its variants.
@@ -97,6 +101,11 @@ impl CheckPlan {
 
     pub(crate) fn checks_expectations(&self) -> bool {
         matches!(self.criterion, Criterion::Expectations(_))
+    }
+
+    /// Whether expectations are checked, and the variant has none.
+    pub(crate) fn lacks_expect(&self) -> bool {
+        self.checks_expectations() && self.expected.is_empty() && self.expected_unknown.is_empty()
     }
 
     /// Tolerates violations of these properties, unless expectations are checked.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_language::document::{Override, SpecError};
-use fencepost_loader::{Model, ModelFile, Settings, Variant};
+use fencepost_loader::{Expectation, Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::clients::ClientFamily;
@@ -78,6 +78,14 @@ impl<'a> Request<'a> {
                 .rev()
                 .try_for_each(|model| self.check_applicable(model))?;
         }
+        Ok(plans)
+    }
+
+    /// Plans the check of one variant against its expectations.
+    pub(crate) fn expectations_of(&self, variant: &str) -> Result<Vec<CheckPlan>, RequestError> {
+        self.check_applicable(&self.file.model(Some(variant), &[])?)?;
+        let mut plans = self.plans(None)?;
+        plans.retain(|it| it.variant.as_deref() == Some(variant));
         Ok(plans)
     }
 
@@ -164,10 +172,10 @@ impl<'a> Request<'a> {
             true => !id.built_in().is_some_and(Property::is_note),
             false => model.requires(*id),
         };
-        let expecting = |has_verdict: bool| -> BTreeSet<PropertyId> {
+        let expecting = |is_wanted: fn(&Expectation) -> bool| -> BTreeSet<PropertyId> {
             let unchanged = variant.filter(|_| self.overrides.is_empty());
             let all = unchanged.into_iter().flat_map(|it| &it.expectations);
-            let those = all.filter(|(_, it)| it.expected.is_some() == has_verdict);
+            let those = all.filter(|(_, it)| is_wanted(it));
             those.map(|(id, _)| *id).collect()
         };
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
@@ -183,8 +191,10 @@ impl<'a> Request<'a> {
             overrides: self.overrides.to_vec(),
             settings: Settings::default(),
             criterion: Criterion::Deciding(properties.iter().copied().filter(decides).collect()),
-            expected: expecting(true),
-            expected_unknown: expecting(false),
+            expected: expecting(|it| it.expected.is_some()),
+            expected_unknown: expecting(|it| it.expected.is_none()),
+            expected_vacuous: expecting(|it| it.is_vacuous),
+            denies_warnings: false,
             any_clients: None,
             file: None,
             method: Method::Ordinary,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::Model;
+use fencepost_loader::{ExpectedVerdict, Model};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Verdict};
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
@@ -197,6 +197,13 @@ impl CheckResult {
     /// The overall result.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
+        match self.has_denied_warnings() {
+            true => self.conclusion_of_verdicts().max(Conclusion::Fails),
+            false => self.conclusion_of_verdicts(),
+        }
+    }
+
+    pub(super) fn conclusion_of_verdicts(&self) -> Conclusion {
         if self.error.is_some() {
             return Conclusion::Mistaken;
         }
@@ -253,6 +260,22 @@ impl PropertyResult {
     /// The verdict, as reports spell it.
     pub(crate) fn word(&self) -> &'static str {
         self.info().word(self.verdict.word())
+    }
+
+    /// The value of `expect` that it meets without a warning; `None` if it is unknown.
+    pub(crate) fn word_to_expect(&self) -> Option<&'static str> {
+        // A search without coverage cannot tell that a proof has ceased to be vacuous.
+        let stays_vacuous =
+            self.search.found.coverage.is_none() && self.plan.expected_vacuous.contains(&self.id);
+        let is_vacuous = stays_vacuous || self.vacuity().is_some();
+        match self.verdict {
+            Verdict::Unknown(_) => None,
+            Verdict::Proved if is_vacuous => ExpectedVerdict::Proved.vacuous_word(),
+            Verdict::ProvedWithin(_) if is_vacuous => {
+                ExpectedVerdict::ProvedWithinBounds.vacuous_word()
+            }
+            _ => Some(self.word()),
+        }
     }
 
     /// The model in which the counterexample replays.

@@ -14,7 +14,7 @@ use fencepost_trace::escape::printable;
 
 use super::invocation::without_option;
 use super::output::{emit_stderr, wants_color};
-use super::outputs::{Format, Outputs, base, junit_xml};
+use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::search_args::time_limit;
 use super::{CliError, CliResult};
 use crate::audit::{Request, ci, html, json, text};
@@ -163,6 +163,7 @@ impl Audit {
                     text::render(&audit, color, self.verbose)
                 }),
                 Format::Html => Sanitised::plain(&html::report(&audit)),
+                Format::Markdown => as_markdown(&text::render(&audit, false, self.verbose)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
                 Format::Junit => junit_xml(&ci::suite(&audit, began.elapsed()))?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),

@@ -1,11 +1,13 @@
 //! `fencepost check`: plans the checks, runs them and writes the reports.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost_loader::{ModelFile, SpecError};
+use fencepost_loader::{ModelFile, Override, SpecError};
 use fencepost_semantics::property::PropertyId;
+use fencepost_trace::escape::printable;
 
 use super::errors::{plan_failure, spec_error};
 use super::invocation::invocation;
@@ -14,12 +16,16 @@ use super::output::{emit, emit_stderr, painted, wants_color};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
+use super::session::Session;
 use super::trace_args::TraceArgs;
 use super::watch::{self, Revision};
-use super::{CliError, CliResult};
-use crate::check::{CheckPlan, CheckResult, Conclusion, Request};
+use super::{CliError, CliResult, named_properties, save_expect};
+use crate::LoadError;
+use crate::check::{CheckPlan, CheckResult, Conclusion, Request, RequestError};
 use crate::report::ReportOptions;
+use crate::report::formats::files::place;
 use crate::report::formats::text;
+use crate::resolve::{self, Input, Skipped};
 
 /// Check a model's properties over all schedules
 ///
@@ -36,6 +42,8 @@ use crate::report::formats::text;
   fencepost check --fencing reads --clients any
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory
+  fencepost check locks/ --recursive --deny-warnings
+  fencepost check my-lock.toml --save-expect   record its verdicts in the file
   fencepost check my-lock.toml --watch   again after each save
   fencepost check no-expiry --variant unfenced
   fencepost check --set lock.servers=51 --property stale-overwrite
@@ -48,16 +56,35 @@ pub(super) struct Check {
     #[arg(value_name = "MODEL")]
     models: Vec<String>,
 
+    /// Also check the models in subdirectories, except hidden ones and symbolic links
+    #[arg(long, short)]
+    recursive: bool,
+
     #[command(flatten)]
     model_args: ModelArgs,
 
     /// Check only this property, predefined or declared by the model, and require it (repeatable)
+    ///
+    /// Of several models, those to which it does not apply are skipped.
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
     /// Report a violation of this property without failing, in a check of one configuration (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
     accept: Vec<PropertyId>,
+
+    /// Exit with 1 if there is a warning, such as a vacuous proof
+    #[arg(long)]
+    deny_warnings: bool,
+
+    /// Write the verdicts into each variant's `expect`, and print what changed instead of a report
+    ///
+    /// Comments and layout are kept. A file without variants gets one. An unknown verdict is never recorded.
+    #[arg(long, conflicts_with_all = [
+        "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
+        "format", "out", "trace_format", "trace_out", "report",
+    ])]
+    save_expect: bool,
 
     /// Show every verdict, counterexample and assumption, the legend, why properties are not asked, and the code that never runs
     #[arg(long, short)]
@@ -80,16 +107,22 @@ pub(super) struct Check {
 impl Check {
     pub(super) fn run(&self) -> CliResult {
         match self.watch {
-            true => watch::repeat(&self.models, self.model_args.overrides()?, |it| {
-                self.check(Some(it))
-            }),
+            false if self.save_expect => self.save(),
+            true => watch::repeat(
+                &self.models,
+                self.recursive,
+                self.model_args.overrides()?,
+                |it| self.check(Some(it)),
+            ),
             false => self.check(None),
         }
     }
 
     fn check(&self, revision: Option<&Revision>) -> CliResult {
         let begin = Instant::now();
-        let (files, plans) = self.plans()?;
+        let overrides = self.model_args.overrides_with_any_clients()?;
+        let (files, skipped) = self.load(Input::load, |it| it)?;
+        let (plans, notes) = self.plans(&Vec::from_iter(&files), &overrides, &skipped)?;
         let is_one = plans.len() == 1 && self.property.len() == 1;
         let destinations = self.trace.destinations(is_one)?;
         let outputs = match destinations.take_standard_output() {
@@ -97,16 +130,8 @@ impl Check {
             false => self.outputs.clone(),
         };
         outputs.check_files(files.iter().map(|it| &it.origin))?;
-        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
-        if plans.iter().all(|it| it.model.program.timing.is_some()) {
-            plans.iter().try_for_each(|it| self.search.check_plan(it))?;
-        }
-        let mut session = self.search.session(begin, revision)?;
-        session.reserve_for(&plans);
-        let options = ReportOptions {
-            color: wants_color(),
-            invocation: invocation(),
-        };
+        let mut session = self.session(&plans, begin, revision)?;
+        let options = report_options();
         let mut checks = Vec::new();
         for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
             let start = checks.len();
@@ -138,41 +163,113 @@ impl Check {
         {
             emit_stderr(&note);
         }
+        emit_notes(&notes);
         session.finish(conclusion.exit_code())
     }
 
-    fn plans(&self) -> Result<(Vec<ModelFile>, Vec<Arc<CheckPlan>>), CliError> {
-        let overrides = self.model_args.overrides_with_any_clients()?;
+    fn save(&self) -> CliResult {
+        let begin = Instant::now();
+        let (mut recordings, skipped) = self.load(save_expect::open, |it| &it.file)?;
+        let mut seen = HashSet::new();
+        recordings.retain(|it| seen.insert(place(&it.path)));
+        let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
+        let (plans, notes) = self.plans(&files, &[], &skipped)?;
+        let mut session = self.session(&plans, begin, None)?;
+        let checks = session.check(&plans)?;
+        if session.is_worker() {
+            return session.wait_for_report();
+        }
+        let conclusion = save_expect::save(&recordings, &checks, &report_options())?;
+        emit_notes(&notes);
+        session.finish(conclusion.exit_code())
+    }
+
+    fn session(
+        &self,
+        plans: &[Arc<CheckPlan>],
+        begin: Instant,
+        revision: Option<&Revision>,
+    ) -> Result<Session, CliError> {
+        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
+        if plans.iter().all(|it| it.model.program.timing.is_some()) {
+            plans.iter().try_for_each(|it| self.search.check_plan(it))?;
+        }
+        let mut session = self.search.session(begin, revision)?;
+        session.reserve_for(plans);
+        Ok(session)
+    }
+
+    /// Opens every model, or reports all that do not load.
+    fn load<T>(
+        &self,
+        open: fn(Input) -> Result<T, LoadError>,
+        file: fn(&T) -> &ModelFile,
+    ) -> Result<(Vec<T>, Skipped), CliError> {
         let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
             &default[..]
         } else {
             &self.models
         };
-        let (mut files, mut failures) = (Vec::new(), Vec::new());
-        for model in models.iter().flat_map(|it| crate::resolve_each(it)) {
-            match model {
+        let (mut files, mut failures, mut skipped) = (Vec::new(), Vec::new(), Skipped::default());
+        for input in models
+            .iter()
+            .flat_map(|it| resolve::inputs(it, self.recursive, &mut skipped))
+        {
+            match input.and_then(open) {
                 Ok(file) => files.push(file),
                 Err(failure) => failures.push(failure),
             }
         }
-        let loaded: Vec<_> = files.iter().map(|it| it.origin.as_str()).collect();
         if !failures.is_empty() {
+            let loaded = Vec::from_iter(files.iter().map(|it| file(it).origin.as_str()));
             return Err(self.outputs.load_errors(&failures, &loaded));
         }
-        let mut plans = Vec::new();
-        for file in &files {
+        Ok((files, skipped))
+    }
+
+    /// The plans, and notes on all that they leave out.
+    fn plans(
+        &self,
+        files: &[&ModelFile],
+        overrides: &[Override],
+        skipped: &Skipped,
+    ) -> Result<(Vec<Arc<CheckPlan>>, Vec<String>), CliError> {
+        let loaded: Vec<_> = files.iter().map(|it| it.origin.as_str()).collect();
+        let failed = |file, error: RequestError| {
+            self.outputs
+                .load_errors(&[plan_failure(file, error)], &loaded)
+        };
+        let plan = |file, named: &[PropertyId]| {
             let variant = self.model_args.variant.as_deref();
-            let planned = Request::new(file, &overrides, &self.property).plans(variant);
-            let planned = planned.map_err(|error| {
-                let failure = plan_failure(file, error);
-                self.outputs.load_errors(&[failure], &loaded)
-            });
-            for plan in planned? {
+            let request = Request::new(file, overrides, named);
+            let planned = match variant.filter(|_| self.save_expect) {
+                Some(name) => request.expectations_of(name),
+                None => request.plans(variant),
+            };
+            planned.map_err(|error| failed(file, error))
+        };
+        let mut notes = skipped.notes(&loaded);
+        let mut named = vec![self.property.clone(); files.len()];
+        if files.len() > 1 && !self.property.is_empty() {
+            let models: Vec<_> = files
+                .iter()
+                .map(|it| plan(it, &[]))
+                .collect::<Result<_, _>>()?;
+            named = named_properties::by_model(&models, &self.property, &mut notes)
+                .map_err(|error| failed(files[0], error.into()))?;
+        }
+        let mut plans = Vec::new();
+        for (file, named) in files.iter().zip(named) {
+            if named.is_empty() && !self.property.is_empty() {
+                continue;
+            }
+            for mut plan in plan(file, &named)? {
+                plan.denies_warnings = self.deny_warnings;
                 plans.push(Arc::new(self.accepting(plan)?));
             }
         }
-        Ok((files, plans))
+        Ok((plans, notes))
     }
 
     fn accepting(&self, mut plan: CheckPlan) -> Result<CheckPlan, CliError> {
@@ -188,5 +285,19 @@ impl Check {
         }
         plan.accept(&self.accept);
         Ok(plan)
+    }
+}
+
+fn report_options() -> ReportOptions {
+    ReportOptions {
+        color: wants_color(),
+        invocation: invocation(),
+    }
+}
+
+/// On standard error, so that they accompany every format.
+fn emit_notes(notes: &[String]) {
+    for note in notes {
+        emit_stderr(&format!("note: {}", printable(note)));
     }
 }

@@ -63,7 +63,11 @@ pub(super) struct Explore {
 
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
-        let mut watch = Watch::start(slice::from_ref(&self.model), self.model_args.overrides()?);
+        let mut watch = Watch::start(
+            slice::from_ref(&self.model),
+            false,
+            self.model_args.overrides()?,
+        );
         let (server, check) = loop {
             let Some(revision) = watch.next() else {
                 return Ok(Conclusion::Unknown.exit_code());

@@ -13,7 +13,7 @@ use crate::check::{CheckResult, Conclusion, rendered};
 use crate::report::ReportOptions;
 use crate::report::formats::files::place;
 use crate::report::formats::test_suite::{self, Suite};
-use crate::report::formats::{github, json, junit, text};
+use crate::report::formats::{github, json, junit, markdown, text};
 use crate::report::html;
 use crate::report::sanitise::Sanitised;
 
@@ -29,6 +29,8 @@ pub(super) enum Format {
     Github,
     /// One self-contained page
     Html,
+    /// A summary for a CI job or a pull request
+    Markdown,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,8 +79,8 @@ fn out() -> Arg {
         .value_parser(value_parser!(PathBuf))
         .help("Write the preceding --format to this file instead of standard output")
         .long_help(
-            "Write the preceding --format to this file instead of standard output\n\nThe file is \
-             checked for write access before the search, and replaced atomically after it.",
+            "Write the preceding --format to this file instead of standard output\n\nIts directory is \
+             created if needed. The file is checked for write access before the search, and replaced atomically after it.",
         )
 }
 
@@ -174,6 +176,8 @@ impl Outputs {
     ) -> Result<(), CliError> {
         let mut taken: Vec<_> = inputs.into_iter().map(|it| place(it.as_ref())).collect();
         for file in self.0.iter().filter_map(|output| output.file.as_deref()) {
+            // First, because it creates the directories through which the path may lead.
+            write::check_file(file)?;
             let place = place(file);
             if taken.contains(&place) {
                 return Err(CliError::InvalidInput(format!(
@@ -183,7 +187,6 @@ impl Outputs {
                 )));
             }
             taken.push(place);
-            write::check_file(file)?;
         }
         Ok(())
     }
@@ -217,6 +220,10 @@ impl Outputs {
                 Format::Html => {
                     Sanitised::plain(&html::render(checks, invocation).map_err(internal_error)?)
                 }
+                Format::Markdown => Sanitised::plain(&markdown::report(
+                    checks,
+                    &ReportOptions::plain(invocation.clone()),
+                )),
                 Format::Github => {
                     Sanitised::annotations(&github::report(checks, &base(), invocation))
                 }
@@ -237,6 +244,7 @@ impl Outputs {
                 }
                 Format::Json => None,
                 Format::Html => to_file.then(|| error_page(&rendered(&errors, false))),
+                Format::Markdown => Some(as_markdown(&rendered(&errors, false))),
                 Format::Junit => Some(Sanitised::plain(
                     &junit::load_errors(failures).map_err(internal_error)?,
                 )),
@@ -264,6 +272,7 @@ impl Outputs {
                 Format::Human => to_file.then(|| Sanitised::plain(&message)),
                 Format::Json => None,
                 Format::Html => to_file.then(|| error_page(&message)),
+                Format::Markdown => Some(as_markdown(&message)),
                 Format::Junit => Some(junit_xml(suite)?),
                 Format::Github => Some(Sanitised::annotations(annotation)),
             })
@@ -342,6 +351,11 @@ impl SingleOutput {
 pub(super) fn junit_xml(suite: &Suite) -> Result<Sanitised, CliError> {
     let xml = test_suite::xml(std::slice::from_ref(suite)).map_err(internal_error)?;
     Ok(Sanitised::plain(&xml))
+}
+
+/// A text report or an error, as a code block.
+pub(super) fn as_markdown(text: &str) -> Sanitised {
+    Sanitised::plain(&markdown::code_block(text))
 }
 
 pub(super) fn error_page(message: &str) -> Sanitised {

@@ -8,7 +8,7 @@ use clap::Args;
 use fencepost_harness::{Options, Report};
 
 use super::output::{emit_stderr, wants_color};
-use super::outputs::{Format, Outputs, base, junit_xml};
+use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, write};
 use crate::report::formats::files::place;
@@ -105,6 +105,7 @@ impl Test {
                     real_code::text(&report, color, self.verbose)
                 }),
                 Format::Html => Sanitised::plain(&findings::of_test(&report)),
+                Format::Markdown => as_markdown(&real_code::text(&report, false, self.verbose)),
                 Format::Json => Sanitised::json(&report.json()),
                 Format::Junit => junit_xml(&real_code::suite(
                     self.subject(),

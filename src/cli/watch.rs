@@ -19,6 +19,7 @@ use super::errors::spec_errors;
 use super::output::emit_stderr;
 use super::{CliError, CliResult, ctrl_c};
 use crate::check::Conclusion;
+use crate::resolve::paths;
 
 /// How long the files must stay the same before a save counts as complete.
 const SETTLE_TIME: Duration = Duration::from_millis(100);
@@ -30,6 +31,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Runs `check` now and after each save. Ctrl-C returns the exit code of the last check.
 pub(super) fn repeat(
     models: &[String],
+    is_recursive: bool,
     overrides: Vec<Override>,
     check: impl Fn(&Revision) -> CliResult,
 ) -> CliResult {
@@ -44,7 +46,7 @@ pub(super) fn repeat(
         ));
     }
     let mut code = Conclusion::Unknown.exit_code();
-    for revision in Watch::start(models, overrides) {
+    for revision in Watch::start(models, is_recursive, overrides) {
         revision.announce();
         code = check(&revision).unwrap_or_else(CliError::report);
         if !revision.interrupt.load(Ordering::Relaxed) {
@@ -97,13 +99,14 @@ pub(super) struct Watch {
 
 impl Watch {
     /// Starts watching the MODEL arguments, and handling Ctrl-C.
-    pub(super) fn start(models: &[String], overrides: Vec<Override>) -> Watch {
+    pub(super) fn start(models: &[String], is_recursive: bool, overrides: Vec<Override>) -> Watch {
         let quit = Arc::default();
         ctrl_c::register(Arc::clone(&quit), None);
         let base = std::env::current_dir().unwrap_or_default();
         let inputs = Inputs {
             models: models.iter().map(|it| base.join(it)).collect(),
             base,
+            is_recursive,
             overrides,
             quit: Arc::clone(&quit),
         };
@@ -130,6 +133,7 @@ struct Inputs {
     /// The working directory at the start. `explore` leaves it, so all paths are absolute.
     base: PathBuf,
     models: Vec<PathBuf>,
+    is_recursive: bool,
     overrides: Vec<Override>,
     quit: Arc<AtomicBool>,
 }
@@ -152,7 +156,10 @@ impl Inputs {
     }
 
     fn snapshot(&self) -> Snapshot {
-        let models = self.models.iter().flat_map(|it| crate::model_paths(it));
+        let models = self
+            .models
+            .iter()
+            .flat_map(|it| paths(it, self.is_recursive));
         let files = models.filter(|it| is_on_disk(it)).flat_map(|model| {
             let code = fencepost_loader::code_files(&model, &self.overrides);
             code.into_iter().chain([model])

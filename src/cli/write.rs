@@ -10,18 +10,25 @@ use super::CliError;
 use crate::atomic_file::{self, directory_of};
 use crate::report::formats::files::{File, REPORT};
 
-/// Best-effort check that the file can be written.
+/// Creates the directory of the file, and checks as far as possible that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     let directory = directory_of(file);
     if file.is_dir() {
         return Err(write_error(file, "it is a directory"));
     }
-    if !directory.is_dir() {
-        return Err(write_error(
-            file,
-            &format!("there is no directory {}", shown(directory)),
-        ));
-    }
+    fs::create_dir_all(directory).map_err(|error| {
+        let cause = match error.kind() {
+            io::ErrorKind::AlreadyExists | io::ErrorKind::NotADirectory => {
+                "a file is in the way".to_owned()
+            }
+            kind => kind.to_string(),
+        };
+        let why = format!(
+            "the directory {} cannot be created: {cause}",
+            shown(directory)
+        );
+        write_error(file, &why)
+    })?;
     atomic_file::probe(file).map_err(|error| write_error(file, &error.to_string()))
 }
 
@@ -56,8 +63,8 @@ struct ReportHeader {
     _runs: Vec<serde::de::IgnoredAny>,
 }
 
+/// For a directory that passed [`check_directory`] before the search. Other reports may be in it by now.
 pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), CliError> {
-    check_directory(directory)?;
     let is_new = !directory.exists();
     fs::create_dir_all(directory).map_err(|error| write_error(directory, &error.to_string()))?;
     let path = |file: &File| (directory.join(&file.name), file.content.clone());

@@ -27,6 +27,7 @@ pub(crate) struct Block {
     pub cause: Vec<String>,
     /// Only a checked remedy, a defect's repair, or what the model's author gives as the fix.
     pub fix: Vec<String>,
+    pub warnings: Vec<String>,
     /// What the result covers, the most important first.
     pub scope: Vec<String>,
     /// Commands, which are never wrapped or cut.
@@ -46,6 +47,7 @@ impl Block {
             result: result.into(),
             cause: Vec::new(),
             fix: Vec::new(),
+            warnings: Vec::new(),
             scope: Vec::new(),
             next: Vec::new(),
         }
@@ -58,6 +60,7 @@ impl Block {
             rows(std::slice::from_ref(&self.result)),
             rows(&self.cause),
             rows(&self.fix),
+            rows(&self.warnings),
             rows(&self.scope),
         ];
         let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
@@ -67,7 +70,7 @@ impl Block {
             shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
         }
         let mut text = String::new();
-        let labels = [self.label, "Cause", "Fix", "Scope", "Next"];
+        let labels = [self.label, "Cause", "Fix", "Warning", "Scope", "Next"];
         for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
             if rows.is_empty() {
                 continue;

@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 use super::block::Block;
 use super::command::Invocation;
 use super::fix::FixingVariant;
-use super::{assumptions, explanation, finding, harm, semantic_rules, verdict};
+use super::{assumptions, explanation, finding, harm, semantic_rules, verdict, warning};
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
 
 pub(super) fn of_configuration(
@@ -18,6 +18,7 @@ pub(super) fn of_configuration(
     if check.error.is_some() {
         return block;
     }
+    block.warnings = warning::in_brief(std::slice::from_ref(check));
     let hint = if verbose {
         ""
     } else {
@@ -115,6 +116,9 @@ fn result(check: &CheckResult) -> String {
     }
     if check.empty_check().is_some() {
         return "Nothing was checked.".to_owned();
+    }
+    if check.fails_by_warnings() {
+        return warning::denied(std::slice::from_ref(check));
     }
     if check.conclusion() != Conclusion::Holds {
         let deciding = check

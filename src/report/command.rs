@@ -22,6 +22,11 @@ impl Invocation {
         self.command("check", plan, &[id])
     }
 
+    /// The command that records the verdicts of the plan's variant.
+    pub(super) fn save_expect(&self, plan: &CheckPlan) -> String {
+        self.command("check", plan, &[]) + " --save-expect"
+    }
+
     /// The command that checks the model with these overrides.
     #[must_use]
     pub fn check_all(&self, model: &str, overrides: &[Override]) -> String {

@@ -36,7 +36,7 @@ mod threads;
 pub(crate) mod trace_format;
 mod variant_list;
 mod variant_table;
-mod verdict;
+pub(crate) mod verdict;
 pub(crate) mod warning;
 mod work_assumptions;
 

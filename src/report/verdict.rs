@@ -18,7 +18,7 @@ pub(super) const VERDICTS: [(&str, char); 7] = [
 ];
 
 /// Includes the reason for a failure. Has no full stop.
-pub(super) fn sentence(row: &PropertyResult) -> String {
+pub(crate) fn sentence(row: &PropertyResult) -> String {
     if let Some(warning) = warning::of_row(row) {
         return format!("warning: {warning}");
     }

@@ -1,16 +1,101 @@
-//! Warnings about the code of a model, and about properties and rules that are newer than the format of its file.
+//! Words and locates the warnings of a check.
 
+use fencepost_language::document::wording::counted;
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
+use super::formats::annotation::is_option;
 use super::options::{ReportOptions, wrapped};
 use super::{annotations, threads};
-use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver};
+use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
 
-/// The warning for one row, without a full stop.
+impl<'a> Warning<'a> {
+    /// The cause and the fix, without a full stop.
+    pub(super) fn message(self) -> String {
+        match self {
+            Warning::Code(it) => it.message.clone(),
+            Warning::Waived(row) => of_row(row).unwrap_or_default(),
+            Warning::Vacuous(row) => format!(
+                "the proof of {0} is vacuous: {1}; if that is intended, expect {0} = \"{2}\" in {3}",
+                row.name(),
+                row.vacuity().unwrap_or_default(),
+                row.word_to_expect().unwrap_or_default(),
+                if row.plan.expected.is_empty() {
+                    "a variant"
+                } else {
+                    "the variant"
+                }
+            ),
+        }
+    }
+
+    /// The file, line and column: of the code, or else of the expectation, or else of the variant.
+    pub(super) fn place(self) -> (&'a str, usize, usize) {
+        let (plan, place) = match self {
+            Warning::Code(it) => return (&it.origin, it.line, it.column),
+            Warning::Waived(row) => (&row.plan, threads::place_of(row)),
+            Warning::Vacuous(row) => {
+                let expected = row.plan.expectation(row.id);
+                (
+                    &row.plan,
+                    expected.map(|it| (&*row.plan.origin, it.line, it.column)),
+                )
+            }
+        };
+        let place = place.filter(|(origin, ..)| !is_option(origin));
+        place.unwrap_or((&plan.origin, plan.line, plan.column))
+    }
+
+    /// "file:line: message".
+    pub(super) fn located(self) -> String {
+        let (origin, line, _) = self.place();
+        format!("{origin}:{line}: {}", self.message())
+    }
+}
+
+/// The warnings of these checks. One about code that several variants share comes only once.
+pub(super) fn distinct<'a>(
+    checks: impl IntoIterator<Item = &'a CheckResult>,
+) -> Vec<(&'a CheckResult, Warning<'a>)> {
+    let mut seen = IndexSet::new();
+    let all = checks.into_iter();
+    all.flat_map(|check| check.warnings().map(move |it| (check, it)))
+        .filter(|(_, it)| it.row().is_some() || seen.insert((it.place(), it.message())))
+        .collect()
+}
+
+/// The warnings in a closing block. It names the vacuous proofs, and counts the others, which are printed above it.
+pub(super) fn in_brief(checks: &[CheckResult]) -> Vec<String> {
+    let all = distinct(checks);
+    let is_vacuous = |it: &Warning| matches!(it, Warning::Vacuous(_));
+    let others = all.iter().filter(|(_, it)| !is_vacuous(it)).count();
+    let vacuous = Vec::from_iter(checks.iter().filter_map(|check| {
+        let rows = check.warnings().filter(is_vacuous).filter_map(Warning::row);
+        let names = Vec::from_iter(rows.map(PropertyResult::name));
+        let place = match checks.len() > 1 || check.plan.checks_expectations() {
+            true => format!(" in {}", check.plan.configuration_name()),
+            false => String::new(),
+        };
+        (!names.is_empty()).then(|| format!("Vacuous proof{place}: {}.", names.join(", ")))
+    }));
+    let advice = (!vacuous.is_empty()).then(|| {
+        "Fix the model, or expect \"proved vacuously\" in a variant, as --save-expect does."
+            .to_owned()
+    });
+    let count = (others > 0).then(|| format!("See {} above.", counted(others, "warning")));
+    count.into_iter().chain(vacuous).chain(advice).collect()
+}
+
+/// The result of checks that fail by their warnings.
+pub(super) fn denied(checks: &[CheckResult]) -> String {
+    let count = counted(distinct(checks).len(), "warning");
+    format!("--deny-warnings fails on {count}.")
+}
+
+/// The warning for a waived verdict, without a full stop.
 pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
     let (name, word, format) = (row.name(), row.word(), row.plan.model.format.number);
     let waived = format!("{name} is {word}, which does not fail a file of format {format}");
@@ -75,8 +160,7 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
         match (of_row(row), expectation(row)) {
             (Some(_), Some(line)) => lines.push(format!("      {line}\n")),
             (Some(message), None) => {
-                let (origin, line, _) =
-                    threads::place_of(row).unwrap_or((&check.plan.origin, check.plan.line, 1));
+                let (origin, line, _) = Warning::Waived(row).place();
                 text += &located(origin, line, &message, options);
             }
             (None, _) => {}

@@ -579,8 +579,8 @@ fn an_invalid_export_is_an_error_and_writes_nothing() {
             &["did you mean `lock.ttl`?"],
         ),
         (
-            &["no-expiry", "--out", "no/such.pml"],
-            &["there is no directory no"],
+            &["no-expiry", "--out", "mine.toml/a.pml"],
+            &["the directory mine.toml cannot be created"],
         ),
         (&["no-expiry", "--out", "."], &["a directory"]),
         (

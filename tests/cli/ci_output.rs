@@ -7,7 +7,7 @@ use std::process::Output;
 
 use tempfile::TempDir;
 
-use crate::process::{run_in, stderr, stdout};
+use crate::process::{directory_with, run_in, stderr, stdout};
 
 const MODEL: &str = r#"name = "same"
 
@@ -23,15 +23,6 @@ acquire: retry lock.acquire
 "#;
 
 const FOR_CI: &str = "--format human --format github --format junit --out junit.xml";
-
-fn directory(files: &[(&str, &str)]) -> TempDir {
-    let directory = tempfile::tempdir().unwrap();
-    fs::create_dir(directory.path().join("locks")).unwrap();
-    for (name, text) in files {
-        fs::write(directory.path().join(name), text).unwrap();
-    }
-    directory
-}
 
 /// The class, name and error message of each case.
 fn cases(directory: &TempDir) -> Vec<[String; 3]> {
@@ -56,7 +47,7 @@ fn annotated_places(output: &Output) -> Vec<String> {
 
 #[test]
 fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
-    let directory = directory(&[
+    let directory = directory_with(&[
         ("locks/a.toml", &MODEL.replace("ttl = 2", "tll = 2")),
         ("locks/b.toml", MODEL),
         ("locks/c.TOML", "name = \n"),
@@ -84,7 +75,7 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
 
 #[test]
 fn an_option_that_does_not_fit_is_reported_at_the_model() {
-    let directory = directory(&[("a.toml", MODEL)]);
+    let directory = directory_with(&[("a.toml", MODEL)]);
     for option in ["--set lock.tll=3", "--variant x", "--property lost-update"] {
         let output = run_in(&directory, &format!("check a.toml {option} {FOR_CI}"));
         assert_eq!(output.status.code(), Some(2));
@@ -102,7 +93,7 @@ fn an_option_that_does_not_fit_is_reported_at_the_model() {
 #[test]
 fn the_report_of_a_load_error_replaces_no_model() {
     let files = [("good.toml", MODEL), ("bad.toml", "name = ")];
-    let directory = directory(&files);
+    let directory = directory_with(&files);
     for (name, text) in files {
         let line = format!("check good.toml bad.toml --format junit --out {name}");
         let errors = stderr(&run_in(&directory, &line));
@@ -115,7 +106,7 @@ fn the_report_of_a_load_error_replaces_no_model() {
 
 #[test]
 fn models_with_one_name_have_distinct_cases() {
-    let directory = directory(&[("locks/a.toml", MODEL), ("locks/b.toml", MODEL)]);
+    let directory = directory_with(&[("locks/a.toml", MODEL), ("locks/b.toml", MODEL)]);
     run_in(&directory, &format!("check locks/a.toml {FOR_CI}"));
     let alone = cases(&directory);
     assert_eq!(alone[0][0], "same");
@@ -129,7 +120,7 @@ fn models_with_one_name_have_distinct_cases() {
 #[test]
 #[ignore = "exhaustive"]
 fn a_timeout_takes_seconds_or_a_unit() {
-    let directory = directory(&[("a.toml", MODEL)]);
+    let directory = directory_with(&[("a.toml", MODEL)]);
     let with = |limit| run_in(&directory, &format!("check a.toml --timeout={limit}"));
     for limit in ["5m", "1h30m", "90000ms", "2.5m"] {
         assert_eq!(with(limit).status, with("300").status, "{limit}");
@@ -150,7 +141,7 @@ fn a_timeout_takes_seconds_or_a_unit() {
 
 #[test]
 fn help_is_also_a_command() {
-    let directory = directory(&[]);
+    let directory = directory_with(&[]);
     for (command, option) in [("help check", "check --help"), ("help", "--help")] {
         let output = run_in(&directory, command);
         assert!(output.status.success());
@@ -170,15 +161,16 @@ fn a_file_name_stays_on_one_line_in_every_report() {
         (&*model, "check -v --report out"),
         (&model, "check --format junit"),
         (&model, "check --variant x"),
-        (&model, "check --format json --out out/x/"),
+        (&model, "check --save-expect"),
+        (&model, "check --format markdown"),
+        (&model, &format!("check {NAME} --format json --out")),
         (&model, "run"),
         (&model, "fmt --check"),
         (&model, "fmt"),
         ("name = ", "check --format junit"),
     ] {
-        let directory = directory(&[(NAME, text)]);
-        let gap = if line.ends_with('/') { "" } else { " " };
-        let output = run_in(&directory, &format!("{line}{gap}{NAME}"));
+        let directory = directory_with(&[(NAME, text)]);
+        let output = run_in(&directory, &format!("{line} {NAME}"));
         texts.push((line.to_string(), stdout(&output) + &stderr(&output)));
         for name in ["out/p.txt", "out/index.html"]
             .iter()
@@ -197,4 +189,57 @@ fn a_file_name_stays_on_one_line_in_every_report() {
         );
         assert!(!text.contains('\u{1b}'), "{what}: {text}");
     }
+}
+
+/// The worker ignores a refusal, and holds anyway.
+fn ignoring_refusals() -> String {
+    include_str!("models/plain-lock.toml").replace("retry ", "")
+}
+
+#[test]
+fn an_annotation_points_at_the_violating_step_in_the_file_that_has_it() {
+    let model = ignoring_refusals();
+    let (head, code) = model
+        .trim_end()
+        .trim_end_matches('\'')
+        .rsplit_once("code = '''\n")
+        .unwrap();
+    let variant = "[[variant]]\nname = 'v'\nexpect.belief-overlap = 'proved'\n";
+    let directory = directory_with(&[
+        ("a.toml", &model),
+        (
+            "locks/b.toml",
+            &format!("{head}file = 'worker.lock'\n{variant}"),
+        ),
+        ("locks/worker.lock", code),
+    ]);
+    let places = |name| {
+        let line = format!("check {name} --property belief-overlap --format github");
+        annotated_places(&run_in(&directory, &line))
+    };
+    assert_eq!(places("a.toml"), ["::error file=a.toml,line=22,col=1"]);
+    assert_eq!(
+        places("locks/b.toml"),
+        [
+            "::error file=locks/b.toml,line=23,col=25",
+            "::error file=locks/worker.lock,line=2,col=1"
+        ]
+    );
+}
+
+#[test]
+fn the_markdown_report_has_the_verdicts_the_cause_and_a_diagram() {
+    let variant = "[[variant]]\nname = '<b>|`[a](b)'\nexpect.belief-overlap = 'proved'\n";
+    let directory = directory_with(&[("a.toml", &(ignoring_refusals() + variant))]);
+    let line = "check a.toml --property belief-overlap --format markdown";
+    let page = stdout(&run_in(&directory, line));
+    for part in [
+        "\n| \\<b\\>\\|\\`\\[a\\](b) | NOT AS EXPECTED | violated: belief-overlap |\n",
+        "\nCause: ",
+        "\n```mermaid\nsequenceDiagram\n",
+    ] {
+        assert!(page.contains(part), "no {part:?} in\n{page}");
+    }
+    let mut prose = page.lines().filter(|it| !it.starts_with("    "));
+    assert!(prose.all(|it| !it.contains("<b>")), "{page}");
 }

@@ -193,7 +193,8 @@ fn uncovered_code_is_listed_in_the_html_report() {
     for line in expected() {
         assert!(page.contains(&format!("<li>{line}</li>")), "no {line}");
     }
-    assert_eq!(page.matches(VACUOUS).count(), WRITE_PROPERTIES.len());
+    // In the table, and in a warning.
+    assert_eq!(page.matches(VACUOUS).count(), 2 * WRITE_PROPERTIES.len());
 }
 
 /// Only the properties about writes are marked.
@@ -238,7 +239,7 @@ fn an_expected_proof_without_accepted_writes_is_marked_vacuous() {
         let sentence = format!("{property} is proved, but {VACUOUS}");
         assert_eq!(xml.matches(&sentence).count(), 1, "{xml}");
     }
-    assert_eq!(xml.matches(VACUOUS).count(), 3, "{xml}");
+    assert_eq!(xml.matches("is vacuous").count(), 3, "{xml}");
 }
 
 #[test]

@@ -148,7 +148,7 @@ fn invalid_options_are_errors_and_write_nothing() {
     let cases: [(&[&str], &str); 7] = [
         (&["--fencing", "on", "--trace-format", "svg"], "--property"),
         (&["--trace-out", "a.png"], "--trace-format"),
-        (&["--trace-out", "no/such/a.svg"], "no directory no/such"),
+        (&["--trace-out", "mine.txt/a.svg"], "a file is in the way"),
         (
             &["--trace-out", ".", "--trace-format", "svg"],
             "a directory",

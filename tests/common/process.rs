@@ -49,11 +49,21 @@ pub(crate) fn fencepost_in(directory: impl AsRef<Path>, arguments: &[&str]) -> O
         .expect("the binary starts")
 }
 
+/// A temporary directory with these files, which may be in subdirectories.
+pub(crate) fn directory_with(files: &[(&str, &str)]) -> tempfile::TempDir {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    for (name, content) in files {
+        let path = directory.path().join(name);
+        std::fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
+        std::fs::write(path, content).expect("the file is written");
+    }
+    directory
+}
+
 /// Runs in a directory that has only this file.
 pub(crate) fn with_file(name: &str, content: &str, arguments: &[&str]) -> Output {
-    let directory = tempfile::tempdir().expect("a temporary directory");
-    std::fs::write(directory.path().join(name), content).expect("the file is written");
-    fencepost_in(&directory, arguments)
+    let directory = directory_with(&[(name, content)]);
+    fencepost_in(directory.path(), arguments)
 }
 
 /// Runs `check` on a file `model.toml` with this content.

@@ -348,7 +348,7 @@ fn an_output_file_is_fully_replaced_and_has_default_permissions() {
 fn an_unwritable_output_fails_before_the_search() {
     let workspace = Workspace::new();
     fs::create_dir(workspace.path().join("taken")).unwrap();
-    for file in ["no/such/directory.xml", "taken", "hostile.toml/x.xml"] {
+    for file in ["taken", "hostile.toml/x.xml"] {
         let output = workspace.run(&[
             "check",
             "hostile.toml",
@@ -462,8 +462,8 @@ loop
 [[variant]]
 name = "as-it-is"
 [variant.expect]
-grant-overlap = "proved"
-double-grant  = "proved"
+grant-overlap = "proved vacuously"
+double-grant  = "proved vacuously"
 "#;
 
 /// Every report has the error with its line and path.

@@ -153,6 +153,8 @@ impl Job {
             },
             expected: ids(self.model.expected),
             expected_unknown: ids(self.model.expected_unknown),
+            expected_vacuous: std::collections::BTreeSet::new(),
+            denies_warnings: false,
         }
     }
 }

@@ -69,7 +69,7 @@ impl<'a> Annotation<'a> {
 }
 
 /// Whether an origin is a command-line option, such as `--set`, and not a file.
-pub(super) fn is_option(origin: &str) -> bool {
+pub(crate) fn is_option(origin: &str) -> bool {
     origin.starts_with("--")
 }
 

@@ -2,13 +2,17 @@
 
 use std::path::Path;
 
+use fencepost_trace::Trace;
+
 use super::annotation::{Annotation, Severity, is_option};
-use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
-use crate::report::{Invocation, closing, explanation};
+use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status, Warning};
+use crate::report::{Invocation, closing, explanation, threads, warning};
 use crate::resolve::LoadError;
 
-/// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format,
-/// and for each warning about the code.
+/// A file, a line and a column.
+type Place<'a> = (&'a str, usize, usize);
+
+/// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks.
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
@@ -16,12 +20,16 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let errors = checks.iter().filter_map(|it| runtime_error(it, invocation));
     let empty = checks.iter().filter_map(empty_check);
     let rows = checks.iter().flat_map(|check| {
-        check
-            .rows()
-            .filter_map(move |row| annotation(check, row, invocation))
+        let rows = check.rows();
+        rows.filter(|row| row.status.conclusion() != Conclusion::Holds)
+            .flat_map(move |row| {
+                let places = places(row).into_iter();
+                places.map(move |place| of_row(check, row, place, invocation))
+            })
     });
-    let all = errors.chain(empty).chain(rows);
-    let all = all.chain(checks.iter().flat_map(code_warnings));
+    let warnings = warning::distinct(checks).into_iter();
+    let warnings = warnings.map(|(check, it)| of_warning(check, it, invocation));
+    let all = errors.chain(empty).chain(rows).chain(warnings);
     all.map(|it| it.render(base)).collect()
 }
 
@@ -36,14 +44,27 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
     annotations.map(|it| it.render(base)).collect()
 }
 
-fn code_warnings(check: &CheckResult) -> impl Iterator<Item = Annotation<'_>> {
-    check.plan.model.warnings().iter().map(|it| Annotation {
+fn of_warning<'a>(
+    check: &CheckResult,
+    warning: Warning<'a>,
+    invocation: &Invocation,
+) -> Annotation<'a> {
+    let plain = |subject: &str| Annotation {
         severity: Severity::Warning,
-        place: (&it.origin, it.line, it.column),
-        title: title(&check.plan, "a time without a unit"),
-        message: format!("{}.", it.message),
+        place: warning.place(),
+        title: title(&check.plan, subject),
+        message: format!("{}.", warning.message()),
         command: None,
-    })
+    };
+    let mut annotation = match warning {
+        Warning::Code(_) => plain("a warning about the model"),
+        Warning::Vacuous(row) => plain(&format!("the proof of {} is vacuous", row.name())),
+        Warning::Waived(row) => of_row(check, row, warning.place(), invocation),
+    };
+    if check.plan.denies_warnings {
+        annotation.severity = Severity::Error;
+    }
+    annotation
 }
 
 fn empty_check(check: &CheckResult) -> Option<Annotation<'_>> {
@@ -69,38 +90,54 @@ fn runtime_error<'a>(check: &'a CheckResult, invocation: &Invocation) -> Option<
     })
 }
 
-fn annotation<'a>(
+fn of_row<'a>(
     check: &CheckResult,
-    row: &'a PropertyResult,
+    row: &PropertyResult,
+    place: Place<'a>,
     invocation: &Invocation,
-) -> Option<Annotation<'a>> {
-    if row.status.conclusion() == Conclusion::Holds && !row.is_warning() {
-        return None;
-    }
+) -> Annotation<'a> {
     let title = title(&row.plan, &format!("{} is {}", row.name(), row.word()));
     let notes = row
         .trace()
         .map(|it| explanation::notes(row, &it))
         .unwrap_or_default();
     let block = closing::of_property(check, row, invocation);
-    Some(block.annotation(title, place(row), notes.trim_start_matches('\n')))
+    block.annotation(title, place, notes.trim_start_matches('\n'))
 }
 
-/// The unmet expectation, or else the violated condition, or else the variant.
-fn place(row: &PropertyResult) -> (&str, usize, usize) {
-    let plan = &row.plan;
-    let place = match row.status {
-        Status::Unexpected(expected) => Some((&*plan.origin, expected.line, expected.column)),
-        Status::Violated => row
-            .trace()
-            .and_then(|it| explanation::condition(row.model(), &it))
-            .filter(|(origin, ..)| !is_option(origin)),
-        _ => crate::report::threads::place_of(row).filter(|(origin, ..)| !is_option(origin)),
+/// The unmet expectation or the violated condition, and the code of the violating step. Without these, the variant.
+fn places(row: &PropertyResult) -> Vec<Place<'_>> {
+    let (plan, trace) = (&row.plan, row.trace());
+    let step = || violating_step(row, trace.as_ref()?);
+    let condition = || explanation::condition(row.model(), trace.as_ref()?);
+    let places = match row.status {
+        Status::Unexpected(it) => [Some((&*plan.origin, it.line, it.column)), step()],
+        Status::Violated => [condition(), step()],
+        _ => [threads::place_of(row), None],
     };
-    place.unwrap_or(variant_place(plan))
+    let mut places = Vec::from_iter(places.into_iter().flatten());
+    places.retain(|(origin, ..)| !is_option(origin));
+    places.dedup_by_key(|(origin, line, _)| (*origin, *line));
+    if places.is_empty() {
+        places.push(variant_place(plan));
+    }
+    places
 }
 
-fn variant_place(plan: &CheckPlan) -> (&str, usize, usize) {
+/// The last line that runs up to the violation, or to the end of the loop. Library code and the expansion of a short
+/// form are in no file, and do not count.
+fn violating_step<'a>(row: &'a PropertyResult, trace: &Trace) -> Option<Place<'a>> {
+    let sources = &row.model().sources;
+    let violation = trace.violation(row.check());
+    let length = violation.map_or(trace.steps.len(), |it| it + 1);
+    let steps = (0..length).rev().map(|it| trace.details(it, sources));
+    steps
+        .flat_map(|it| it.line.into_iter().chain(it.lines.into_iter().rev()))
+        .map(|it| (sources[usize::from(it.source)].origin(), it.line, 1))
+        .find(|(origin, ..)| Path::new(origin).is_file())
+}
+
+fn variant_place(plan: &CheckPlan) -> Place<'_> {
     (&plan.origin, plan.line, plan.column)
 }
 

@@ -6,7 +6,9 @@ use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
-use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
+use crate::check::{
+    CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status, Warning,
+};
 use crate::explore;
 use crate::report::assumptions::Assumptions;
 use crate::report::{Invocation, Replayed, clients, coverage, warning};
@@ -151,13 +153,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         empty_check: check.empty_check(),
         never_taken: coverage::lines(check),
         rounded: check.plan.model.rounded(),
-        warnings: check
-            .plan
-            .model
-            .warnings()
-            .iter()
-            .map(warning_view)
-            .collect(),
+        warnings: check.warnings().map(warning_view).collect(),
         properties: check
             .rows()
             .map(|row| property_view(check, row, invocation))
@@ -165,8 +161,20 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
     }
 }
 
-fn warning_view(it: &fencepost_loader::Warning) -> serde_json::Value {
-    serde_json::json!({ "message": it.message, "file": it.origin, "line": it.line, "column": it.column })
+fn warning_view(it: Warning<'_>) -> serde_json::Value {
+    let (file, line, column) = it.place();
+    serde_json::json!({
+        "kind": match it {
+            Warning::Code(_) => "code",
+            Warning::Waived(_) => "older-format",
+            Warning::Vacuous(_) => "vacuous",
+        },
+        "property": it.row().map(PropertyResult::name),
+        "message": it.message(),
+        "file": file,
+        "line": line,
+        "column": column,
+    })
 }
 
 fn error_view(error: &RuntimeError) -> ErrorView<'_> {

@@ -9,7 +9,7 @@ use quick_junit::SerializeError;
 
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
-use crate::report::{Invocation, closing, finding, wrapped};
+use crate::report::{Invocation, closing, finding, warning, wrapped};
 use crate::resolve::LoadError;
 
 /// Renders the report, with a trailing newline.
@@ -65,19 +65,20 @@ fn without_extension(origin: &str) -> String {
 }
 
 fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite {
-    let of_model = |check: &CheckResult, outcome| Case {
+    let of_model = |check: &CheckResult, case: &str, outcome| Case {
         class: class(&name, &check.plan),
-        name: "model".to_string(),
+        name: case.to_string(),
         time: None,
         outcome,
     };
     let mut cases = Vec::new();
     for check in checks {
         cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
-        cases.extend(model_error(check).map(|it| of_model(check, it)));
+        cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
+        cases.extend(warnings(check).map(|it| of_model(check, "warnings", it)));
     }
     for check in checks {
-        cases.extend(empty_check(check).map(|it| of_model(check, it)));
+        cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));
     }
     Suite {
         name,
@@ -92,6 +93,19 @@ fn empty_check(check: &CheckResult) -> Option<Outcome> {
         message: check.empty_check()?.to_string(),
         details: None,
     }))
+}
+
+fn warnings(check: &CheckResult) -> Option<Outcome> {
+    let lines = check.warnings().map(|it| printable(&it.located()));
+    let text: String = lines.map(|it| format!("warning: {it}\n")).collect();
+    if check.has_denied_warnings() {
+        return Some(Outcome::Failure(Problem {
+            kind: "warning".to_string(),
+            message: warning::denied(std::slice::from_ref(check)),
+            details: Some(text),
+        }));
+    }
+    (!text.is_empty()).then_some(Outcome::Passed(text))
 }
 
 fn model_error(check: &CheckResult) -> Option<Outcome> {

@@ -6,6 +6,7 @@ pub mod github;
 pub mod json;
 pub mod junit;
 pub mod links;
+pub(crate) mod markdown;
 #[doc(hidden)]
 pub mod schedules;
 mod summary;

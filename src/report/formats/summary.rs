@@ -8,7 +8,7 @@ use crate::check::{CheckResult, Conclusion, PropertyResult, Status, harm_first};
 use crate::report::block::Block;
 use crate::report::fix::FixingVariant;
 use crate::report::options::ReportOptions;
-use crate::report::{harm, remedies, variant_table};
+use crate::report::{harm, remedies, variant_table, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -33,12 +33,15 @@ pub(crate) fn summary_in_detail(
     let is_one_model = checks
         .iter()
         .all(|it| it.plan.origin == checks[0].plan.origin);
+    let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
     let sentences = of_configurations(&others)
         .into_iter()
         .chain(of_expectations(&variants))
+        .chain(is_denied.then(|| warning::denied(checks)))
         .chain(of_data(&variants, is_one_model));
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
     block.cause = checks.iter().filter_map(problem).collect();
+    block.warnings = warning::in_brief(checks);
     let mut text = String::new();
     if conclusion == Conclusion::Holds && is_one_model {
         block.fix = fixes(&variants);
@@ -50,6 +53,10 @@ pub(crate) fn summary_in_detail(
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
+    let unrecorded = checks.iter().find(|it| lacks_expect(it));
+    block
+        .next
+        .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
     if !text.is_empty()
         || checks
             .last()
@@ -85,8 +92,7 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         return sentences;
     }
     let rows = || variants.iter().flat_map(|it| it.rows());
-    let warnings = rows().filter(|row| row.is_warning()).count();
-    let verdicts = rows().count() - warnings;
+    let verdicts = rows().filter(|row| !row.is_warning()).count();
     let unexpected = rows().filter(|row| row.status.is_failure()).count();
     let unknown = rows().filter(|row| row.status == Status::Unknown).count();
     let empty = variants.iter().filter_map(|it| it.empty_check()).count();
@@ -103,8 +109,6 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
         _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
     });
-    sentences
-        .extend((warnings > 0).then(|| format!("See {} above.", counted(warnings, "warning"))));
     sentences
 }
 
@@ -158,6 +162,8 @@ fn problem(check: &CheckResult) -> Option<String> {
     let what = match conclusion {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
+        _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
+        _ if lacks_expect(check) => "it has no `expect`".to_owned(),
         Conclusion::Unknown => match check.cut_off() {
             Some(limit) => format!("unknown, cut off by {limit}"),
             None => format!(
@@ -168,6 +174,11 @@ fn problem(check: &CheckResult) -> Option<String> {
         _ => Vec::from_iter(deciding.map(PropertyResult::name)).join(", "),
     };
     Some(format!("{}: {what}", check.plan.configuration_name()))
+}
+
+/// Whether a variant fails because it has no `expect`.
+fn lacks_expect(check: &CheckResult) -> bool {
+    check.plan.lacks_expect() && check.rows().any(|it| it.status == Status::NoExpectation)
 }
 
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {

@@ -16,9 +16,7 @@ use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 
-use crate::check::{
-    CheckPlan, CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status,
-};
+use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
 use crate::report::{
@@ -92,23 +90,22 @@ pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) ->
 /// The result, the table, and details of the variants that need attention.
 fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -> String {
     let plan = &variants[0].plan;
-    let worst = variants
-        .iter()
-        .map(|it| it.conclusion())
-        .fold(Conclusion::Holds, Ord::max);
+    let severity = |it: &CheckResult| (it.conclusion(), !it.fails_by_warnings());
+    let worst = variants.iter().max_by_key(|it| severity(it));
+    let worst = worst.unwrap_or(&variants[0]);
     let count = variants
         .iter()
-        .filter(|it| it.conclusion() == worst)
+        .filter(|it| severity(it) == severity(worst))
         .count();
     let result = format!(
         "{}: {} in {count} of {}",
         plan.name,
-        result_word(plan, worst),
+        result_word(worst),
         counted(variants.len(), "variant")
     );
     let mut text = options
         .paint()
-        .by_result(worst, &wrapped(&printable(&result), "", "  "))
+        .by_result(worst.conclusion(), &wrapped(&printable(&result), "", "  "))
         + "\n";
     if !plan.summary.is_empty() {
         let _ = writeln!(text, "{}", wrapped(&printable(&plan.summary), "", ""));
@@ -135,8 +132,9 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     text
 }
 
-fn result_word(plan: &CheckPlan, conclusion: Conclusion) -> &'static str {
-    match (conclusion, plan.checks_expectations()) {
+pub(super) fn result_word(check: &CheckResult) -> &'static str {
+    match (check.conclusion(), check.plan.checks_expectations()) {
+        _ if check.fails_by_warnings() => "FAILED BY WARNINGS",
         (Conclusion::Holds, true) => "as expected",
         (Conclusion::Holds, false) => "passed",
         (Conclusion::Fails, true) => "NOT AS EXPECTED",
@@ -150,7 +148,7 @@ fn result_word(plan: &CheckPlan, conclusion: Conclusion) -> &'static str {
 pub(in crate::report) fn result(check: &CheckResult) -> String {
     let conclusion = check.conclusion();
     let has_passed = conclusion == Conclusion::Holds;
-    let mut text = result_word(&check.plan, conclusion).to_owned();
+    let mut text = result_word(check).to_owned();
     if check.empty_check().is_some() {
         return text + " (empty check)";
     }
@@ -233,9 +231,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
     let variant = options
         .paint()
         .strong(&printable(plan.variant.as_deref().unwrap_or("as written")));
-    let mark = options
-        .paint()
-        .by_result(conclusion, result_word(plan, conclusion));
+    let mark = options.paint().by_result(conclusion, result_word(check));
     let mut text = format!("  {variant}: {mark} ({})\n", statistics(check));
     let mut lines = Vec::new();
     if detail == Detail::Verbose {
@@ -277,18 +273,23 @@ fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String 
         return String::new();
     }
     let paint = options.paint();
+    let missing = match check.plan.lacks_expect() {
+        true => "`expect`",
+        false => "expectation for some properties",
+    };
     let sentence = format!(
-        "{}:{}: the variant has no expectation for some properties. If the verdicts are right, \
+        "{}:{}: the variant has no {missing}. If the verdicts are right, run with --save-expect, or \
          add this to the variant:",
         printable(&check.plan.origin),
         check.plan.line,
     );
-    let known = check
-        .rows()
-        .filter(|row| !matches!(row.verdict, Verdict::Unknown(_)) && !row.is_warning());
-    let lines = known.map(|row| {
-        let name = row.name();
-        format!("{name:<18} = \"{}\"\n", row.word())
+    let rows = check.rows().filter(|row| !row.is_warning());
+    let lines = rows.filter_map(|row| {
+        Some(format!(
+            "{:<18} = \"{}\"\n",
+            row.name(),
+            row.word_to_expect()?
+        ))
     });
     format!(
         "\n    {}\n\n[variant.expect]\n{}\n",

@@ -5,9 +5,9 @@ use fencepost_trace::escape::markup;
 use super::parts::{cell, table};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::report::assumptions::Assumptions;
+use crate::report::coverage;
 use crate::report::file_names::Stems;
 use crate::report::formats::text;
-use crate::report::{coverage, warning};
 
 /// Takes the anchor of each row's counterexample from `ids`.
 pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
@@ -31,15 +31,10 @@ pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
     )
 }
 
-/// The warnings about the code, and the values that were rounded.
+/// The warnings, and the values that were rounded.
 fn remarks(check: &CheckResult) -> String {
     let model = &check.plan.model;
-    let warnings = model.warnings().iter().map(|it| {
-        (
-            "Warning",
-            format!("{}:{}: {}", it.origin, it.line, it.message),
-        )
-    });
+    let warnings = check.warnings().map(|it| ("Warning", it.located()));
     let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
     warnings
         .chain(roundings)
@@ -79,10 +74,8 @@ fn line(row: &PropertyResult, id: &str) -> String {
 fn in_words(row: &PropertyResult) -> String {
     let scope = crate::report::clients::scope(row).map(|it| format!("for {it}: "));
     let meaning = scope.unwrap_or_default() + &text::meaning(row);
-    if let Some(warning) = warning::of_row(row) {
-        return format!("{meaning} (warning: {warning})");
-    }
     match row.status {
+        _ if row.is_warning() => format!("{meaning} (see the warning below)"),
         Status::Unexpected(expected) => {
             format!(
                 "{meaning}; NOT AS EXPECTED: {}",

@@ -1,5 +1,8 @@
 //! Resolves a MODEL argument to a file, a directory of files or a built-in model.
 
+mod directory;
+mod file_kind;
+
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -9,6 +12,8 @@ use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 
 use super::catalogue;
+use directory::Listing;
+pub(crate) use directory::Skipped;
 
 /// An input that could not be loaded.
 #[derive(Debug)]
@@ -19,10 +24,10 @@ pub struct LoadError {
     pub errors: Vec<SpecError>,
 }
 
-/// Loads a model file, a directory's `.toml` files in name order, or a built-in model. Paths take precedence.
+/// Loads a model file, a directory's models in name order, or a built-in model. Paths take precedence.
 ///
 /// # Errors
-/// If nothing matches, a file is unreadable or the directory has no `.toml` file. If files are invalid,
+/// If nothing matches, a file is unreadable or the directory has no model. If files are invalid,
 /// returns the errors of the first.
 pub fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
     let models = resolve_each(argument).into_iter();
@@ -31,59 +36,65 @@ pub fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
 
 /// As [`resolve`], with a result for each file.
 pub fn resolve_each(argument: &str) -> Vec<Result<ModelFile, LoadError>> {
-    let failed = |path: &Path, errors| LoadError {
-        origin: path.display().to_string(),
-        errors,
-    };
-    let read = |path: &Path| ModelFile::read(path).map_err(|errors| failed(path, errors));
-    let path = Path::new(argument);
-    let models = match fs::metadata(path) {
-        Ok(metadata) if metadata.is_dir() => {
-            directory(path).map(|files| files.iter().map(|file| read(file)).collect())
+    let inputs = inputs(argument, false, &mut Skipped::default()).into_iter();
+    inputs.map(|it| it.and_then(Input::load)).collect()
+}
+
+/// A model that an argument names.
+pub(crate) enum Input {
+    File(PathBuf),
+    BuiltIn(Box<ModelFile>),
+}
+
+impl Input {
+    pub(crate) fn load(self) -> Result<ModelFile, LoadError> {
+        match self {
+            Input::File(path) => ModelFile::read(&path).map_err(|errors| failed(&path, errors)),
+            Input::BuiltIn(file) => Ok(*file),
         }
-        Ok(_) => Ok(vec![read(path)]),
+    }
+}
+
+/// The models that an argument names, or one error. A file that is named itself is always taken for a model.
+pub(crate) fn inputs(
+    argument: &str,
+    is_recursive: bool,
+    skipped: &mut Skipped,
+) -> Vec<Result<Input, LoadError>> {
+    let path = Path::new(argument);
+    let inputs = match fs::metadata(path) {
+        Ok(metadata) if metadata.is_dir() => match skipped.models_in(path, is_recursive) {
+            Ok(files) => Ok(files.into_iter().map(Input::File).collect()),
+            Err(error) => Err(vec![error]),
+        },
+        Ok(_) => Ok(vec![Input::File(path.to_path_buf())]),
         Err(error) if error.kind() == ErrorKind::NotFound => {
-            from_catalogue(argument).map(|model| vec![Ok(model)])
+            from_catalogue(argument).map(|model| vec![Input::BuiltIn(Box::new(model))])
         }
         Err(error) => Err(vec![unreadable(path, &error)]),
     };
-    models.unwrap_or_else(|errors| vec![Err(failed(path, errors))])
+    match inputs {
+        Ok(inputs) => inputs.into_iter().map(Ok).collect(),
+        Err(errors) => vec![Err(failed(path, errors))],
+    }
+}
+
+fn failed(path: &Path, errors: Vec<SpecError>) -> LoadError {
+    LoadError {
+        origin: path.display().to_string(),
+        errors,
+    }
 }
 
 /// The model files that a path stands for: a directory's `.toml` files, or else the path itself.
 #[must_use]
 pub fn model_paths(path: &Path) -> Vec<PathBuf> {
-    toml_files(path).unwrap_or_else(|_| vec![path.to_path_buf()])
+    paths(path, false)
 }
 
-fn directory(path: &Path) -> Result<Vec<PathBuf>, Vec<SpecError>> {
-    let files = toml_files(path).map_err(|error| vec![unreadable(path, &error)])?;
-    if files.is_empty() {
-        return Err(vec![
-            SpecError::new("the directory has no models")
-                .in_file(path.display().to_string())
-                .note(
-                    "a model is a `.toml` file directly in it; directories in it are not searched",
-                ),
-        ]);
-    }
-    Ok(files)
-}
-
-fn toml_files(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path
-            .extension()
-            .is_some_and(|extension| extension.eq_ignore_ascii_case("toml"))
-            && !path.is_dir()
-        {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
+/// As [`model_paths`], optionally with subdirectories.
+pub(crate) fn paths(path: &Path, is_recursive: bool) -> Vec<PathBuf> {
+    Listing::of(path, is_recursive).map_or_else(|_| vec![path.to_path_buf()], |it| it.files)
 }
 
 fn unreadable(path: &Path, error: &std::io::Error) -> SpecError {

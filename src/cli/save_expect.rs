@@ -1,0 +1,171 @@
+//! `check --save-expect`: writes the model files, and reports what changed.
+
+use std::fmt::Write as _;
+
+use fencepost_language::document::wording::{counted, for_a_shell};
+use fencepost_loader::SpecError;
+use fencepost_search::Verdict;
+use fencepost_trace::escape::printable;
+
+use super::errors::spec_errors;
+use super::output::{emit, painted};
+use super::watch::is_on_disk;
+use super::{CliError, write};
+use crate::LoadError;
+use crate::check::{CheckResult, Conclusion, PropertyResult};
+use crate::expectations::{Change, Recording, Update, recorded_word};
+use crate::report::block::Block;
+use crate::report::{ReportOptions, verdict, warning};
+use crate::resolve::Input;
+
+/// Loads a model that can be written back.
+pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
+    let (origin, help) = match input {
+        Input::File(path) if is_on_disk(&path) => {
+            let origin = path.display().to_string();
+            return Recording::read(&path).map_err(|errors| LoadError { origin, errors });
+        }
+        Input::File(path) => (path.display().to_string(), "name a regular file".to_owned()),
+        Input::BuiltIn(file) => {
+            let name = for_a_shell(file.argument());
+            let help = format!(
+                "name your own file, or copy this one: fencepost models {name} > my-lock.toml"
+            );
+            (file.origin.clone(), help)
+        }
+    };
+    let error = SpecError::new("--save-expect cannot write to this model");
+    let errors = vec![error.in_file(&origin).help([help])];
+    Err(LoadError { origin, errors })
+}
+
+/// Saves the verdicts, and returns what a check of them would conclude. After an error, no file has changed.
+pub(super) fn save(
+    recordings: &[Recording],
+    checks: &[CheckResult],
+    options: &ReportOptions,
+) -> Result<Conclusion, CliError> {
+    if let Some(error) = checks.iter().find_map(CheckResult::model_error) {
+        let message = error.render(false) + "\n\nNothing was saved.";
+        return Err(CliError::InvalidInput(message));
+    }
+    if checks.iter().any(CheckResult::was_interrupted) {
+        let block = Block::new(Conclusion::Unknown, "Interrupted. Nothing was saved.");
+        emit(painted(options, |it| block.text(it.color, true)))?;
+        return Ok(Conclusion::Unknown);
+    }
+    let (mut updates, mut text) = (Vec::new(), String::new());
+    for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
+        let origin = &model[0].plan.origin;
+        let Some(recording) = recordings.iter().find(|it| it.file.origin == *origin) else {
+            continue;
+        };
+        let Some(update) = recording.update(model).map_err(not_saved)? else {
+            continue;
+        };
+        if !recording.is_current() {
+            return Err(CliError::InvalidInput(format!(
+                "error: {} changed during the check, so nothing was saved; run the command again",
+                printable(origin)
+            )));
+        }
+        text += &described(origin, &update);
+        updates.push((recording, update));
+    }
+    let files = updates
+        .iter()
+        .map(|(it, update)| (it.path.clone(), &update.content));
+    write::replace(&Vec::from_iter(files))?;
+    let count = updates.iter().map(|(_, it)| it.changes.len()).sum();
+    let block = block(checks, count, updates.len(), options);
+    emit(painted(options, |options| {
+        let warnings = warning::about_code(&Vec::from_iter(checks), options);
+        format!("{text}{warnings}{}", block.text(options.color, true))
+    }))?;
+    Ok(block.conclusion)
+}
+
+fn not_saved(errors: Vec<SpecError>) -> CliError {
+    let note = "the verdicts that were found do not remove this error, so nothing was saved";
+    spec_errors(errors.into_iter().map(|it| it.note(note)).collect())
+}
+
+fn described(origin: &str, update: &Update) -> String {
+    let mut text = printable(origin) + "\n";
+    for addition in &update.additions {
+        let _ = writeln!(text, "  added {addition}");
+    }
+    let widths = update.changes.iter().map(|it| it.property.chars().count());
+    let width = widths.fold(0, usize::max);
+    for changes in update
+        .changes
+        .chunk_by(|one, next| one.variant == next.variant)
+    {
+        let _ = writeln!(text, "  variant {}", printable(&changes[0].variant));
+        for Change {
+            property, old, new, ..
+        } in changes
+        {
+            let change = match (old, new) {
+                (Some(old), Some(new)) => format!("{old} -> {new}"),
+                (None, Some(new)) => format!("{new} (new)"),
+                (_, None) => "removed: it does not apply to this variant".to_owned(),
+            };
+            text += &(printable(&format!("    {property:width$}  {change}")) + "\n");
+        }
+    }
+    text + "\n"
+}
+
+fn block(checks: &[CheckResult], changes: usize, files: usize, options: &ReportOptions) -> Block {
+    let rows = || checks.iter().flat_map(CheckResult::rows);
+    let is_left = |it: &&PropertyResult| {
+        recorded_word(it).is_none()
+            && (it.status.conclusion() != Conclusion::Holds || it.is_warning())
+    };
+    let empty = checks
+        .iter()
+        .filter_map(|it| Some((it.plan(), Conclusion::Fails, it.empty_check()?.to_owned())));
+    let unknown = rows().filter(is_left);
+    let unknown = unknown.map(|it| (&*it.plan, it.status.conclusion(), verdict::sentence(it)));
+    let left = Vec::from_iter(empty.chain(unknown));
+    let conclusion = left.iter().map(|it| it.1).fold(Conclusion::Holds, Ord::max);
+    let result = match changes {
+        0 => "No expectation changed.".to_owned(),
+        _ => format!(
+            "Changed {} in {}.",
+            counted(changes, "expectation"),
+            counted(files, "file")
+        ),
+    };
+    let mut block = Block::new(conclusion, result);
+    if conclusion == Conclusion::Holds && changes > 0 {
+        block.label = "SAVED";
+    }
+    for (plan, conclusion, why) in left {
+        let why = why.trim_start_matches("warning: ");
+        let field = match conclusion {
+            Conclusion::Holds => &mut block.warnings,
+            _ => &mut block.cause,
+        };
+        field.push(format!(
+            "Not recorded for {}: {why}.",
+            plan.configuration_name()
+        ));
+    }
+    let is_new_violation =
+        |it: &&PropertyResult| it.status.is_failure() && matches!(it.verdict, Verdict::Violated(_));
+    let violation = checks
+        .iter()
+        .flat_map(CheckResult::rows_by_weight)
+        .find(is_new_violation);
+    if let Some(row) = violation {
+        block.warnings.push(
+            "A violation is now expected. Read its counterexample before you commit.".to_owned(),
+        );
+        block
+            .next
+            .push(options.invocation.recheck(&row.plan, row.id));
+    }
+    block
+}

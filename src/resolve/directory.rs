@@ -1,0 +1,139 @@
+//! Finds the models in a directory, and keeps account of what it skips.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::wording::counted;
+use fencepost_trace::escape::printable;
+
+use super::file_kind::FileKind;
+use super::unreadable;
+
+/// The `.toml` files of a directory and the subdirectories that were not entered, in the order of their paths.
+#[derive(Default)]
+pub(super) struct Listing {
+    pub files: Vec<PathBuf>,
+    subdirectories: Vec<PathBuf>,
+}
+
+impl Listing {
+    /// Never enters a hidden directory or a symbolic link, so it cannot loop.
+    pub(super) fn of(directory: &Path, is_recursive: bool) -> Result<Listing, SpecError> {
+        let mut listing = Listing::default();
+        let entries = sorted_entries(directory).map_err(|error| unreadable(directory, &error))?;
+        for path in entries {
+            if !path.is_dir() {
+                let extension = path.extension().unwrap_or_default();
+                listing
+                    .files
+                    .extend(extension.eq_ignore_ascii_case("toml").then_some(path));
+            } else if is_recursive && is_entered(&path) {
+                let inner = Listing::of(&path, true)?;
+                listing.files.extend(inner.files);
+                listing.subdirectories.extend(inner.subdirectories);
+            } else {
+                listing.subdirectories.push(path);
+            }
+        }
+        Ok(listing)
+    }
+}
+
+fn sorted_entries(directory: &Path) -> io::Result<BTreeSet<PathBuf>> {
+    fs::read_dir(directory)?.map(|it| Ok(it?.path())).collect()
+}
+
+fn is_entered(directory: &Path) -> bool {
+    let name = directory.file_name().unwrap_or_default();
+    !name.as_encoded_bytes().starts_with(b".") && !directory.is_symlink()
+}
+
+/// Whether it has a model that is not among the canonical paths `checked`. If it cannot be read, it may have one.
+fn has_unchecked_model(directory: &Path, checked: &BTreeSet<PathBuf>) -> bool {
+    let Ok(listing) = Listing::of(directory, false) else {
+        return true;
+    };
+    let is_checked = |file: &Path| file.canonicalize().is_ok_and(|it| checked.contains(&it));
+    let (mut files, mut others) = (listing.files.iter(), listing.subdirectories.iter());
+    files.any(|it| !is_checked(it) && FileKind::of(it) == FileKind::Model)
+        || others.any(|it| !it.is_symlink() && has_unchecked_model(it, checked))
+}
+
+/// What the directories of a command have besides the models that it checks.
+#[derive(Debug, Default)]
+pub(crate) struct Skipped {
+    files: BTreeMap<PathBuf, FileKind>,
+    subdirectories: BTreeSet<PathBuf>,
+}
+
+impl Skipped {
+    /// Returns the models of a directory, and takes note of the rest.
+    pub(super) fn models_in(
+        &mut self,
+        directory: &Path,
+        is_recursive: bool,
+    ) -> Result<Vec<PathBuf>, SpecError> {
+        let listing = Listing::of(directory, is_recursive)?;
+        let kinds = listing.files.into_iter().map(|it| (FileKind::of(&it), it));
+        let (models, files): (BTreeMap<_, _>, _) = kinds
+            .map(|(kind, path)| (path, kind))
+            .partition(|(_, kind)| *kind == FileKind::Model);
+        let subdirectories = listing.subdirectories.into_iter().collect();
+        if models.is_empty() {
+            let error = SpecError::new("the directory has no models")
+                .in_file(directory.display().to_string())
+                .note("a model is a `.toml` file with a lock and its clients");
+            let skipped = Skipped {
+                files,
+                subdirectories,
+            };
+            return Err(skipped.notes(&[]).into_iter().fold(error, SpecError::note));
+        }
+        self.files.extend(files);
+        self.subdirectories.extend(subdirectories);
+        Ok(models.into_keys().collect())
+    }
+
+    /// One sentence for each reason to skip, without a full stop. `checked` are the paths of the models.
+    pub(crate) fn notes(&self, checked: &[&str]) -> Vec<String> {
+        let checked = checked.iter().filter_map(|it| fs::canonicalize(it).ok());
+        let checked = checked.collect();
+        let shown = |path: &PathBuf| printable(&path.display().to_string());
+        let (mut counts, mut unrelated) = (BTreeMap::<_, usize>::new(), Vec::new());
+        for (path, kind) in &self.files {
+            match kind {
+                FileKind::Other(noun) => *counts.entry(noun).or_default() += 1,
+                FileKind::Model | FileKind::Unrelated => unrelated.push(shown(path)),
+            }
+        }
+        let counts = Vec::from_iter(counts.iter().map(|(noun, count)| counted(count, noun)));
+        let (plain, special): (Vec<_>, Vec<_>) = (self.subdirectories.iter())
+            .filter(|it| has_unchecked_model(it, &checked))
+            .partition(|it| is_entered(it));
+        let names = |paths: Vec<&PathBuf>| Vec::from_iter(paths.into_iter().map(shown));
+        let notes = [
+            ("", counts, ", which other commands read"),
+            ("the TOML of other tools: ", unrelated, ""),
+            (
+                "the models in ",
+                names(plain),
+                "; `check --recursive` includes subdirectories",
+            ),
+            (
+                "the models in ",
+                names(special),
+                "; name a hidden or linked directory to include it",
+            ),
+        ];
+        let filled = notes.into_iter().filter(|(_, items, _)| !items.is_empty());
+        let joined = |items: Vec<String>| match items.split_last() {
+            Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
+            _ => items.concat(),
+        };
+        filled
+            .map(|(before, items, after)| format!("skipped {before}{}{after}", joined(items)))
+            .collect()
+    }
+}
