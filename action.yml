@@ -6,7 +6,7 @@ inputs:
     description: Model files and directories, separated by spaces or lines
     required: true
   args:
-    description: Further options of `fencepost check`, such as `--timeout 10m`
+    description: Further options of `fencepost check`, such as `--recursive --deny-warnings`
     default: ""
 
 outputs:

@@ -90,7 +90,7 @@ add_words() {
     done <"$work/words"
 }
 
-# Prints the job summary for the exit code $1 and the report in the file $2.
+# Prints the job summary for the exit code $1 and the Markdown in the file $2.
 summary() {
     case $1 in
     0) echo "## Fencepost: passed" ;;
@@ -99,11 +99,11 @@ summary() {
     *) echo "## Fencepost: error" ;;
     esac
     echo
-    # No text can end an indented code block, as it could a fenced one.
     LC_ALL=C awk -v left="$max_report_bytes" '
-        { left -= length($0) + 5 }
-        left < 0 { print "\nThe report is cut here. The log has all of it."; exit }
-        { print "    " $0 }' "$2"
+        { left -= length($0) + 1 }
+        left < 0 { print fence "\nThe report is cut here. The log has all of it."; exit }
+        /^```/ { fence = fence ? "" : "```\n" }
+        { print }' "$2"
 }
 
 check() {
@@ -111,19 +111,23 @@ check() {
     # Without a model, the command would check its built-in example and pass.
     [[ ${FENCEPOST_MODELS:-} = *[![:space:]]* ]] || fail "The input 'models' is empty; name a model file or directory."
     work=$(mktemp -d "$RUNNER_TEMP/fencepost-check.XXXXXX")
-    report=$work/report.txt
-    arguments=(--format human --format github --format human --out "$report")
+    report=$work/report.md
+    arguments=(--format human --format github --format markdown --out "$report")
     add_words args "${FENCEPOST_ARGS:-}"
     arguments+=(--)
     add_words models "$FENCEPOST_MODELS"
 
     "$root/bin/fencepost" check "${arguments[@]}" 2>"$work/errors.txt" || status=$?
     cat "$work/errors.txt" >&2
-    if [ ! -s "$report" ]; then
-        report=$work/errors.txt
+    if [ -s "$report" ]; then
+        # The report has the errors too, but not the notes on what was skipped.
+        { sed -n 's/^note: /    &/p' "$work/errors.txt" && echo && cat "$report"; } >"$work/summary.md"
+    else
+        # No text can end an indented code block, as it could a fenced one.
+        sed 's/^/    /' "$work/errors.txt" >"$work/summary.md"
         echo "::error title=Fencepost::The check ended without a report. The log and the job summary have the reason."
     fi
-    summary "$status" "$report" >>"$GITHUB_STEP_SUMMARY"
+    summary "$status" "$work/summary.md" >>"$GITHUB_STEP_SUMMARY"
     echo "exit-code=$status" >>"$GITHUB_OUTPUT"
     exit "$status"
 }
