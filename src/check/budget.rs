@@ -69,6 +69,11 @@ impl Budget {
         self.reserve = self.time_left() / 2 / self.waiting.max(1);
     }
 
+    /// Whether searches that have not begun share a limit with any other search.
+    pub(super) fn is_reserved(&self) -> bool {
+        self.waiting > 0 && (self.limits.time.is_some() || self.limits.states.is_some())
+    }
+
     /// Checks each plan. `search` answers one query.
     ///
     /// # Errors
@@ -247,6 +252,15 @@ impl Slot {
             return None;
         };
         matches!(search.found.limit(), Some(Limit::Time(_))).then_some(*allowance)
+    }
+}
+
+/// The limits, under which a search also stops beyond this many states of its own.
+pub(crate) fn limited(limits: &Limits, states: usize) -> Limits {
+    let most = limits.spent.states.saturating_add(states);
+    Limits {
+        states: Some(limits.states.map_or(most, |it| it.min(most))),
+        ..limits.clone()
     }
 }
 

@@ -5,12 +5,15 @@
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
 //! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
+//! 5. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
 
 mod annotations;
 mod any_clients;
 mod budget;
 mod clients;
 mod decided;
+pub(crate) mod faults;
+mod fix;
 mod place;
 mod plan;
 mod plan_error;
@@ -26,7 +29,9 @@ mod warnings;
 
 pub(crate) use annotations::is_progress;
 pub use budget::Budget;
+pub(crate) use budget::limited;
 pub(crate) use clients::{AbstractionFailure, ClientScope};
+pub(crate) use fix::{Assessment, Candidate, CheckedFix, WantedFixes, advise};
 pub(crate) use place::place;
 pub use plan::CheckPlan;
 pub(crate) use plan::Criterion;

@@ -51,7 +51,7 @@ pub struct CheckPlan {
     pub(crate) denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
-    /// The file, if reports are to look for a fix among its variants.
+    /// The file, if its variants may supply candidates for a fix.
     pub(crate) file: Option<Arc<ModelFile>>,
     /// How the built-in properties are decided.
     pub(super) method: Method,

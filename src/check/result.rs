@@ -10,6 +10,7 @@ use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
 use super::clients::ClientScope;
+use super::fix::Advice;
 use super::plan::CheckPlan;
 use super::runtime_error::RuntimeError;
 use super::search::{Query, Search};
@@ -30,6 +31,8 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub(crate) any_clients: Option<AnyClients>,
+    /// Empty unless a fix was searched for.
+    pub(crate) advice: Advice,
 }
 
 /// The searches beyond the configured number of clients.
@@ -80,6 +83,7 @@ impl CheckResult {
             searches,
             error: None,
             any_clients: None,
+            advice: Advice::default(),
         }
     }
 
@@ -95,6 +99,7 @@ impl CheckResult {
             properties: IndexMap::new(),
             error: Some(error),
             any_clients: None,
+            advice: Advice::default(),
         }
     }
 

@@ -136,6 +136,8 @@ impl Check {
         for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
             let start = checks.len();
             checks.extend(session.check(model)?);
+            let wanted = outputs.wanted_fixes(model.len() == plans.len());
+            session.advise(&mut checks[start..], wanted);
             if revision.is_some_and(Revision::is_outdated) {
                 return Ok(Conclusion::Unknown.exit_code());
             }

@@ -9,7 +9,7 @@ use super::errors::spec_errors;
 use super::output::{emit, emit_stderr, painted, wants_color};
 use super::{CliError, write};
 use crate::LoadError;
-use crate::check::{CheckResult, Conclusion, rendered};
+use crate::check::{CheckResult, Conclusion, WantedFixes, rendered};
 use crate::report::ReportOptions;
 use crate::report::formats::files::place;
 use crate::report::formats::test_suite::{self, Suite};
@@ -163,6 +163,15 @@ impl Outputs {
 
     pub(super) fn streams_text(&self) -> bool {
         self.on_stdout(Format::Human)
+    }
+
+    /// The fixes that these reports print. Only the text has a summary, with fixes if it is about one model.
+    pub(super) fn wanted_fixes(&self, is_one_model: bool) -> WantedFixes {
+        let has = |format| self.0.iter().any(|it| it.format == format);
+        WantedFixes {
+            of_configuration: has(Format::Human) || has(Format::Junit) || has(Format::Github),
+            of_variants: has(Format::Human) && is_one_model,
+        }
     }
 
     fn on_stdout(&self, format: Format) -> bool {

@@ -11,7 +11,10 @@ use super::errors::{cluster_error, search_error};
 use super::output::emit_stderr;
 use super::progress::Progress;
 use super::{CliError, CliResult};
-use crate::check::{Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError};
+use crate::check::{
+    Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError, WantedFixes, advise,
+    limited,
+};
 
 pub(super) struct Session {
     backend: Backend,
@@ -119,11 +122,25 @@ impl Session {
         states: usize,
     ) -> Result<CheckResult, CliError> {
         self.budget.run_one(plan, |query, limits| {
-            let mut limits = limits.clone();
-            let most = limits.spent.states.saturating_add(states);
-            limits.states = Some(limits.states.map_or(most, |it| it.min(most)));
-            self.backend.answer(query, &limits)
+            self.backend.answer(query, &limited(limits, states))
         })
+    }
+
+    /// Searches for the fixes of one model's checks. One thread of this process does that, so that a limit on states
+    /// always stops it at the same point.
+    pub(super) fn advise(&mut self, checks: &mut [CheckResult], wanted: WantedFixes) {
+        if self.is_worker() {
+            return;
+        }
+        let engine = match self.backend {
+            Backend::Fast(engine) | Backend::Cluster(engine, _) => Fast {
+                threads: 1,
+                ..engine
+            },
+            Backend::Interpreted(_) => Fast::default(),
+        };
+        let mut search = |query: &Query, limits: &Limits| answer(&engine, query, limits).ok();
+        advise(checks, wanted, &mut self.budget, &mut search);
     }
 
     /// Whether another process of the cluster has the results.

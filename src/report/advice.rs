@@ -1,4 +1,4 @@
-//! Advice for violations that do not fail a check: why the fencing rule allows them, and how to prevent them.
+//! Advice for violations that do not fail a check: why the fencing rule allows them, and what to try.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -27,13 +27,13 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
     match (property, fencing) {
         (Property::LostUpdate, Fencing::On | Fencing::Strict) => Some(
             "A rule that checks only writes does not promise more: the older holder's write passes as \
-             long as the newer one has not written. To prevent it, let reads carry the token too \
-             (--fencing reads), or let the holder raise the bar before it reads (a `seal` step).",
+             long as the newer one has not written. Try letting reads carry the token too \
+             (--fencing reads), or letting the holder raise the bar before it reads (a `seal` step).",
         ),
         (Property::StaleOverwrite, Fencing::Cas) => Some(
             "Comparing versions does not promise an order of grants. An older holder that read after \
              the newer one's write loses nothing on this one object, but a critical section over \
-             several objects would be broken. To prevent it, compare tokens (--fencing reads), or check \
+             several objects would be broken. Try comparing tokens (--fencing reads), or checking \
              the lock in the same store (--fencing owner).",
         ),
         (Property::FalseRejection, Fencing::Cas) => Some(
@@ -43,8 +43,8 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
         (Property::BeliefOverlap, _) => Some(OVERLAPPING_BELIEFS),
         (Property::UnlockedWrite, _) => Some(
             "This is a note, not a failure: the other properties show whether it does harm. \
-             Only a resource that checks the lock in the same step as the write rules it out (--fencing \
-             owner).",
+             To be rid of it, try a resource that checks the lock in the same step as the write \
+             (--fencing owner).",
         ),
         _ => None,
     }

@@ -25,7 +25,7 @@ pub(crate) struct Block {
     pub label: &'static str,
     pub result: String,
     pub cause: Vec<String>,
-    /// Only a checked remedy, a defect's repair, or what the model's author gives as the fix.
+    /// Only a checked remedy, or a defect's usual repair.
     pub fix: Vec<String>,
     pub warnings: Vec<String>,
     /// What the result covers, the most important first.

@@ -5,8 +5,7 @@ use indexmap::IndexMap;
 
 use super::block::Block;
 use super::command::Invocation;
-use super::fix::FixingVariant;
-use super::{assumptions, explanation, finding, harm, semantic_rules, verdict, warning};
+use super::{assumptions, explanation, finding, fix, harm, semantic_rules, verdict, warning};
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
 
 pub(super) fn of_configuration(
@@ -43,16 +42,10 @@ pub(super) fn of_configuration(
         assumed.extend(semantic_rules::annotated(&check.plan.model));
     }
     block.scope.push(assumed.join("; ") + hint);
+    fix::add_to(&mut block, check, None, invocation);
     let shown = finding::first_drawn(check);
     if let Some(row) = shown {
-        let alike = check
-            .rows()
-            .filter(|it| it.status == row.status && matches!(it.verdict, Verdict::Violated(_)));
-        let violated = Vec::from_iter(alike.map(|it| it.id));
         block.cause.extend(explanation::cause(row));
-        block
-            .fix
-            .extend(FixingVariant::of(check, &violated).map(|it| it.sentence()));
         block.next.extend(
             row.id
                 .built_in()
@@ -101,12 +94,8 @@ pub(super) fn of_property(
         return block;
     }
     block.cause.extend(explanation::cause(row));
-    if row.status == Status::Violated {
-        block
-            .fix
-            .extend(FixingVariant::of(check, &[row.id]).map(|it| it.sentence()));
-    }
     block.next.push(invocation.recheck(&row.plan, row.id));
+    fix::add_to(&mut block, check, Some(row.id), invocation);
     block
 }
 

@@ -61,7 +61,23 @@ impl Invocation {
         self.command(subcommand, plan, if is_default { &[] } else { properties })
     }
 
-    fn command(&self, subcommand: &str, plan: &CheckPlan, properties: &[PropertyId]) -> String {
+    /// The command that varies one key of the plan. Unlike the others, it needs the name of the default model.
+    pub(super) fn margin(&self, plan: &CheckPlan, key: &str, properties: &[PropertyId]) -> String {
+        let [model, key] = [&plan.argument, key].map(for_a_shell);
+        let options = options(plan.variant.as_deref(), &plan.overrides);
+        let properties = Vec::from_iter(properties.iter().map(|it| it.name())).join(",");
+        format!(
+            "{} margin {model} {key} {options}--property {properties}",
+            self.program
+        )
+    }
+
+    pub(super) fn command(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
         let model = arguments(&plan.argument, plan.variant.as_deref(), &plan.overrides);
         let properties: String = properties
             .iter()
@@ -86,18 +102,21 @@ pub(super) fn option(set: &Override) -> String {
 
 /// Each argument is followed by a space.
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
-    let nothing_else = variant.is_none() && overrides.is_empty();
+    let options = options(variant, overrides);
+    // Omit the default model unless it would be the only argument.
+    match model == fencepost_language::document::DEFAULT_MODEL && !options.is_empty() {
+        true => options,
+        false => format!("{} {options}", for_a_shell(model)),
+    }
+}
+
+/// Likewise, without the model.
+fn options(variant: Option<&str>, overrides: &[Override]) -> String {
     let variant = variant
         .into_iter()
         .flat_map(|name| ["--variant".to_string(), name.to_string()]);
-    let set = overrides.iter().flat_map(override_arguments);
-    // Omit the default model unless it would be the only argument.
-    let model = Some(model.to_string())
-        .filter(|argument| argument != fencepost_language::document::DEFAULT_MODEL || nothing_else);
-    model
-        .into_iter()
-        .chain(variant)
-        .chain(set)
+    variant
+        .chain(overrides.iter().flat_map(override_arguments))
         .map(|argument| format!("{} ", for_a_shell(&argument)))
         .collect()
 }

@@ -1,139 +1,160 @@
-//! Finds the variant that a model's author gives as the fix for a violation, under the same faults.
+//! Words the advice of a check: its checked fix, or else the commands that may lead to one.
 
-use fencepost_loader::{Change, Model, Override, Settings, Variant, VariantKind, is_configurable};
+use fencepost_language::document::wording::for_a_shell;
+use fencepost_loader::{Change, Fencing};
 use fencepost_semantics::property::PropertyId;
 
-use super::{command, faults};
-use crate::check::{CheckResult, Verdicts};
+use super::block::Block;
+use super::command::{self, Invocation};
+use super::property_table::brief_violation;
+use crate::check::{Assessment, Candidate, CheckResult, CheckedFix};
 
-/// A variant that differs in more is another scenario.
-const MAX_CHANGES: usize = 2;
-
-pub(super) struct FixingVariant<'a> {
-    variant: &'a Variant,
-    changes: Vec<Change>,
-    /// The properties that are violated with the changes, and that hold without them or concern the data.
-    price: Vec<&'static str>,
-}
-
-impl<'a> FixingVariant<'a> {
-    /// The nearest variant that expects all these properties to hold. A violation that the author does not expect has none.
-    pub(super) fn of(check: &'a CheckResult, violated: &[PropertyId]) -> Option<FixingVariant<'a>> {
-        let plan = &check.plan;
-        let file = plan.file.as_ref().filter(|_| !violated.is_empty())?;
-        let own = file
-            .settings(plan.variant.as_deref(), &plan.overrides)
-            .ok()?;
-        let found = Verdicts::found(check);
-        let variants = file
-            .variants
-            .iter()
-            .filter_map(|it| Some((it, file.settings(Some(&it.name), &[]).ok()?)));
-        let variants = Vec::from_iter(variants);
-        let same = variants
-            .iter()
-            .find(|(_, it)| own.changes_to(it).is_empty());
-        let stated = same.map(|(variant, settings)| Verdicts::expected(variant, settings));
-        let is_stated_to_hold = |id| stated.as_ref().is_some_and(|it| it.holds(id) == Some(true));
-        if violated.iter().any(|id| is_stated_to_hold(*id)) {
-            return None;
-        }
-        // With `--property`, only the expectations tell what else holds now.
-        let holds_now = |id| found.holds(id).unwrap_or_else(|| is_stated_to_hold(id));
-        let candidate = |&(variant, ref settings): &(&'a Variant, Settings)| {
-            let (expected, changes) = (
-                Verdicts::expected(variant, settings),
-                own.changes_to(settings),
-            );
-            let is_fix = variant.kind != Some(VariantKind::Historical)
-                && violated.iter().all(|id| expected.holds(*id) == Some(true))
-                && !expected.violated().any(|id| is_harm(id) && holds_now(id))
-                && (1..=MAX_CHANGES).contains(&changes.len())
-                && changes.iter().all(|it| is_repair(it, &own))
-                && is_as_general(&file.model(Some(&variant.name), &[]).ok()?, &plan.model);
-            let price = expected
-                .violated()
-                .filter(|id| holds_now(*id) || is_harm(*id));
-            let price = price.map(PropertyId::name).collect();
-            let rank = (
-                is_hypothetical(variant),
-                changes.len(),
-                expected.violated().count(),
-            );
-            is_fix.then_some((
-                FixingVariant {
-                    variant,
-                    changes,
-                    price,
-                },
-                rank,
-            ))
+/// Adds the advice about all violations of the check, or about one.
+pub(super) fn add_to(
+    block: &mut Block,
+    check: &CheckResult,
+    only: Option<PropertyId>,
+    invocation: &Invocation,
+) {
+    let advice = &check.advice;
+    let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
+    if !is_about(&advice.violated) {
+        return;
+    }
+    if let Some(fix) = advice.fix.as_ref().filter(|it| is_about(&it.effect.proved)) {
+        let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
+        block.fix.push(format!("{action}: {checked}"));
+    }
+    if let Some(candidate) = &advice.unchecked {
+        block.scope.push(format!(
+            "Not checked within the limits: whether `{}` helps.",
+            options(candidate)
+        ));
+        let named = match check.plan.asked_by_name {
+            true => &check.plan.properties[..],
+            false => &[],
         };
-        let candidates = variants.iter().filter_map(candidate);
-        let (best, _) = candidates.min_by_key(|(it, rank)| (it.price.len(), *rank))?;
-        Some(best)
+        let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
+        let named = Vec::from_iter(named.iter().copied().filter(applies));
+        let command = invocation.command("check", &candidate.plan, &named);
+        block.next.push(command);
     }
-
-    pub(super) fn sentence(&self) -> String {
-        format!(
-            "The variant {} expects a proof under the same faults: {}",
-            self.variant.name,
-            self.options()
-        )
+    if let Some(key) = &advice.margin_key {
+        let plan = &check.properties[&advice.violated[0]].plan;
+        let command = invocation.margin(plan, key, &advice.violated);
+        block.next.push(command);
     }
+}
 
-    /// "--set drift=1 (which violates work-done)".
-    pub(super) fn options(&self) -> String {
-        let option = |change: &Change| {
-            let value = change
-                .value
-                .as_ref()
-                .filter(|it| !it.contains(char::is_whitespace))?;
-            Some(command::option(&Override::new(
-                &change.key,
-                value.trim_matches('"'),
-            )))
-        };
-        let options: Option<Vec<_>> = self.changes.iter().map(option).collect();
-        let mut text = options.map_or_else(
-            || format!("--variant {}", self.variant.name),
-            |it| it.join(" "),
-        );
-        if !self.price.is_empty() {
-            text += &format!(" (which violates {})", self.price.join(", "));
+/// The fix of a variant, for a list of several.
+pub(super) fn in_brief(check: &CheckResult) -> Option<String> {
+    Some(checked(check.advice.fix.as_ref()?, None))
+}
+
+/// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".
+fn action(candidate: &Candidate) -> String {
+    if candidate.options.is_empty() {
+        let keys = candidate.changes.iter().map(|it| it.key.clone());
+        return format!("Take {} from another variant", and(keys));
+    }
+    let phrase = |Change { key, value }: &Change| {
+        let value = value.as_deref().unwrap_or_default().trim_matches('"');
+        // A parameter of the model's own means whatever its code says.
+        let rule = Fencing::named(value).filter(|_| key.ends_with(".fencing"));
+        match (rule, value) {
+            (Some(rule), _) => rule_in_words(rule).to_owned(),
+            (_, "true") => format!("turn on {key}"),
+            (_, "false") => format!("turn off {key}"),
+            _ if value.starts_with('[') => format!("change {key}"),
+            _ => format!("set {key} to {value}"),
         }
-        if is_hypothetical(self.variant) {
-            text += " (in no release)";
-        }
-        text
-    }
-}
-
-fn is_harm(id: PropertyId) -> bool {
-    id.built_in().is_some_and(|it| Model::HARM.contains(&it))
-}
-
-fn is_hypothetical(variant: &Variant) -> bool {
-    variant.kind == Some(VariantKind::Hypothetical)
-}
-
-/// Whether it changes the system, and not its faults, its workload or the question.
-fn is_repair(change: &Change, own: &Settings) -> bool {
-    let key = change.key.as_str();
-    let is_of_system = match key.split('.').next() {
-        Some("time" | "property" | "fair-polling") => false,
-        Some("client") => [".program", ".code"].iter().any(|it| key.ends_with(it)),
-        _ => !change.is_of_faults(),
     };
-    let mut fault_words = own
-        .faults()
-        .flat_map(|(_, value)| value.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)));
-    is_of_system && !fault_words.any(|it| it == key) && is_configurable(own, key)
+    let phrases = Vec::from_iter(candidate.changes.iter().map(phrase));
+    fencepost_trace::capital(&phrases.join(", and "))
 }
 
-/// Whether `other` has the clients and the faults of `own`, and no further bound.
-fn is_as_general(other: &Model, own: &Model) -> bool {
-    other.program.clients.len() == own.program.clients.len()
-        && faults::allowed(&other.program) == faults::allowed(&own.program)
-        && other.bounds().iter().all(|it| own.bounds().contains(it))
+fn rule_in_words(rule: Fencing) -> &'static str {
+    match rule {
+        Fencing::Off => "accept every write",
+        Fencing::On => "check tokens on writes",
+        Fencing::Reads => "check tokens on reads and writes",
+        Fencing::Strict => "accept each token for one write only",
+        Fencing::Cas => "compare versions on writes",
+        Fencing::Owner => "check the lock in the same step as the write",
+        Fencing::Ask => "ask the lock service before each write",
+    }
+}
+
+fn options(candidate: &Candidate) -> String {
+    match (&candidate.options[..], &candidate.plan.variant) {
+        ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
+        (options, _) => Vec::from_iter(options.iter().map(command::option)).join(" "),
+    }
+}
+
+/// "`--fencing reads` (checked). It proves lost-update. Nothing gets worse." With `explained`, the check that it fixes,
+/// it also explains violations and bounds.
+///
+/// The price comes first, because a long field is cut at its end.
+fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
+    let (candidate, effect) = (&fix.candidate, &fix.effect);
+    let release = match candidate.is_hypothetical {
+        true => ", but in no release",
+        false => "",
+    };
+    let mut text = format!("`{}` (checked{release}).", options(candidate));
+    if !effect.worse.is_empty() {
+        text += &format!(" The price: {}.", price(fix, explained.is_some()));
+    }
+    text += &format!(" It proves {}", names(&effect.proved));
+    match explained {
+        _ if effect.bounds.is_empty() => {}
+        Some(check) if effect.bounds == check.bounds() => text += " within the same bounds",
+        Some(_) => text += &format!(" within bounds ({})", effect.bounds.join("; ")),
+        None => text += " within bounds",
+    }
+    text += match effect.worse.is_empty() {
+        true => ", and nothing gets worse.",
+        false => ".",
+    };
+    if explained.is_some() && !effect.remaining.is_empty() {
+        text += &format!(" Not fixed: {}.", names(&effect.remaining));
+    }
+    text
+}
+
+/// "it violates stuck-lock and work-done; token-order no longer applies".
+fn price(fix: &CheckedFix, explains: bool) -> String {
+    let program = &fix.candidate.plan.model.program;
+    let (mut violated, mut losses) = (Vec::new(), Vec::new());
+    for &(id, assessment) in &fix.effect.worse {
+        match assessment {
+            Assessment::Violated if id.is_goal(program) => {
+                losses.push(format!("{id} becomes unreachable"));
+            }
+            Assessment::Violated if explains => {
+                violated.push(format!("{id} ({})", brief_violation(id, program)));
+            }
+            Assessment::Violated => violated.push(id.to_string()),
+            Assessment::Vacuous => losses.push(format!("the proof of {id} becomes vacuous")),
+            Assessment::Inapplicable => losses.push(format!("{id} no longer applies")),
+            _ => losses.push(format!("{id} becomes unknown")),
+        }
+    }
+    if !violated.is_empty() {
+        losses.insert(0, format!("it violates {}", and(violated.into_iter())));
+    }
+    losses.join("; ")
+}
+
+fn names(properties: &[PropertyId]) -> String {
+    and(properties.iter().map(ToString::to_string))
+}
+
+/// "a, b and c".
+fn and(items: impl Iterator<Item = String>) -> String {
+    match &Vec::from_iter(items)[..] {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        all => all.concat(),
+    }
 }

@@ -189,6 +189,14 @@ fn brief_meaning(row: &PropertyResult) -> String {
     }
 }
 
+/// What a violation means, in few words.
+pub(super) fn brief_violation(id: PropertyId, program: &Program) -> String {
+    match id.built_in() {
+        Some(property) => brief_sentences(property, program).1.to_owned(),
+        None => id.violation(program),
+    }
+}
+
 /// The promise and the violation. With a single exclusive lock, they fit beside the longest verdict.
 fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
     let mut locks = (0..).take(program.locks.len());

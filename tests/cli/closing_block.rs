@@ -23,42 +23,17 @@ fn a_failure_ends_with_its_cause_and_a_fix_that_works() {
             .count(),
         1
     );
-    assert!(field(&text, "Fix").unwrap().ends_with(": --fencing reads"));
+    assert!(
+        field(&text, "Fix")
+            .unwrap()
+            .contains("`--fencing reads` (checked)")
+    );
     assert!(!text.contains("Legend"));
     shows(
         &run("check --fencing reads"),
         0,
         &["Ruled out: lost updates, stale writes."],
     );
-}
-
-#[test]
-fn a_variant_with_other_faults_is_no_fix() {
-    let model = template::text("t");
-    let fix = |model: &str, options| {
-        field(
-            &check(
-                model,
-                &format!("--variant unfenced --property lost-update {options}"),
-            ),
-            "Fix",
-        )
-    };
-    assert!(fix(&model, "").unwrap().ends_with("--set fenced=true"));
-    assert_eq!(fix(&model, "--set adversary.worker.crash=1"), None);
-    assert_eq!(fix(&model, "--clients 3"), None);
-}
-
-#[test]
-fn a_parameter_that_is_no_setting_is_no_fix() {
-    let model = template::text("t").replacen(
-        "fenced = true",
-        "fenced = { value = true, configurable = false }",
-        1,
-    );
-    let text = check(&model, "--set fenced=false --property lost-update");
-    assert_eq!(field(&text, "FAILED").unwrap(), "lost-update");
-    assert_eq!(field(&text, "Fix"), None);
 }
 
 #[test]
@@ -159,31 +134,6 @@ fn margin_sweep_and_run_write_json_to_a_file() {
     assert_eq!(
         run("sweep pause=1..2 --format json --csv -").status.code(),
         Some(2)
-    );
-}
-
-#[test]
-fn a_violation_that_the_author_does_not_expect_has_no_fix() {
-    let model = template::text("t").replace("refuse unless owner is nobody", "");
-    for options in [
-        "--variant fenced",
-        "--variant unfenced --property grant-overlap",
-    ] {
-        let text = check(&model, options);
-        assert!(field(&text, "FAILED").unwrap().contains("grant-overlap"));
-        assert_eq!(field(&text, "Fix"), None);
-    }
-}
-
-#[test]
-fn a_fix_for_one_property_names_the_others_that_it_violates() {
-    let text = stdout(&run(
-        "check no-expiry --variant lease --property stale-overwrite",
-    ));
-    assert!(
-        field(&text, "Fix")
-            .unwrap()
-            .contains("which violates stuck-lock")
     );
 }
 

@@ -21,6 +21,7 @@ mod empty_checks;
 mod encodings;
 mod explain;
 mod explore;
+mod fix;
 mod format_5;
 mod format_6;
 mod hints;

@@ -167,7 +167,7 @@ fn expectations_are_enforced() {
         0,
         &[
             "two X X r X X one + + U X X",
-            "assertions, exclusive: size = 1, but then full",
+            "two: `--set size=1` (checked). The price: full becomes unreachable",
             "All 10 verdicts in 2 variants",
         ],
     );

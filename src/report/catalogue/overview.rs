@@ -7,8 +7,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexMap;
 
 use super::cell::item;
-use crate::check::Verdicts;
-use crate::report::remedies::{in_words, price};
+use crate::check::{Fix, Verdicts, harm_first};
 
 /// The properties in the summary, the most harmful first.
 const PROPERTIES: [Property; 4] = [
@@ -125,4 +124,35 @@ fn verdict(
             price(&fixes)
         ),
     })
+}
+
+/// `, but then work-done is violated`
+fn price(fixes: &[Fix]) -> String {
+    match fixes.first().map(|fix| &fix.price[..]) {
+        None | Some([]) => String::new(),
+        Some([only]) => format!(", but then {} is violated", only.name()),
+        Some(several) => {
+            let mut several = several.to_vec();
+            several.sort_by_key(|id| harm_first(*id));
+            let names = Vec::from_iter(several.iter().map(|it| it.name()));
+            format!(", but then {} are violated", names.join(", "))
+        }
+    }
+}
+
+/// Groups values by key: `fence = "reads" or "owner", or drift = 1`.
+fn in_words(fixes: &[Fix]) -> String {
+    let changes = fixes.iter().map(|fix| &fix.change);
+    let keys = changes.clone().map(|change| change.key.as_str());
+    let keys: BTreeSet<&str> = keys.collect();
+    let of_key = |key: &str| {
+        let values = changes.clone().filter(|change| change.key == key);
+        let values: Option<Vec<_>> = values.map(|change| change.value.as_deref()).collect();
+        match values {
+            Some(values) => format!("{key} = {}", values.join(" or ")),
+            None => format!("no {key}"),
+        }
+    };
+    let fixes: Vec<_> = keys.into_iter().map(of_key).collect();
+    fixes.join(", or ")
 }

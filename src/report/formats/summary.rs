@@ -6,9 +6,8 @@ use indexmap::IndexMap;
 
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status, harm_first};
 use crate::report::block::Block;
-use crate::report::fix::FixingVariant;
 use crate::report::options::ReportOptions;
-use crate::report::{harm, remedies, variant_table, warning};
+use crate::report::{fix, harm, variant_table, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -42,11 +41,7 @@ pub(crate) fn summary_in_detail(
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
     block.cause = checks.iter().filter_map(problem).collect();
     block.warnings = warning::in_brief(checks);
-    let mut text = String::new();
-    if conclusion == Conclusion::Holds && is_one_model {
-        block.fix = fixes(&variants);
-        text.extend(verbose.then(|| remedies::section(&variants)));
-    }
+    block.fix = fixes(&variants);
     if !verbose && !variants.is_empty() {
         block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
     }
@@ -57,14 +52,11 @@ pub(crate) fn summary_in_detail(
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
-    if !text.is_empty()
-        || checks
-            .last()
-            .is_some_and(|it| !it.plan.checks_expectations())
-    {
-        text.push('\n');
-    }
-    text + &block.text(options.color, verbose)
+    let gap = match checks.last() {
+        Some(last) if !last.plan.checks_expectations() => "\n",
+        _ => "",
+    };
+    gap.to_owned() + &block.text(options.color, verbose)
 }
 
 fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
@@ -184,10 +176,9 @@ fn lacks_expect(check: &CheckResult) -> bool {
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {
     let mut by_fix = IndexMap::<String, Vec<String>>::new();
     for variant in variants {
-        let harms = Vec::from_iter(harm::found(variant).map(|(id, _)| id));
-        if let Some(fix) = FixingVariant::of(variant, &harms) {
+        if let Some(fix) = fix::in_brief(variant) {
             by_fix
-                .entry(fix.options())
+                .entry(fix)
                 .or_default()
                 .push(variant_table::name(variant));
         }

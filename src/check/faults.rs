@@ -6,12 +6,12 @@ use fencepost_language::program::{LossKind, Machine, Program};
 /// A part of the system, and whether a given fault can affect it.
 type Target = (String, bool);
 
-pub(super) fn off(program: &Program) -> Vec<String> {
+pub(crate) fn off(program: &Program) -> Vec<String> {
     describe(program, false)
 }
 
 /// "faults: pauses, restarts (redis)".
-pub(super) fn allowed(program: &Program) -> String {
+pub(crate) fn allowed(program: &Program) -> String {
     match describe(program, true).join(", ").as_str() {
         "" => "no faults".to_owned(),
         faults => format!("faults: {faults}"),

@@ -1,0 +1,254 @@
+//! `Fix` is checked in the user's own configuration.
+
+use fencepost_loader::template;
+use fencepost_test_support::manual;
+
+use crate::process::{check_text, field, run, run_in, shows, stdout, with_file, words};
+
+const FENCED: &str = "Turn on fenced: `--set fenced=true` (checked). It proves stale-overwrite and lost-update, \
+                      and nothing gets worse.";
+
+/// A job of 100 s. Its only variant has a lease that is long enough for a shorter job.
+const LONG_JOB: &str = r#"
+format = 6
+name = "job"
+[parameter]
+ttl = "90s"
+work = { value = "100s", configurable = false }
+[time]
+step = "10ms"
+[service.lock]
+code = '''
+state
+  owner: grant
+
+operation acquire
+  refuse unless owner is nobody
+  owner = caller for ttl
+
+operation release
+  if owner is caller
+    owner = nobody
+'''
+[client.worker]
+copies = 2
+code = '''
+loop
+  wait any
+  take: want
+        retry lock.acquire
+        hold
+  job:  wait work
+  free: drop
+        lock.release
+'''
+[[variant]]
+name = "short"
+set = { ttl = "30s", work = "10s" }
+expect = { belief-overlap = "proved" }
+"#;
+
+fn check(model: &str, options: &str) -> String {
+    stdout(&check_text(model, &words(options)))
+}
+
+fn fix(model: &str, options: &str) -> Option<String> {
+    let text = check(model, options);
+    assert!(field(&text, "FAILED").is_some(), "{text}");
+    field(&text, "Fix")
+}
+
+fn fix_of(command: &str) -> Option<String> {
+    let text = stdout(&run(command));
+    assert!(field(&text, "FAILED").is_some(), "{text}");
+    field(&text, "Fix")
+}
+
+/// The template without fencing and with a further parameter. Its only variant sets these keys.
+fn unfenced(parameter: &str, set: &str) -> String {
+    let model = template::text("t");
+    let (model, _) = model.split_once("[[variant]]").unwrap();
+    let model = model.replacen("fenced = true", &format!("{parameter}\nfenced = false"), 1);
+    format!("{model}[[variant]]\nname = \"other\"\n{set}\n")
+}
+
+#[test]
+fn a_fix_keeps_the_clients_faults_and_settings_of_the_user() {
+    let with = |options| {
+        fix(
+            &template::text("t"),
+            &format!("--variant unfenced {options}"),
+        )
+    };
+    assert_eq!(with("--clients 3 --set ttl=3").unwrap(), FENCED);
+    assert_eq!(
+        with("--set adversary.worker.crash=1").unwrap(),
+        FENCED.replace(", and", " within the same bounds, and")
+    );
+}
+
+#[test]
+fn a_stale_expectation_is_no_fix() {
+    let model = template::text("t").replacen("    bar = token\n", "", 1);
+    let text = check(&model, "--variant unfenced");
+    assert!(field(&text, "FAILED").unwrap().contains("lost-update"));
+    assert!(!text.contains("fenced=true"), "{text}");
+}
+
+#[test]
+fn a_variant_with_fewer_faults_is_no_fix() {
+    let model = unfenced("", r#"set = { ttl = 6, "adversary.pauses" = "none" }"#);
+    assert_eq!(fix(&model, "--set ttl=5"), None);
+}
+
+#[test]
+fn a_parameter_that_is_no_setting_is_no_fix() {
+    let fixed = "fenced = { value = true, configurable = false }";
+    let model = template::text("t").replacen("fenced = true", fixed, 1);
+    assert_eq!(fix(&model, "--set fenced=false"), None);
+}
+
+#[test]
+fn settings_that_a_fix_does_not_need_are_dropped() {
+    let model = unfenced("", "set = { fenced = true, ttl = 7 }");
+    assert_eq!(fix(&model, "--set ttl=4").unwrap(), FENCED);
+    for command in [
+        "check server-counts --variant servers-1",
+        "check --set lock.servers=51",
+    ] {
+        let fix = fix_of(command).unwrap();
+        assert!(fix.contains(": `--fencing reads` (checked)"), "{fix}");
+    }
+}
+
+#[test]
+fn a_fix_keeps_each_setting_that_it_needs() {
+    let model = unfenced("reads = false", "set = { fenced = true, reads = true }");
+    let model = model.replacen("if fenced", "if fenced and reads", 1);
+    let fix = fix(&model, "--set ttl=4").unwrap();
+    let both = "`--set fenced=true --set reads=true` (checked)";
+    assert!(fix.contains(both), "{fix}");
+}
+
+#[test]
+fn a_store_that_is_never_written_is_no_fix() {
+    for (condition, evidence) in [
+        ("writes or token < token", "vacuous:"),
+        ("writes", "not asked: foreign-release, stale-overwrite"),
+    ] {
+        let model = unfenced("writes = true", "set = { writes = false }");
+        let guarded = format!("if {condition}\n             store.write(token)");
+        let model = model.replacen("store.write(token)", &guarded, 1);
+        let idle = check(&model, "--variant other");
+        assert!(idle.contains(evidence), "{idle}");
+        assert_eq!(fix(&model, "--set ttl=4"), None);
+    }
+}
+
+#[test]
+fn the_price_is_complete_and_the_manual_quotes_it() {
+    let page = manual::page("docs/reference/checking.md");
+    let (_, quoted) = page.split_once("```text\nFix").unwrap();
+    let (quoted, _) = quoted.split_once("```").unwrap();
+    assert!(quoted.contains("false-rejection") && quoted.contains("work-done"));
+    let text = stdout(&run("check kafka-leader --variant acks-of-the-leader"));
+    assert!(text.contains(quoted), "{text}");
+}
+
+#[test]
+fn the_price_includes_properties_that_were_not_asked() {
+    let fix = fix_of("check no-expiry --variant lease --property stale-overwrite").unwrap();
+    for name in ["it violates stuck-lock", "work-done", "leaked-lock"] {
+        assert!(fix.contains(name), "{fix}");
+    }
+}
+
+#[test]
+fn a_fix_never_trades_safety_for_progress() {
+    for options in ["", "--property stuck-lock"] {
+        let command = format!("check handed-out-past-its-validity --variant compared {options}");
+        assert_eq!(fix_of(&command), None);
+    }
+}
+
+#[test]
+fn a_partial_fix_names_what_remains() {
+    let fix = fix_of("check kafka-leader --variant unclean-election").unwrap();
+    assert!(fix.contains("`--set unclean=false` (checked)"), "{fix}");
+    assert!(
+        fix.ends_with("Not fixed: false-rejection and work-done."),
+        "{fix}"
+    );
+}
+
+#[test]
+fn a_change_of_code_is_offered_as_its_variant() {
+    let model = template::text("t");
+    let (_, store) = model.split_once("[service.store]\ncode").unwrap();
+    let (store, _) = store.split_once("[client.worker]").unwrap();
+    let store = store.replace("if fenced", "if not fenced");
+    let model = unfenced("", &format!("[variant.set]\n\"store.code\"{store}"));
+    let fix = fix(&model, "--set ttl=5").unwrap();
+    assert!(fix.contains("`--variant other` (checked)"), "{fix}");
+}
+
+#[test]
+fn a_candidate_beyond_the_limits_is_only_a_command_to_try() {
+    // The check takes 3,179 states, and the candidate 2,289.
+    let [one, four] = [1, 4].map(|threads| {
+        let command = format!("check --fencing off --max-states 4000 --threads {threads}");
+        let text = shows(&run(&command), 1, &["Not checked within the limits"]);
+        text.rsplit("\n\n").next().unwrap().to_owned()
+    });
+    assert_eq!(one, four);
+    assert_eq!(field(&one, "Fix"), None);
+    assert!(one.contains("Next    fencepost check --fencing reads\n"));
+}
+
+#[test]
+fn a_fix_takes_no_states_from_a_later_model() {
+    let output = run("check study-guide server-counts --fencing off --max-states 7000");
+    let text = shows(&output, 1, &["0 of 2 configurations passed"]);
+    assert!(!text.contains("CUT OFF"), "{text}");
+}
+
+#[test]
+fn a_timed_failure_without_a_fix_points_to_a_margin_that_runs() {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("job.toml"), LONG_JOB).unwrap();
+    let text = stdout(&run_in(&directory, "check job.toml --clients 2"));
+    assert_eq!(field(&text, "FAILED").unwrap(), "belief-overlap");
+    assert!(!text.contains("ttl=30s"), "{text}");
+    let margin = "margin job.toml ttl --clients 2 --property belief-overlap";
+    assert!(text.contains(&format!("fencepost {margin}\n")), "{text}");
+    shows(&run_in(&directory, margin), 0, &["MARGIN"]);
+}
+
+#[test]
+fn a_lease_that_covers_the_job_is_a_fix() {
+    let model = LONG_JOB.replace("30s", "2m");
+    let text = check(&model, "--clients 2");
+    let fix = field(&text, "Fix").unwrap();
+    assert!(fix.starts_with("Set ttl to 2m: `--set ttl=2m` (checked)"));
+    assert!(!text.contains("fencepost margin"), "{text}");
+}
+
+#[test]
+fn ci_reports_have_only_the_checked_fix() {
+    let model = template::text("t");
+    let stale = model.replacen("    bar = token\n", "", 1);
+    for format in ["junit", "github"] {
+        let command = format!("check m.toml --variant unfenced --format {format}");
+        let report = |model| with_file("m.toml", model, &words(&command));
+        shows(&report(&model), 1, &["`--set fenced=true` (checked)"]);
+        let text = shows(&report(&stale), 1, &["lost-update"]);
+        assert!(!text.contains("fenced=true"), "{text}");
+    }
+}
+
+#[test]
+fn the_summary_of_all_variants_has_checked_fixes() {
+    let text = check(&template::text("t"), "");
+    let fix = field(&text, "Fix").unwrap();
+    assert!(fix.starts_with("unfenced: `--set fenced=true` (checked)"));
+}
