@@ -117,8 +117,13 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
         true => ", and nothing gets worse.",
         false => ".",
     };
-    if explained.is_some() && !effect.remaining.is_empty() {
-        text += &format!(" Not fixed: {}.", names(&effect.remaining));
+    for (label, properties) in [
+        ("Not fixed", &effect.remaining),
+        ("No longer checked", &effect.lapsed),
+    ] {
+        if explained.is_some() && !properties.is_empty() {
+            text += &format!(" {label}: {}.", names(properties));
+        }
     }
     text
 }

@@ -134,7 +134,7 @@ fn a_fix_keeps_each_setting_that_it_needs() {
 fn a_store_that_is_never_written_is_no_fix() {
     for (condition, evidence) in [
         ("writes or token < token", "vacuous:"),
-        ("writes", "not asked: foreign-release, stale-overwrite"),
+        ("writes", "not asked: 8 built-in properties"),
     ] {
         let model = unfenced("writes = true", "set = { writes = false }");
         let guarded = format!("if {condition}\n             store.write(token)");
@@ -177,6 +177,19 @@ fn a_partial_fix_names_what_remains() {
     assert!(fix.contains("`--set unclean=false` (checked)"), "{fix}");
     assert!(
         fix.ends_with("Not fixed: false-rejection and work-done."),
+        "{fix}"
+    );
+}
+
+#[test]
+fn a_fix_that_keeps_the_value_in_question_comes_first() {
+    let fix = fix_of("check docs/examples/agenda.toml --set longest=6").unwrap();
+    assert!(
+        fix.contains("--set fence=true") && !fix.contains("longest"),
+        "{fix}"
+    );
+    assert!(
+        fix.ends_with("No longer checked: foreign-release."),
         "{fix}"
     );
 }

@@ -19,6 +19,9 @@ const MAX_CHANGES: usize = 3;
 /// Even a small search has to build its model, so only the nearest variants are tried.
 const MAX_SOURCES: usize = 6;
 
+/// The keys that only describe a model.
+const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds"];
+
 /// What `--fencing` sets.
 const FENCING: &str = "resource.fencing";
 
@@ -41,6 +44,8 @@ pub(super) struct Source<'a> {
     variant: &'a Variant,
     /// Its differences in the system, without those in faults and workload.
     changes: Vec<Change>,
+    /// Its differences from the file without a variant.
+    stated: Vec<Change>,
 }
 
 /// A configuration with a violation.
@@ -62,7 +67,8 @@ impl<'a> Configuration<'a> {
         let own = own.ok()?;
         let variants = file.variants.iter().filter_map(|variant| {
             let settings = file.settings(Some(&variant.name), &[]).ok()?;
-            let changes = own.changes_to(&settings);
+            let mut changes = own.changes_to(&settings);
+            changes.retain(|it| !DESCRIPTIONS.contains(&it.key.as_str()));
             Some((variant, settings, changes))
         });
         Some(Configuration {
@@ -75,9 +81,14 @@ impl<'a> Configuration<'a> {
         })
     }
 
-    /// The nearest first. Expectations only choose and order them. A check of all variants takes those that it has
-    /// searched under the same faults.
+    /// The nearest first, and among these the ones that do more than undo the user's options. Expectations only choose and
+    /// order them. A check of all variants takes those that it has searched under the same faults.
     pub(super) fn sources(&self) -> Vec<Source<'a>> {
+        let without_options = |variant| self.file.settings(variant, &[]).unwrap_or_default();
+        let base = without_options(None);
+        let undoing = self
+            .settings
+            .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
         for (variant, settings, all) in &self.variants {
             let is_repair = |it: &&Change| is_of_system(&it.key, &self.settings);
@@ -96,13 +107,23 @@ impl<'a> Configuration<'a> {
                 continue;
             }
             let rank = (
+                all.iter().filter(|it| it.is_of_faults()).count(),
                 distance,
+                changes.iter().all(|it| undoing.contains(it)),
                 expected.violated().filter(is_new).count(),
                 is_hypothetical(variant),
                 expected.violated().count(),
                 changes.len(),
             );
-            sources.push((rank, Source { variant, changes }));
+            let stated = base.changes_to(settings);
+            sources.push((
+                rank,
+                Source {
+                    variant,
+                    changes,
+                    stated,
+                },
+            ));
         }
         sources.sort_by_key(|(rank, _)| *rank);
         let mut seen = BTreeSet::new();
@@ -125,7 +146,7 @@ impl<'a> Configuration<'a> {
         doubting.count()
     }
 
-    /// The fewest changes that set the source apart from the variants with the violation, then all its changes.
+    /// The fewest stated changes that set the source apart from the variants with the violation, then all its changes.
     pub(super) fn candidates(&self, source: &Source) -> Vec<Candidate> {
         let mut changes = source.changes.clone();
         changes.sort_by_cached_key(|it| self.doubts(std::slice::from_ref(it)));
@@ -137,9 +158,14 @@ impl<'a> Configuration<'a> {
                 changes.retain(|it| self.changed(std::slice::from_ref(it)).is_some());
                 self.changed(&changes)
             });
-        let mut parts = (1..changes.len()).map(|count| &changes[..count]);
-        let part = parts.find(|it| self.doubts(it) == 0);
-        let part = part.and_then(|it| self.changed(it));
+        let all = changes.len();
+        // The others only restore a value of the file.
+        changes.retain(|it| source.stated.contains(it));
+        let count = (1..changes.len()).find(|it| self.doubts(&changes[..*it]) == 0);
+        changes.truncate(count.unwrap_or(all));
+        let part = (changes.len() < all)
+            .then(|| self.changed(&changes))
+            .flatten();
         part.into_iter().chain(whole).collect()
     }
 

@@ -141,6 +141,8 @@ pub(crate) struct Effect {
     pub worse: Vec<(PropertyId, Assessment)>,
     /// The violations that remain, except notes.
     pub remaining: Vec<PropertyId>,
+    /// The violated properties that become vacuous or no longer apply.
+    pub lapsed: Vec<PropertyId>,
 }
 
 impl Effect {
@@ -225,7 +227,14 @@ impl<'a> Goal<'a> {
             before.get(*id) == Assessment::Violated
                 && (!fixed.is_note(*id) || self.violated.contains(id))
         };
+        let has_lapsed = |id: &PropertyId| {
+            matches!(
+                after.get(*id),
+                Assessment::Vacuous | Assessment::Inapplicable
+            )
+        };
         Effect {
+            lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),
             bounds,
             proved,
             worse: assessments

@@ -7,7 +7,7 @@ use super::effect::Assessments;
 use crate::check::{Answer, Budget, CheckPlan, CheckResult, Query, limited};
 
 /// A zone takes about as long as this many states.
-const STATES_PER_ZONE: usize = 10;
+const STATES_PER_ZONE: usize = 20;
 
 /// Answers a query; `None` after an internal error.
 pub(crate) type Searcher<'a> = dyn FnMut(&Query, &Limits) -> Option<Answer> + 'a;
