@@ -169,7 +169,14 @@ impl Outputs {
     pub(super) fn wanted_fixes(&self, is_one_model: bool) -> WantedFixes {
         let has = |format| self.0.iter().any(|it| it.format == format);
         WantedFixes {
-            of_configuration: has(Format::Human) || has(Format::Junit) || has(Format::Github),
+            of_configuration: [
+                Format::Human,
+                Format::Junit,
+                Format::Github,
+                Format::Markdown,
+            ]
+            .into_iter()
+            .any(has),
             of_variants: has(Format::Human) && is_one_model,
         }
     }

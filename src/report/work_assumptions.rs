@@ -4,6 +4,7 @@ use fencepost_language::analysis::work::workers;
 use fencepost_language::program::work::{Change, Unclear};
 use fencepost_language::program::{CodeId, Instruction, LockId, Program};
 use fencepost_loader::Model;
+use fencepost_loader::threads::Declaration;
 use indexmap::IndexSet;
 
 /// One phrase for each assumption that applies.
@@ -57,11 +58,11 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
     let program = &model.program;
     let all = program.annotations().work.unclear.iter();
     all.map(|(&(code, pc, lock), why)| {
-        let code = &program.codes[usize::from(code)];
-        if *why == Unclear::Unstated {
+        if let (Unclear::Unstated, Some(thread)) = (why, Declaration::of(model, code)) {
             let lock = &program.locks[usize::from(lock)].name;
-            return format!("the thread `{}` does no work under `{lock}`", code.name);
+            return format!("the thread `{}` does no work under `{lock}`", thread.name);
         }
+        let code = &program.codes[usize::from(code)];
         let source = &model.sources[usize::from(code.source)];
         let (line, _) = source.line_and_column(&code.spans[usize::from(pc)]);
         format!("the `under` at line {line} begins no work")

@@ -2,17 +2,17 @@
 
 use crate::process::{check_text, shows, stderr};
 
-fn model(path: &str) -> String {
+pub(super) fn model(path: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/{path}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-fn in_format(number: u8, model: &str) -> String {
+pub(super) fn in_format(number: u8, model: &str) -> String {
     let line = model.lines().find(|it| it.starts_with("format")).unwrap();
     model.replace(line, &format!("format = {number}"))
 }
 
 #[track_caller]
-fn assert_check(model: &str, code: i32, phrases: &[&str]) {
+pub(super) fn assert_check(model: &str, code: i32, phrases: &[&str]) {
     shows(&check_text(model, &[]), code, phrases);
 }
 

@@ -54,6 +54,7 @@ mod toml_files;
 mod trace_files;
 #[cfg(unix)]
 mod tutorials;
+mod unclear_work;
 mod user_properties;
 mod warnings;
 mod watch;

@@ -89,8 +89,11 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Wa
     });
     let mut warnings = Vec::from_iter(mark);
     for (&site @ (code, _, lock), why) in &program.annotations().work.unclear {
-        let (thread, lock) = (name(code), &program.locks[usize::from(lock)].name);
         let declaration = Declaration::in_sources(program, sources, code);
+        let thread = declaration
+            .as_ref()
+            .map_or_else(|| name(code), |it| quoted(&it.name));
+        let lock = &program.locks[usize::from(lock)].name;
         let message = match why {
             Unclear::Background => format!(
                 "this `under` begins no work, because the thread {thread} is `background`; if it works under the lock, \

@@ -64,7 +64,8 @@ impl Program {
         let repeats = |at: usize| {
             changes[at] == Some(Change::Asks) && reach_from(lines, vec![at], &ends_outer)[drop]
         };
-        !after.clone().any(repeats) && after.any(|at| ends_outer(at) || self.can_be_work(&lines[at]))
+        !after.clone().any(repeats)
+            && after.any(|at| ends_outer(at) || self.can_be_work(&lines[at]))
     }
 
     /// Whether an `under` only names the grant that is then dropped, released or renewed.

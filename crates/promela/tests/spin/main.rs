@@ -170,6 +170,8 @@ fn work_and_callbacks_are_tracked_alike() {
         ("job-counted-with-timer", vec![]),
         ("work-of-a-contenders-job", vec![]),
         ("work-job-outlasts-timer", vec![]),
+        ("work-in-a-handler", vec![]),
+        ("work-after-an-inner-section", vec![]),
         ("work-leader-without-drop", vec![]),
         ("work-leader-without-drop-fixed", vec![]),
         (

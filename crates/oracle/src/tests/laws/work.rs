@@ -34,6 +34,33 @@ fn the_oracle_and_the_compiler_agree_on_random_work() {
 }
 
 #[test]
+fn the_oracle_and_the_compiler_agree_on_handlers_inner_sections_and_endless_work() {
+    let names = [
+        "work-in-a-handler",
+        "work-started-by-a-handler",
+        "work-after-an-inner-section",
+        "work-by-under-around-an-inner-section",
+        "work-without-end",
+        "work-in-single-steps-without-end",
+    ];
+    for name in names {
+        let path = format!(
+            "{}/../../tests/soundness/{name}.toml",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        let program = model(&std::fs::read_to_string(path).unwrap())
+            .unwrap()
+            .program;
+        assert_eq!(
+            lockstep(&program, all(), whole(), scale(100, 3_000)).err(),
+            None,
+            "{name}"
+        );
+        assert!(compare(&program, effort()).unwrap().is_some(), "{name}");
+    }
+}
+
+#[test]
 fn belief_overlap_is_proved_exactly_if_the_invariant_holds() {
     let proved = each_seed(seeds(10, 100), |seed| {
         let text = random_work::text(seed, true);

@@ -1,0 +1,167 @@
+//! An annotation counts, or the report says that it does not.
+
+use super::format_6::{assert_check, in_format, model};
+use crate::process::{check_text, shows};
+
+fn warning_at(text: &str, line: &str, message: &str) -> String {
+    let number = text.lines().position(|it| it.contains(line)).unwrap() + 1;
+    format!("warning: model.toml:{number}: {message}")
+}
+
+#[test]
+fn a_reader_beside_a_writer_fails() {
+    let text = model("cli/models/reader-beside-writer");
+    assert_check(&text, 1, &["FAILED belief-overlap"]);
+    assert_check(
+        &text.replace("rlock from 1", "rlock from 2"),
+        0,
+        &["belief-overlap proved"],
+    );
+}
+
+#[test]
+fn a_handler_at_work_fails_and_only_warns_in_an_older_file() {
+    let text = model("soundness/work-in-a-handler");
+    assert_check(
+        &text,
+        1,
+        &["A's handler does its work", "remove its `under`"],
+    );
+    assert_check(
+        &in_format(5, &text),
+        0,
+        &["belief-overlap unknown", "warning: "],
+    );
+}
+
+#[test]
+fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
+    let text = model("soundness/work-without-end");
+    assert_check(
+        &text,
+        1,
+        &[
+            "FAILED belief-without-end",
+            "thread `job` is still at work",
+            "Stop `job`",
+        ],
+    );
+    let phrases = [
+        "belief-without-end unknown",
+        "can be at work for ever without the lock",
+    ];
+    assert_check(&in_format(5, &text), 0, &phrases);
+    let fixed = model("soundness/work-without-end-fixed");
+    assert_check(&in_format(5, &fixed), 0, &["belief-without-end proved"]);
+}
+
+#[test]
+fn an_under_without_effect_warns_and_prevents_a_proof() {
+    for (name, reason) in [
+        (
+            "background-with-under",
+            "the thread `keeper` is `background`",
+        ),
+        ("remote-job", "no client on its node has a `hold`"),
+    ] {
+        let text = model(&format!("cli/models/{name}"));
+        let warning = warning_at(
+            &text,
+            "work: under",
+            &format!("this `under` begins no work, because {reason}"),
+        );
+        assert_check(
+            &text,
+            0,
+            &[
+                &warning,
+                "belief-overlap unknown",
+                "belief-without-end unknown",
+            ],
+        );
+        shows(
+            &check_text(&text, &["--deny-warnings"]),
+            1,
+            &["fails on 1 warning"],
+        );
+    }
+}
+
+#[test]
+fn a_background_thread_may_name_the_grant_that_it_releases() {
+    let text = model("cli/models/background-with-under")
+        .replace("wait 1..9\n  done: drop", "lock.release");
+    let text = text.replace(
+        "start keeper\n        wait 2\n  free: drop\n        lock.release",
+        "wait 2\n  free: drop\n        start keeper",
+    );
+    shows(
+        &check_text(&text, &["--deny-warnings"]),
+        0,
+        &["belief-overlap proved"],
+    );
+}
+
+#[test]
+fn the_annotation_that_a_warning_suggests_for_a_second_lock_decides_the_check() {
+    let text = model("cli/models/two-locks");
+    let message = "the thread `pool` does not say whether it works under `lock.lead`";
+    assert_check(
+        &text,
+        0,
+        &[
+            &warning_at(&text, "thread pool", message),
+            "belief-overlap unknown",
+        ],
+    );
+    let stated = text
+        .replace(
+            "claim: want lock.row",
+            "claim: under lock.lead\n         want lock.row",
+        )
+        .replace(
+            "done:  due = no",
+            "done:  due = no\n         drop lock.lead",
+        );
+    assert_check(&stated, 1, &["belief-overlap violated"]);
+    let fixed = stated.replace("wait 3", "wait until not due");
+    shows(
+        &check_text(&fixed, &["--deny-warnings"]),
+        0,
+        &["belief-overlap proved"],
+    );
+}
+
+#[test]
+fn the_scope_says_where_work_is_assumed_to_end() {
+    let contender = model("soundness/work-not-inherited-by-a-contender");
+    assert_check(
+        &contender,
+        0,
+        &["the thread `keeper` does no work between `want` and `hold`, or after `drop`"],
+    );
+    let timed = model("soundness/work-job-outlasts-timer-fixed");
+    assert_check(&timed, 0, &["work ends with the timer of its `hold while`"]);
+    let semaphore = model("soundness/work-plain-job-fixed");
+    let service = &semaphore[semaphore.find("state").unwrap()..semaphore.find("[client").unwrap()];
+    let permits = "state\n  holders: shared grant at most 2\noperation acquire\n  refuse if length of holders is 2\n  \
+                   push caller to holders\noperation release\n  remove caller from holders\n'''\n";
+    assert_check(
+        &semaphore.replace(service, permits),
+        0,
+        &["the threads of a client use one permit together"],
+    );
+}
+
+#[test]
+fn a_thread_that_only_takes_the_lock_is_told_about_background() {
+    let text = model("soundness/work-leader-without-drop");
+    assert_check(
+        &text,
+        1,
+        &[
+            "If it only takes the lock and tells other code",
+            "`thread main, background`",
+        ],
+    );
+}
