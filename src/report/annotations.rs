@@ -186,6 +186,9 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
         program.annotations().work.workers.first()?;
         return threads::advice(model, &witness(program, trace, property)?);
     }
+    if property == Property::GrantOverlap.into() {
+        return super::promises::advice(model, trace, &witness(program, trace, property)?);
+    }
     if !property.is_liveness()
         && property != Property::LostUpdate.into()
         && property != Property::FalseRejection.into()

@@ -21,6 +21,7 @@ pub mod formats;
 mod harm;
 pub mod html;
 mod options;
+mod promises;
 mod property_table;
 pub(crate) mod real_code;
 mod released;

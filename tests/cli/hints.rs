@@ -153,3 +153,36 @@ fn only_a_lock_that_expires_needs_a_ttl() {
         }
     }
 }
+
+const DRIFT: &str = include_str!("../../docs/examples/drift.toml");
+
+/// The example without its variants, and with another grant.
+fn with_drift(grant: &str) -> String {
+    let (model, _) = DRIFT.split_once("[[variant]]").unwrap();
+    model.replace("owner = caller for ttl promised ttl - drift", grant)
+}
+
+#[test]
+fn a_lease_on_a_fast_clock_is_to_promise_less() {
+    let model = with_drift("owner = caller for ttl");
+    assert_hint(&model, 1, "`owner = caller for ttl` (model.toml:16)");
+    let report = words(&shows(&check_text(&model, &[]), 1, &[])).join(" ");
+    assert!(
+        report.contains("add `promised ttl - allowance`"),
+        "{report}"
+    );
+    assert_passes(&with_drift("owner = caller for ttl promised ttl - 2"));
+}
+
+#[test]
+fn other_overlaps_get_no_hint_about_promises() {
+    for model in [
+        with_drift("owner = caller for ttl promised ttl - 1"),
+        with_drift("owner = caller for ttl").replace("refuse unless owner is nobody", ""),
+        include_str!("models/shortened-lease.toml").to_owned(),
+    ] {
+        let output = check_text(&model, &["--property", "grant-overlap"]);
+        let report = words(&shows(&output, 1, &["OVERLAP"])).join(" ");
+        assert!(!report.contains("add `promised"), "{report}");
+    }
+}
