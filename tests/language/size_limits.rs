@@ -1,7 +1,8 @@
 //! Oversized programs get one error that names a documented limit, and large ones keep their meaning.
 
+use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_test_support::manual;
 
 use crate::common;
@@ -95,6 +96,9 @@ fn long_code_is_rejected() {
         &model("", &format!("{branches}\n    refuse"), ""),
         "instructions",
     );
+    let returns = format!("  if b\n    return d{}\n", ", d".repeat(249)).repeat(300);
+    let operation = format!("state\n  d: data\noperation o\n{returns}  refuse");
+    exceeds(&model(&operation, "", ""), "track protected values");
     let unrolled = format!(
         "repeat 64\n    repeat 64\n      refuse if no{}",
         " or no".repeat(200)
@@ -119,7 +123,7 @@ fn oversized_declarations_are_rejected() {
         ),
         (
             variable(&format!("data{}", " per 0..9999".repeat(9))),
-            "values in one",
+            "protected values",
         ),
         (variable(&format!("id{}", " per 0..0".repeat(300))), "`per`"),
         (
@@ -163,6 +167,128 @@ fn oversized_declarations_are_rejected() {
     exceeds(&model("", "", &numbered(255, "effect e#\n")), "effects");
     let per_client = "wait until t[1][1]\nstate\n  t: yes/no per 1..200 per 1..200";
     exceeds(&model("", "", per_client), "state of the model");
+}
+
+/// Services of this many servers in all, each with a clock that runs a timer.
+fn servers_with_clocks(count: usize) -> String {
+    let service = |first: usize| {
+        format!(
+            "[service.s{first}]\nservers = {}\ncode = '''\nstate\n  t: timer\n\
+             operation o\n  refuse if t is running\n  start t for 2\n'''\n[clock.s{first}]\nrate = ['2']\n",
+            (count - first).min(64)
+        )
+    };
+    let services: String = (0..count).step_by(64).map(service).collect();
+    model("", "", "") + &services
+}
+
+/// A lock with this many counters, and further declarations.
+fn counters(count: usize, declarations: &str) -> String {
+    model(
+        &(numbered(count, "state\n  c#: counter\n") + declarations),
+        &numbered(count, "refuse if c# < c#\n  "),
+        "",
+    )
+}
+
+fn on_servers(servers: usize, text: &str) -> String {
+    let table = format!("[service.lock]\nservers = {servers}\nquorum = 1");
+    text.replace("[service.lock]", &table)
+        .replace("lock.acquire", "lock.acquire to all")
+}
+
+#[test]
+fn what_has_an_id_loads_up_to_its_limit_and_is_rejected_beyond() {
+    type Generator = fn(usize) -> String;
+    fn state(variables: &str) -> String {
+        model(&format!("state\n{variables}"), "", "")
+    }
+    // The model has one lock and two clients of its own.
+    let cases: [(Generator, usize, &str); 13] = [
+        (
+            |n| state(&numbered(n, "  d#: data\n")),
+            254,
+            "protected values",
+        ),
+        (
+            |n| state(&format!("  d: data per 1..{n}\n  e: data")),
+            253,
+            "protected values",
+        ),
+        (
+            |n| on_servers(64, &state(&numbered(n, "  d#: data\n"))),
+            3,
+            "protected values",
+        ),
+        (|n| state(&numbered(n, "  g#: grant\n")), 253, "locks"),
+        (
+            |n| state(&format!("  g: grant per 1..{n} per client")),
+            126,
+            "locks",
+        ),
+        (
+            |n| {
+                let table = format!("state\n  g: grant per 1..{n}");
+                on_servers(64, &model(&table, "g[1] = caller for 2", ""))
+            },
+            233,
+            "a lock, a server and a client",
+        ),
+        (
+            |n| model("", "", &numbered(n, "thread t#\n  lock.acquire\n")),
+            31,
+            "threads",
+        ),
+        (
+            |n| model("", "", "") + &numbered(n, "[node.n#]\ncode = 'state'\n"),
+            62,
+            "nodes",
+        ),
+        (|n| counters(n, ""), 256, "counters"),
+        (
+            |n| counters(n, "state\n  d: data\noperation v\n  return version of d"),
+            255,
+            "counters",
+        ),
+        (
+            |n| counters(n, "record r\n  c: counter\noperation o\n  return r(c: c0)"),
+            255,
+            "counters",
+        ),
+        (servers_with_clocks, 256, "clocks"),
+        (
+            |n| on_servers(n, &model("", "", "")) + "[network]\ndelay = [1, 3]\nunder-way = 12",
+            10,
+            "messages in flight",
+        ),
+    ];
+    for (generate, most, limit) in cases {
+        if let Err(errors) = ModelFile::parse("large.toml", &generate(most)) {
+            panic!("{most} {limit}: {}", errors[0]);
+        }
+        for excess in [1, 3, 20] {
+            exceeds(&generate(most + excess), limit);
+        }
+    }
+}
+
+#[test]
+fn too_many_clients_are_one_error() {
+    let copies = format!("copies = [{}]", numbered(300, "'C#', "));
+    let title = only_error(&model("", "", "").replace("copies = 2", &copies));
+    assert_eq!(title, "a model has at most 8 clients, not 300");
+}
+
+#[test]
+fn notices_that_overflow_the_state_are_an_error() {
+    let text = model(
+        "state\n  t: yes/no per 1..9000",
+        "notify caller of large t",
+        "next: await large",
+    );
+    let program = common::model(&text).program;
+    let error = Compiled::new(&program, PropertySet::EMPTY, Options::default()).err();
+    assert!(error.unwrap().contains("more than 65,535 values"));
 }
 
 #[test]

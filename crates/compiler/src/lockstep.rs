@@ -33,7 +33,7 @@ pub fn lockstep(
     let result = compare(&compiled, program, asked, max_states);
     if compiled.has_lagged() {
         let classes = compiled.bounded(program).classes;
-        let mut classes = (0..).zip(classes.iter().zip(&program.classes));
+        let mut classes = (0..=u8::MAX).zip(classes.iter().zip(&program.classes));
         let finer = classes.find(|(_, (after, before))| after != before);
         let finer = finer.and_then(|(class, _)| program.with_finer_counters(class));
         let finer = Arc::new(finer.ok_or("no class has lagged")?);

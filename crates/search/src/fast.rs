@@ -175,7 +175,7 @@ fn inexact_class(pass: &Pass, compiled: &Compiled) -> Option<ClassId> {
         return None;
     }
     let bounded = compiled.bounded(&pass.program);
-    let mut classes = (0..).zip(bounded.classes.iter().zip(&pass.program.classes));
+    let mut classes = (0..=u8::MAX).zip(bounded.classes.iter().zip(&pass.program.classes));
     classes.find_map(|(class, (after, before))| (after.ranks != before.ranks).then_some(class))
 }
 

@@ -16,7 +16,7 @@ pub(super) fn clock(program: &Program, number: u8) -> String {
 
 /// The name and reading of each modelled clock.
 pub(super) fn shown(program: &Program, now: &Frame) -> Vec<(String, String)> {
-    let clocks = (0..).zip(&now.clocks);
+    let clocks = (0..=u8::MAX).zip(&now.clocks);
     clocks
         .map(|(number, shown)| (clock(program, number), time::short(program, *shown)))
         .collect()

@@ -37,8 +37,21 @@ pub(super) struct Allocator<'a> {
 }
 
 impl Allocator<'_> {
+    /// Saturates in a layout that [`Allocator::check_size`] rejects.
     pub(super) fn next_slot(&self) -> u16 {
-        to_u16(self.layout.slots.len())
+        u16::try_from(self.layout.slots.len()).unwrap_or(u16::MAX)
+    }
+
+    /// The front end limits the variables, but cannot count all that is stored beside them.
+    pub(super) fn check_size(&self) -> Result<(), String> {
+        match self.layout.slots.get(usize::from(u16::MAX)) {
+            None => Ok(()),
+            Some(slot) => Err(format!(
+                "more than 65,535 values in the state, with notices, leases and monitors; `{}` is the first that does not fit. \
+                 Use smaller variables and notices, or fewer locks, servers or clients",
+                slot.name
+            )),
+        }
     }
 
     /// A slot for `0..=max`, initially 0.
@@ -175,6 +188,7 @@ impl Allocator<'_> {
             owner,
             local,
         );
+        self.check_size()?;
         let value = self.shapes.constant(&variable.initial, Some(&variable.ty));
         match storage
             .shape
@@ -199,7 +213,9 @@ impl Allocator<'_> {
 
     fn storage(&mut self, name: &str, ty: &Type, owner: Owner, local: bool) -> Storage {
         let (first, shape) = (self.next_slot(), self.shapes.of(ty, local));
-        self.flatten(name, ty, &shape, owner);
+        if self.layout.slots.len() <= usize::from(u16::MAX) {
+            self.flatten(name, ty, &shape, owner);
+        }
         Storage {
             name: name.into(),
             first,

@@ -54,6 +54,7 @@ impl Layout {
             allocator.clocks();
             allocator.user_property();
             allocator.monitors(monitors, safety);
+            allocator.check_size()?;
             Ok(Layout {
                 uninitialised,
                 ..allocator.layout

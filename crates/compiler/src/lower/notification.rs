@@ -196,7 +196,7 @@ impl<'a> Builder<'a> {
 
     /// The commands that deliver delayed notifications.
     pub(super) fn arrival_commands(&mut self, client: ClientId) {
-        for (notice, declared) in (0..).zip(&self.program.notices) {
+        for (notice, declared) in (0..=u8::MAX).zip(&self.program.notices) {
             let Some(entry) = self.mailbox(client, notice).filter(|it| it.is_delayed) else {
                 continue;
             };

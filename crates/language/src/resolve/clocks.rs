@@ -10,6 +10,7 @@ use crate::document::wording::{listed, quoted};
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
 use crate::resolve::declaration::{ClockDecl, ModelDecl, Offset};
+use crate::syntax::limits;
 
 /// The most that backward jumps can prolong a timer.
 pub(super) fn max_backward_jump(decl: &ModelDecl) -> Ticks {
@@ -77,8 +78,17 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         let offset = offset_of(decls, owner).filter(|_| owner.reads && readers.len() > 1);
         let jump = most_specific(decls, owner, |decl| decl.jump.as_ref());
         let jump = jump.filter(|(jump, _)| jump.times != Some(0) && jump.ahead + jump.back > 0);
-        if rates.is_none() && offset.is_none() && jump.is_none() {
+        let places = [
+            rates.map(|it| it.1),
+            offset.map(|it| it.1),
+            jump.map(|it| it.1),
+        ];
+        let Some(place) = places.into_iter().flatten().next() else {
             continue;
+        };
+        if clocks.all.len() == limits::CLOCKS.max {
+            report.exceed_in_declaration(limits::CLOCKS, place);
+            break;
         }
         // In ticks, a drifting clock that is only read still loads. The search answers unknown for it.
         if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs && !is_timed) {

@@ -6,7 +6,7 @@ use super::diagnostics::Diagnostics;
 use super::duration_table::DurationTable;
 use super::env::{
     ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape,
-    SourceScope, ThreadEnv, VariableEnv, innermost,
+    SourceScope, ThreadEnv, VariableEnv, innermost, members,
 };
 use super::names::{RESERVED, check_name};
 use super::number::to_id;
@@ -68,12 +68,9 @@ pub(super) fn declare<'p>(
     };
     for parameter in all_parameters(decl) {
         if let Some(words) = &parameter.one_of
-            && let Err(error) = limits::WORDS.check(words.len(), &(0..0))
+            && words.len() > limits::WORDS.max
         {
-            report
-                .in_declaration(parameter.place, error.title)
-                .note(error.notes.concat())
-                .help(error.help.concat());
+            report.exceed_in_declaration(limits::WORDS, parameter.place);
         }
         if RESERVED.contains(&parameter.name.as_str()) {
             let title = format!("{} cannot be a name", quoted(&parameter.name));
@@ -95,8 +92,13 @@ pub(super) fn declare<'p>(
         });
     }
     clients(&mut env, decl, report);
+    size::check_machines(&env, report);
     for service in 0..env.services.len() {
         protected(&mut env, service, report);
+    }
+    // From here on, the ids of services, threads, nodes, locks and protected values must fit their types.
+    if report.has_exceeded_limit() {
+        return env;
     }
     env.lengths = vec![(0, false); env.locks.len()];
     env.promises = vec![(0, false); env.locks.len()];
@@ -284,11 +286,15 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
     report.source = Some(source);
     for (kind, field) in decl.state_fields(source) {
         let shared = kind == StateKind::Shared;
-        let owner = Owner::Service(service);
+        let (owner, span) = (Owner::Service(service), &field.name.span);
         match field.ty.node {
             ast::TypeExpr::Grant | ast::TypeExpr::SharedGrant { .. } => {
                 let permits = sharing::permits(env, service, field, report);
                 let domains = domains(env, &owner, field, report);
+                let total = entries(env, &domains).saturating_add(env.locks.len());
+                if !report.within(limits::LOCKS, total, span) {
+                    return;
+                }
                 let names = names_of(env, service, &field.name.node, None, &domains);
                 for name in names {
                     let lock = Lock {
@@ -311,13 +317,17 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                 } else {
                     env.services[service].servers
                 };
+                let count = entries(env, &domains);
+                let total = count
+                    .saturating_mul(servers.into())
+                    .saturating_add(env.data.len());
+                if !report.within(limits::PROTECTED_VALUES, total, span) {
+                    return;
+                }
                 let first = to_id::<DataId>(env.data.len());
-                let mut count = 1;
                 for server in 0..servers {
                     let prefix = (servers > 1).then_some(server);
-                    let names = names_of(env, service, &field.name.node, prefix, &domains);
-                    count = to_id(names.len());
-                    for name in names {
+                    for name in names_of(env, service, &field.name.node, prefix, &domains) {
                         env.data.push(DataField {
                             name,
                             service: to_id(service),
@@ -327,7 +337,7 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                     }
                 }
                 let shape = Shape {
-                    count,
+                    count: to_id(count),
                     of_each_server: !shared,
                 };
                 env.shapes.insert(first, shape);
@@ -335,14 +345,12 @@ fn protected(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
             _ => {}
         }
     }
-    let limit = usize::from(u8::MAX) - 1;
-    if env.locks.len() > limit || env.data.len() > limit {
-        report.unlocated(format!(
-            "there are more than {limit} locks or protected values"
-        ));
-        env.locks.truncate(limit);
-        env.data.truncate(limit);
-    }
+}
+
+/// The number of entries of a table, saturating.
+fn entries(env: &Env<'_>, domains: &[Domain]) -> usize {
+    let sizes = domains.iter().map(|it| members(env, it).max(1));
+    sizes.fold(1, usize::saturating_mul)
 }
 
 fn quorum(env: &Env<'_>, service: usize, shared: bool) -> u8 {
@@ -384,17 +392,14 @@ fn names_of(
     for domain in domains {
         let indices: Vec<String> = match domain {
             Domain::Client => env.clients.iter().map(|one| one.name.clone()).collect(),
-            Domain::Number(low, high) => (*low..=*high).take(256).map(|n| n.to_string()).collect(),
+            Domain::Number(low, high) => (*low..=*high).map(|n| n.to_string()).collect(),
             Domain::YesNo => vec!["no".to_string(), "yes".to_string()],
-            Domain::Server(_) => (1..=super::env::members(env, domain))
-                .map(|n| n.to_string())
-                .collect(),
+            Domain::Server(_) => (1..=members(env, domain)).map(|n| n.to_string()).collect(),
             Domain::Choice(words) => (0..*words).map(|n| n.to_string()).collect(),
         };
         names = names
             .iter()
             .flat_map(|name| indices.iter().map(move |index| format!("{name}[{index}]")))
-            .take(256)
             .collect();
     }
     names

@@ -79,6 +79,14 @@ impl Diagnostics {
         });
     }
 
+    /// Reports a limit that a value in the TOML exceeds, by location key.
+    pub(super) fn exceed_in_declaration(&mut self, limit: Limit, place: u32) {
+        let error = limit.error(&(0..0));
+        self.in_declaration(place, error.title)
+            .note(error.notes.concat())
+            .help(error.help.concat());
+    }
+
     pub(super) fn has_exceeded_limit(&self) -> bool {
         self.exceeded.is_some()
     }

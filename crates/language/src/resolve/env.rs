@@ -423,20 +423,16 @@ pub(super) fn value_of(ty: &Type) -> Type {
 pub(super) struct Counters {
     parents: Vec<ClassId>,
     names: Vec<String>,
-    /// Whether the class ids have run out.
-    pub too_many: bool,
     pub changed: bool,
 }
 
 impl Counters {
-    pub(super) fn add(&mut self, name: impl Into<String>) -> ClassId {
-        let Ok(class) = ClassId::try_from(self.parents.len()) else {
-            self.too_many = true;
-            return 0;
-        };
+    /// `None` if the class ids have run out.
+    pub(super) fn add(&mut self, name: impl Into<String>) -> Option<ClassId> {
+        let class = ClassId::try_from(self.parents.len()).ok()?;
         self.parents.push(class);
         self.names.push(name.into());
-        class
+        Some(class)
     }
 
     pub(super) fn find(&self, class: ClassId) -> ClassId {

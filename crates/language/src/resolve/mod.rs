@@ -95,7 +95,7 @@ fn resolve_once(
     let mut env = declare::declare(decl, durations, &mut report);
     env.properties = properties;
     // Invalid declarations would cause spurious errors in code.
-    if too_many(&env, &mut report) || !report.is_empty() {
+    if !report.is_empty() {
         return Err(report.into_sorted());
     }
     infer(&mut env, &mut report);
@@ -126,16 +126,18 @@ fn resolve_once(
     }
     program.classes = classes;
     program.locks = locks(&env);
-    if program.needs_version_counters() {
-        program.count_versions();
+    size::check_promises(&env, &program, &mut report);
+    size::count_versions(&env, &mut program, &mut report);
+    if report.has_exceeded_limit() {
+        return Err(report.into_sorted());
     }
     program.queue_notices();
     live_variables::fill(&mut program);
     if durations.is_none() {
         program.delay_notifications();
     }
-    if let Err(why) = program.make_links() {
-        report.unlocated(why);
+    if let Err(service) = program.allocate_links() {
+        size::report_links(&program, service, &mut report);
     }
     program.add_contenders();
     program.add_workers();
@@ -160,32 +162,6 @@ fn lower_all(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         std::mem::take(&mut env.annotations).locate(&mut program.codes);
     property::add_all(env, report, &mut program);
     program
-}
-
-fn too_many(env: &Env<'_>, report: &mut Diagnostics) -> bool {
-    let threads: usize = env
-        .clients
-        .iter()
-        .map(|client| env.kinds[client.kind].threads.len())
-        .sum();
-    let counts = [
-        ("services", env.services.len()),
-        ("clients", env.clients.len()),
-        ("threads", threads),
-        ("kinds of clients", env.kinds.len()),
-        ("nodes", env.nodes.len()),
-    ];
-    let mut found = false;
-    for (what, count) in counts {
-        if count > 64 {
-            report.unlocated(format!("there are {count} {what}; the limit is 64"));
-            found = true;
-        }
-    }
-    if env.counters.too_many {
-        report.unlocated("there are more than 256 counters");
-    }
-    found
 }
 
 fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {

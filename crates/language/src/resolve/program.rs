@@ -226,8 +226,9 @@ impl ProgramBuilder<'_, '_, '_> {
             }
             lower.block(body);
         });
-        super::reads::read_what_is_returned(&mut self.codes[usize::from(code)]);
-        self.codes[usize::from(code)].remember_writes();
+        let lowered = &mut self.codes[usize::from(code)];
+        let mut tracked =
+            super::reads::read_what_is_returned(lowered).and_then(|()| lowered.remember_writes());
         let summary = summary::summary(&self.codes[usize::from(code)].lines, self.env);
         if self.env.services[service].operations[operation].reads != summary.reads {
             self.env.services[service].operations[operation].reads = summary.reads.clone();
@@ -239,9 +240,13 @@ impl ProgramBuilder<'_, '_, '_> {
             && let Some(place) = summary.reads
         {
             answers = vec![Type::Copy(place.first)];
-            super::reads::answer_with_snapshot(&mut self.codes[usize::from(code)], &place);
+            let lowered = &mut self.codes[usize::from(code)];
+            tracked = tracked.and_then(|()| super::reads::answer_with_snapshot(lowered, &place));
         } else if !answers.is_empty() {
             self.check_returns(code, name);
+        }
+        if let Err(span) = tracked {
+            self.report.exceed(limits::GENERATED_INSTRUCTIONS, &span);
         }
         Operation {
             name: name.node.clone(),

@@ -4,11 +4,12 @@ use crate::program::control_flow::reach_from;
 use crate::program::{
     Base, Code, DataPlace, Expr, Instruction, Literal, PathStep, Place, Type, Variable,
 };
+use crate::syntax::ast::Span;
 
 /// Returning a protected value, directly or through locals, reads it.
 ///
 /// The read stands in front of the `return`, under the condition that the current value is really returned.
-pub(super) fn read_what_is_returned(code: &mut Code) {
+pub(super) fn read_what_is_returned(code: &mut Code) -> Result<(), Span> {
     let lines = code.lines.clone();
     let mut values = Vec::new();
     for expr in lines.iter().flat_map(Instruction::expressions) {
@@ -33,7 +34,7 @@ pub(super) fn read_what_is_returned(code: &mut Code) {
             }
         }
         reads
-    });
+    })?;
     for (at, after_read) in (0..code.lines.len()).zip(2..) {
         if let [
             Instruction::Branch(_, otherwise @ 0),
@@ -45,6 +46,7 @@ pub(super) fn read_what_is_returned(code: &mut Code) {
             *otherwise = after_read;
         }
     }
+    Ok(())
 }
 
 const YES: Expr = Expr::Value(Literal::YesNo(true));
@@ -73,7 +75,7 @@ fn contains_current(expr: &Expr, data: &DataPlace) -> Option<Expr> {
                 Box::new(Expr::SnapshotOf(data.clone())),
             )),
             Type::Record(fields) => {
-                let fields = (0..).zip(fields).map(|(index, (_, ty))| {
+                let fields = (0..=u8::MAX).zip(fields).map(|(index, (_, ty))| {
                     let path = [&place.path[..], &[PathStep::Field(index)]].concat();
                     Expr::Load(Place {
                         base: place.base,
@@ -96,7 +98,7 @@ fn is_reached_unread(lines: &[Instruction], target: usize, data: &DataPlace) -> 
 }
 
 /// Makes every positive answer carry a snapshot of the value that the operation reads.
-pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) {
+pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) -> Result<(), Span> {
     let mut snapshot = Expr::SnapshotOf(data.clone());
     let mut after_read = code
         .lines
@@ -127,7 +129,7 @@ pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) {
         code.insert_before(|_, line| match line {
             Instruction::Read(it) | Instruction::Write(it, _) if it == data => vec![keep.clone()],
             _ => Vec::new(),
-        });
+        })?;
         // The snapshot of a write is taken after it.
         for at in (1..code.lines.len()).rev() {
             if code.lines[at - 1] == keep && matches!(&code.lines[at], Instruction::Write(..)) {
@@ -142,4 +144,5 @@ pub(super) fn answer_with_snapshot(code: &mut Code, data: &DataPlace) {
             *line = Instruction::Return(vec![snapshot.clone()]);
         }
     }
+    Ok(())
 }

@@ -1,8 +1,10 @@
-//! The number of values in a type and in the whole state.
+//! The number of values in a type and in the whole state, and the limits on what a whole model has.
 
+use super::declare::head;
 use super::diagnostics::Diagnostics;
-use super::env::{Env, Variable, declared, members};
-use crate::program::{CodeId, Program, Type};
+use super::env::{Env, Variable, declared, innermost, members};
+use crate::program::{CodeId, Program, ServiceId, Type};
+use crate::syntax::ast::Item;
 use crate::syntax::limits;
 
 /// The number of values in a variable of this type, saturating.
@@ -19,6 +21,82 @@ pub(super) fn values(env: &Env<'_>, ty: &Type) -> usize {
             .max(1),
         _ => 1,
     }
+}
+
+/// Reports the first service, thread or node that is one too many. Every valid client has a thread.
+pub(super) fn check_machines(env: &Env<'_>, report: &mut Diagnostics) {
+    let decl = env.decl;
+    if let Some(service) = decl.services.get(limits::SERVICES.max) {
+        report.source = Some(service.source);
+        report.exceed(limits::SERVICES, &(0..0));
+    }
+    let mut threads = env.clients.iter().flat_map(|client| {
+        let source = env.kinds[client.kind].text.source;
+        let items = decl.items(source).iter();
+        items
+            .filter(|item| matches!(item.node, Item::Thread { .. }))
+            .map(move |item| (source, head(&item.span)))
+    });
+    if let Some((source, span)) = threads.nth(limits::THREADS.max) {
+        report.source = Some(source);
+        report.exceed(limits::THREADS, &span);
+    }
+    if let Some(node) = env.nodes.get(limits::NODES.max) {
+        let node = decl.nodes.iter().find(|it| it.name == node.name);
+        report.source = node.map(|it| it.source);
+        report.exceed(limits::NODES, &(0..0));
+    }
+}
+
+/// Reports the grant with which the monitors have too many promises to follow.
+pub(super) fn check_promises(env: &Env<'_>, program: &Program, report: &mut Diagnostics) {
+    let mut total = 0;
+    for (source, variable, declared) in declared(env) {
+        if let Type::Grant(first) = innermost(&declared.ty)
+            && program.locks[usize::from(*first)].longest != Some(0)
+        {
+            total += env.lock_count(&declared.ty) * owners(env, &variable) * env.clients.len();
+            report.source = Some(source);
+            report.within(limits::PROMISES, total, &declared.span);
+        }
+    }
+}
+
+/// Replaces versions by counters if the search needs that. A replay always does, so they must fit in any case.
+pub(super) fn count_versions(env: &Env<'_>, program: &mut Program, report: &mut Diagnostics) {
+    let (versioned, mut total) = (program.versioned_data(), program.classes.len());
+    if versioned.is_empty() {
+        return;
+    }
+    for (source, _, declared) in declared(env) {
+        if let Type::Data(first) = innermost(&declared.ty) {
+            total += usize::from(versioned.contains_key(first));
+        }
+        report.source = Some(source);
+        if !report.within(limits::COUNTERS, total, &declared.span) {
+            return;
+        }
+    }
+    let mut counted = program.clone();
+    if let Err((source, span)) = counted.count_versions() {
+        report.source = Some(source);
+        report.exceed(limits::GENERATED_INSTRUCTIONS, &span);
+    } else if program.needs_version_counters() {
+        *program = counted;
+    }
+}
+
+/// Reports the first request to the service whose links have found no room.
+pub(super) fn report_links(program: &Program, service: ServiceId, report: &mut Diagnostics) {
+    let request = program.codes.iter().find_map(|code| {
+        let mut lines = code.lines.iter().zip(&code.spans);
+        let (_, span) =
+            lines.find(|(line, _)| line.request().is_some_and(|it| it.service == service))?;
+        Some((code.source, span.clone()))
+    });
+    let (source, span) = request.unzip();
+    report.source = source;
+    report.exceed(limits::IN_FLIGHT, &span.unwrap_or_default());
 }
 
 /// Reports the variable or routine with which the state becomes too large.

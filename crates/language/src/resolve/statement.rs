@@ -61,6 +61,8 @@ impl Lower<'_, '_> {
     fn check_limits(&mut self, span: &Span) {
         let names = self.env.effects.len().max(self.env.notices.len());
         self.report.within(limits::NAMES, names, span);
+        self.report
+            .within(limits::STATE_SIZE, self.locals.len(), span);
         self.report.within(limits::LABELS, self.label_count, span);
         self.report
             .within(limits::CODE_SIZE, self.env.code_size, span);

@@ -133,7 +133,11 @@ pub(super) fn type_of(
                 Owner::Node(node) => format!("{}.{name}", env.nodes[*node].name),
                 Owner::Property => name.to_owned(),
             };
-            Some(Type::Counter(env.counters.add(full)))
+            let class = env.counters.add(full);
+            if class.is_none() {
+                report.exceed(limits::COUNTERS, &ty.span);
+            }
+            class.map(Type::Counter)
         }
         TypeExpr::Timer => Some(Type::Timer(0)),
         TypeExpr::Instant => Some(Type::Instant { past: 0, ahead: 0 }),

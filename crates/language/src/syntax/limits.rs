@@ -71,6 +71,12 @@ pub(crate) const INSTRUCTIONS: Limit = Limit {
     help: "shorten the code, for example with a table instead of branches",
 };
 
+pub(crate) const GENERATED_INSTRUCTIONS: Limit = Limit {
+    max: 65_533,
+    what: "instructions in one routine, with those that track protected values",
+    help: "read, write and return protected values in fewer places",
+};
+
 pub(crate) const LABELS: Limit = Limit {
     max: 10_000,
     what: "labels in one routine",
@@ -93,6 +99,63 @@ pub(crate) const STATE_SIZE: Limit = Limit {
     max: 60_000,
     what: "values in the state of the model",
     help: "use smaller variables, or fewer servers, clients or messages in flight",
+};
+
+/// The loader allows fewer.
+pub(crate) const SERVICES: Limit = Limit {
+    max: 64,
+    what: "services",
+    help: "merge some services",
+};
+
+pub(crate) const THREADS: Limit = Limit {
+    max: 64,
+    what: "threads of all clients",
+    help: "use fewer threads, or fewer copies of the client",
+};
+
+pub(crate) const NODES: Limit = Limit {
+    max: 64,
+    what: "nodes",
+    help: "remove the nodes that no client is `on`",
+};
+
+pub(crate) const CLOCKS: Limit = Limit {
+    max: 256,
+    what: "clocks with a rate, an offset or jumps",
+    help: "use fewer servers, or set this for some clocks only: `[clock.NAME]`",
+};
+
+/// A message has a thread id.
+pub(crate) const IN_FLIGHT: Limit = Limit {
+    max: 255,
+    what: "threads and messages in flight, together",
+    help: "shorten the delay, lower `under-way`, or use fewer servers or clients",
+};
+
+pub(crate) const LOCKS: Limit = Limit {
+    max: 254,
+    what: "locks",
+    help: "use fewer grants or a smaller `per` range: each entry of a table is a lock",
+};
+
+pub(crate) const PROTECTED_VALUES: Limit = Limit {
+    max: 254,
+    what: "protected values",
+    help: "use fewer `data` variables, a smaller `per` range or fewer servers: each entry on each server counts",
+};
+
+/// The monitors keep up to two values for each.
+pub(crate) const PROMISES: Limit = Limit {
+    max: 30_000,
+    what: "combinations of a lock, a server and a client",
+    help: "use fewer locks, servers or clients",
+};
+
+pub(crate) const COUNTERS: Limit = Limit {
+    max: 256,
+    what: "counters",
+    help: "use a table of counters, which counts as one; a `data` variable whose version is taken counts too",
 };
 
 pub(crate) const DIMENSIONS: Limit = Limit {

@@ -6,9 +6,14 @@ use crate::transform::rewrite::Part;
 
 impl Program {
     /// The same program with real version numbers, unbounded counters and instants of any age.
+    ///
+    /// # Panics
+    /// If its code is longer than the resolver allows.
     pub fn concrete(&self) -> Program {
         let mut program = self.clone();
-        program.count_versions();
+        program
+            .count_versions()
+            .expect("the resolver has checked the length of this code");
         if let Some(timing) = &mut program.timing {
             timing.stamps.precision = Precision::Concrete;
         }

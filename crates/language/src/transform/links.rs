@@ -3,6 +3,7 @@
 use crate::analysis::capacity;
 use crate::program::timing::IN_FLIGHT;
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
+use crate::syntax::limits;
 
 impl Program {
     /// Adds each service's message delay to its notifications.
@@ -26,6 +27,12 @@ impl Program {
     /// # Errors
     /// If the slots do not fit in a [`ThreadId`].
     pub fn make_links(&mut self) -> Result<(), String> {
+        self.allocate_links()
+            .map_err(|_| limits::IN_FLIGHT.error(&(0..0)).title)
+    }
+
+    /// Likewise, but fails with the service whose link does not fit.
+    pub(crate) fn allocate_links(&mut self) -> Result<(), ServiceId> {
         let own = self.all_threads().map(Sender::of);
         let mut senders: Vec<Sender> = own.collect();
         for (service, known) in (0..).zip(&self.services) {
@@ -36,7 +43,7 @@ impl Program {
             }));
         }
         let mut links = Vec::new();
-        let mut next = self.threads.len();
+        let mut next = ThreadId::try_from(self.threads.len()).unwrap_or(ThreadId::MAX);
         for from in senders {
             for (service, known) in (0..).zip(&self.services) {
                 let slots = capacity::of(self, from, service);
@@ -48,15 +55,12 @@ impl Program {
                         from,
                         service,
                         server,
-                        first: ThreadId::try_from(next).map_err(|_| too_many())?,
+                        first: next,
                         room: slots,
                     });
-                    next += usize::from(slots);
+                    next = next.checked_add(slots).ok_or(service)?;
                 }
             }
-        }
-        if next > usize::from(ThreadId::MAX) {
-            return Err(too_many());
         }
         self.network.links = links;
         Ok(())
@@ -95,9 +99,4 @@ impl Program {
     fn all_threads(&self) -> impl Iterator<Item = ThreadId> + use<> {
         (0..).take(self.threads.len())
     }
-}
-
-fn too_many() -> String {
-    "more than 250 messages can be in flight at once: shorten the delay, or use fewer servers or clients"
-        .to_string()
 }

@@ -2,6 +2,8 @@
 
 use crate::program::operands::OperandMut;
 use crate::program::{Code, Expr, Instruction, Pc, Program, Type};
+use crate::syntax::ast::Span;
+use crate::syntax::limits;
 
 /// A part of a program that a visitor may change.
 pub(crate) enum Part<'a> {
@@ -58,16 +60,28 @@ impl Program {
 
 impl Code {
     /// Inserts the lines that `before` returns for each line. Jumps to a line go to what is inserted before it.
+    ///
+    /// # Errors
+    /// With the line at which the code would become too long. It is then unchanged.
     pub(crate) fn insert_before(
         &mut self,
         mut before: impl FnMut(usize, &Instruction) -> Vec<Instruction>,
-    ) {
+    ) -> Result<(), Span> {
+        let (mut inserted, mut length) = (Vec::new(), self.lines.len());
+        for (at, line) in self.lines.iter().enumerate() {
+            let new = before(at, line);
+            length += new.len();
+            if length > limits::GENERATED_INSTRUCTIONS.max {
+                return Err(self.spans.get(at).cloned().unwrap_or_default());
+            }
+            inserted.push(new);
+        }
         let lines = std::mem::take(&mut self.lines);
         let spans = std::mem::take(&mut self.spans);
         let mut moved = Vec::new();
-        for (at, line) in lines.into_iter().enumerate() {
+        for (at, (line, new)) in lines.into_iter().zip(inserted).enumerate() {
             moved.push(self.lines.len());
-            self.lines.extend(before(at, &line));
+            self.lines.extend(new);
             self.spans.resize(self.lines.len(), 0..0);
             self.lines.push(line);
             self.spans.extend(spans.get(at).cloned());
@@ -81,6 +95,7 @@ impl Code {
         self.rests
             .iter_mut()
             .for_each(|point| follow(&mut point.pc));
+        Ok(())
     }
 }
 

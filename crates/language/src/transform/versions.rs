@@ -9,6 +9,7 @@ use crate::program::{
     Base, ClassId, CounterClass, DataId, DataPlace, Domain, Expr, Instruction, Literal, PathStep,
     Place, Program, Type, Variable,
 };
+use crate::syntax::ast::Span;
 use crate::transform::rewrite::Part;
 
 /// The hidden variables of one `data` field.
@@ -23,15 +24,21 @@ struct Counters {
 }
 
 impl Program {
-    /// Replaces every version by a counter.
-    pub(crate) fn count_versions(&mut self) {
+    /// The `data` variables whose versions are taken, by their first value.
+    pub(crate) fn versioned_data(&mut self) -> BTreeMap<DataId, DataPlace> {
         let mut fields = BTreeMap::new();
         self.rewrite(&mut |part| {
             if let Part::Expr(Expr::VersionOf(data)) = part {
                 fields.insert(data.first, data.clone());
             }
         });
-        let counters: BTreeMap<DataId, Counters> = fields
+        fields
+    }
+
+    /// Replaces every version by a counter. Fails with the source and the line at which code becomes too long.
+    pub(crate) fn count_versions(&mut self) -> Result<(), (u16, Span)> {
+        let counters: BTreeMap<DataId, Counters> = self
+            .versioned_data()
             .iter()
             .map(|(first, data)| (*first, Counters::declare(self, data)))
             .collect();
@@ -55,8 +62,10 @@ impl Program {
                     .get(&data.first)
                     .map_or(Vec::new(), |it| it.raise(data)),
                 _ => Vec::new(),
-            });
+            })
+            .map_err(|span| (code.source, span))?;
         }
+        Ok(())
     }
 }
 

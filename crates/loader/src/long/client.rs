@@ -25,9 +25,12 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let count: usize = clients.map(|client| client.copies.len()).sum();
     if count > MAX_CLIENTS {
         let title = format!("a model has at most {MAX_CLIENTS} clients, not {count}");
-        reader
-            .errors
-            .push(SpecError::at(&field.node.place, title, "too many of them"));
+        let error = SpecError::at(&field.node.place, title, "too many of them");
+        let help = "use fewer copies: two or three clients show most defects";
+        reader.errors.push(error.help([help]));
+        // The resolver would only add that their threads and nodes are too many as well.
+        reader.broken.lacks_code = true;
+        reader.broken.lacks_service = true;
     }
     if entries.is_empty() {
         let error = field.must_be("a table with at least one client");

@@ -21,7 +21,8 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     if let Some(entry) = entries.get(keys::MAX_SERVICES) {
         let title = format!("a model has at most {} services", keys::MAX_SERVICES);
         let error = SpecError::at(&entry.key_place, title, "one too many");
-        reader.errors.push(error);
+        let help = "merge some services, or make identical ones the `servers` of one";
+        reader.errors.push(error.help([help]));
     }
     for entry in entries.iter().take(keys::MAX_SERVICES) {
         read(reader, entry);

@@ -84,7 +84,7 @@ impl Run<'_> {
     pub(super) fn set_clocks(&mut self) -> Fallible<()> {
         let clocks = &self.program().adversary.clocks;
         let mut all_ahead = Vec::new();
-        for (number, clock) in (0u8..).zip(&clocks.all) {
+        for (number, clock) in (0..=u8::MAX).zip(&clocks.all) {
             let phase = u8::try_from(self.choose(clock.beats.len())?).unwrap_or(0);
             let ahead = clock.ahead[self.choose(clock.ahead.len())?];
             let state = &mut self.state.clocks.all[usize::from(number)];

@@ -309,7 +309,7 @@ impl<'a> EventList<'a> {
 
     fn late_notices(&mut self) {
         for (client, it) in (0..).zip(&self.state.clients) {
-            for (notice, pending) in (0..).zip(&it.notices) {
+            for (notice, pending) in (0..=u8::MAX).zip(&it.notices) {
                 if pending
                     .as_ref()
                     .is_some_and(|pending| pending.late.is_some())

@@ -205,9 +205,10 @@ impl<'a> Run<'a> {
     /// Chooses among at most 255 alternatives.
     pub(super) fn choose(&mut self, among: usize) -> Fallible<usize> {
         if among > usize::from(u8::MAX) {
-            return Err(self.error(format!(
-                "a free choice among {among} is too much: at most 255"
-            )));
+            return Err(self.error(
+                "a choice has at most 255 alternatives: use a smaller range, fewer branches, \
+                 or fewer servers for a call that can be lost",
+            ));
         }
         Ok(self.chooser.choose(among))
     }
