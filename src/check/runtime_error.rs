@@ -66,6 +66,9 @@ impl RuntimeError {
     /// Renders the diagnostic, followed by the path.
     #[must_use]
     pub fn render(&self, color: bool) -> String {
+        if self.path.is_empty() {
+            return self.error.render(color);
+        }
         let path = self.path.iter().map(|event| format!("\n    {event}"));
         format!(
             "{}\n  the cheapest path that leads there:{}",

@@ -2,6 +2,7 @@
 
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_test_support::manual;
 
@@ -289,6 +290,29 @@ fn notices_that_overflow_the_state_are_an_error() {
     let program = common::model(&text).program;
     let error = Compiled::new(&program, PropertySet::EMPTY, Options::default()).err();
     assert!(error.unwrap().contains("more than 65,535 values"));
+}
+
+#[test]
+fn monitors_that_overflow_the_state_are_an_error_in_both_back_ends() {
+    let store = format!(
+        "state\n{}operation put\n{}",
+        numbered(3, "  d#: data\n"),
+        numbered(3, "  read d#\n  write d#\n")
+    );
+    let threads = numbered(2, "thread t#\n  lock.put to all\n");
+    let program = common::model(&on_servers(64, &model(&store, "", &threads))).program;
+    let asked = [Property::LostUpdate].into_iter().collect();
+    let error = Compiled::new(&program, asked, Options::default()).err();
+    assert!(error.unwrap().contains("the monitors need more than"));
+    let product = Product::new(&program, asked);
+    let initial = product.initial();
+    let error = product.step(&initial, &product.events(&initial)[0]).err();
+    assert!(
+        error
+            .unwrap()
+            .message
+            .contains("the monitors need more than")
+    );
 }
 
 #[test]

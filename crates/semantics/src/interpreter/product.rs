@@ -284,6 +284,11 @@ impl Product {
         seen: &[Observation],
         before: usize,
     ) -> Result<ObservedStep, ModelError> {
+        self.monitors.check_size().map_err(|message| ModelError {
+            message,
+            at: None,
+            way_out: None,
+        })?;
         let mut memory = node.memory.clone();
         let mut violated = PropertySet::EMPTY;
         let mut marks = 0;

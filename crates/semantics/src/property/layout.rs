@@ -9,6 +9,8 @@ pub(crate) type SlotIndex = u16;
 #[derive(Debug, Default)]
 pub(crate) struct Layout {
     slots: Vec<Slot>,
+    /// The name of the first slot that did not fit. The indexes from there on are invalid.
+    pub(crate) excess: Option<String>,
 }
 
 impl Layout {
@@ -19,14 +21,17 @@ impl Layout {
         owner: Owner,
         meaning: SlotType,
     ) -> SlotIndex {
-        let at = u16::try_from(self.slots.len()).expect("a state has fewer slots than 65,536");
+        let Ok(count) = SlotIndex::try_from(self.slots.len() + 1) else {
+            self.excess.get_or_insert(name);
+            return 0;
+        };
         self.slots.push(Slot {
             name,
             most: max,
             owner,
             meaning,
         });
-        at
+        count - 1
     }
 
     pub(crate) fn plain(&mut self, name: String, max: u16, owner: Owner) -> SlotIndex {

@@ -44,6 +44,8 @@ use crate::slots::{Slot, TickPart};
 pub struct Monitors {
     asked: CheckSet,
     slots: Vec<Slot>,
+    /// The first slot that did not fit.
+    excess: Option<String>,
     pub(super) ghost: GhostState,
     monitors: Vec<(CheckId, Arc<dyn Monitor>)>,
     liveness: Liveness,
@@ -99,6 +101,7 @@ impl Monitors {
     /// Monitors of these properties, for this program.
     #[must_use]
     pub fn new(program: &Program, asked: PropertySet) -> Monitors {
+        let is_empty = asked == PropertySet::EMPTY;
         let asked = carrier::resolve_all(program, asked).filter(|it| !it.is_user());
         let uses = Uses::of(program);
         let mut layout = Layout::default();
@@ -109,6 +112,13 @@ impl Monitors {
                 Some((property, monitor(&mut layout, program, &uses, property)?))
             })
             .collect();
+        let excess = layout.excess.take();
+        if excess.is_some() && !is_empty {
+            return Monitors {
+                excess,
+                ..Monitors::new(program, PropertySet::EMPTY)
+            };
+        }
 
         let mut ghosts = program
             .selected_property()
@@ -119,6 +129,7 @@ impl Monitors {
                 || ghosts.any(|it| matches!(it, Ghost::Holds(..))),
             asked,
             slots: layout.finish(),
+            excess,
             liveness: Liveness::new(program, &uses, &ghost, asked),
             subjects: Arc::new(Subjects::new(program, asked)),
             parts: ghost.ledger.parts(),
@@ -129,6 +140,19 @@ impl Monitors {
             ghost,
             monitors,
         }
+    }
+
+    /// Whether the monitors fit in a state. Those that do not watch nothing, so no search may take a step with them.
+    ///
+    /// # Errors
+    /// With a message for the author of the model.
+    pub fn check_size(&self) -> Result<(), String> {
+        self.excess.as_ref().map_or(Ok(()), |name| {
+            Err(format!(
+                "the monitors need more than 65,535 values; `{name}` is the first that does not fit. \
+                 Check fewer properties, or use fewer protected values, locks, threads or servers"
+            ))
+        })
     }
 
     /// The properties to check.
