@@ -170,7 +170,7 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
     let shares = want.map(describe).map(|(want, under)| {
         format!(
             "Each thread with a {want} holds the lock for itself. \
-             If threads share one hold on purpose, add `{under}` where a thread joins it"
+             If threads share one hold on purpose, add `{under}` where a thread joins it, such as directly after its `want`"
         )
     });
     Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))

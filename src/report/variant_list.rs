@@ -65,6 +65,7 @@ fn conditions(variants: &[&CheckResult]) -> String {
         if harm::found(variant).next().is_none() && variant.rows().any(|it| it.verdict.is_proof()) {
             let mut phrases = vec![assumptions::in_brief(variant)];
             phrases.extend(variant.bounds());
+            phrases.extend(super::work_assumptions::of(&variant.plan.model));
             phrases.extend(
                 variant
                     .any_clients

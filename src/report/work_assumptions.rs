@@ -69,7 +69,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
     })
 }
 
-/// For the threads that can ask for the lock while they have inherited work, or begun some by `under`.
+/// For the threads whose `want` ends the work that they have inherited, or begun by `under`.
 fn own_sections(program: &Program) -> impl Iterator<Item = String> {
     let work = &program.annotations().work;
     let threads = program.kinds.iter().flat_map(|it| &it.threads);
@@ -78,25 +78,16 @@ fn own_sections(program: &Program) -> impl Iterator<Item = String> {
         own.map(move |it| (thread, it.1))
     });
     pairs.filter_map(|(thread, lock)| {
-        let has = |change| has_change(program, thread.code, lock, change);
+        let has = |change| work.changes_of(thread.code, lock).any(|it| it == change);
         let asks = has(Change::Asks) || has(Change::JoinsIfHeld);
-        let after = if has(Change::Resumes) {
-            ""
-        } else {
-            ", or after `drop`"
-        };
-        (asks && (thread.stopped || has(Change::Joins))).then(|| {
+        let has_outer_work = thread.stopped || has(Change::Joins { is_outer: true });
+        (asks && has_outer_work && !has(Change::Resumes)).then(|| {
             format!(
-                "the thread `{}` does no work between `want` and `hold`{after}",
+                "after its `want`, the thread `{}` works only from `hold` to `drop`",
                 thread.name
             )
         })
     })
-}
-
-fn has_change(program: &Program, code: CodeId, lock: LockId, change: Change) -> bool {
-    let mut changes = program.annotations().work.changes.iter();
-    changes.any(|(at, it)| (at.0, at.2, *it) == (code, lock, change))
 }
 
 fn has_timed_hold(program: &Program) -> bool {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::counted;
+use fencepost_language::document::wording::{counted, for_a_shell};
 use fencepost_trace::escape::printable;
 
 use super::file_kind::FileKind;
@@ -85,6 +85,15 @@ impl Skipped {
             let error = SpecError::new("the directory has no models")
                 .in_file(directory.display().to_string())
                 .note("a model is a `.toml` file with a lock and its clients");
+            let schedule = files
+                .iter()
+                .find(|(_, kind)| **kind == FileKind::Other("schedule"));
+            let error = error.help(schedule.map(|(path, _)| {
+                format!(
+                    "run a schedule with `fencepost run {}`",
+                    for_a_shell(&path.display().to_string())
+                )
+            }));
             let skipped = Skipped {
                 files,
                 subdirectories,

@@ -75,6 +75,7 @@ fn an_under_without_effect_warns_and_prevents_a_proof() {
             0,
             &[
                 &warning,
+                "foreign-release unknown",
                 "belief-overlap unknown",
                 "belief-without-end unknown",
             ],
@@ -85,6 +86,18 @@ fn an_under_without_effect_warns_and_prevents_a_proof() {
             &["fails on 1 warning"],
         );
     }
+}
+
+#[test]
+fn a_check_of_all_variants_counts_the_unknown_verdicts_and_states_the_assumptions() {
+    let text = model("cli/models/background-with-under")
+        + "[[variant]]\nname = 'default'\n[variant.expect]\ngrant-overlap = 'proved'\ndouble-grant = 'proved'\n\
+           belief-overlap = 'proved'\nbelief-without-end = 'proved'\nstuck-lock = 'proved'\n";
+    let phrases = [
+        "3 of 7 verdicts in 1 variant are unknown",
+        "the background thread `keeper` does no work",
+    ];
+    assert_check(&text, 0, &phrases);
 }
 
 #[test]
@@ -138,7 +151,7 @@ fn the_scope_says_where_work_is_assumed_to_end() {
     assert_check(
         &contender,
         0,
-        &["the thread `keeper` does no work between `want` and `hold`, or after `drop`"],
+        &["after its `want`, the thread `keeper` works only from `hold` to `drop`"],
     );
     let timed = model("soundness/work-job-outlasts-timer-fixed");
     assert_check(&timed, 0, &["work ends with the timer of its `hold while`"]);

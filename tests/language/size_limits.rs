@@ -231,8 +231,9 @@ fn what_has_an_id_loads_up_to_its_limit_and_is_rejected_beyond() {
             |n| {
                 let table = format!("state\n  g: grant per 1..{n}");
                 on_servers(64, &model(&table, "g[1] = caller for 2", ""))
+                    .replace("copies = 2", "copies = 5")
             },
-            233,
+            203,
             "a lock, a server and a client",
         ),
         (

@@ -74,7 +74,7 @@ impl<'a> Cycle<'a> {
     fn endless_work(&self) -> Option<Witness> {
         let is_awake = |it: Agent| it.thread().is_none_or(|it| !self.is_paused(it));
         let joins = self.history.signals().filter(|(at, signal)| {
-            *at >= self.begin && matches!(signal, Signal::Work(_, _, Change::Joins))
+            *at >= self.begin && matches!(signal, Signal::Work(_, _, Change::Joins { .. }))
         });
         let instants = Vec::from_iter(self.ends.iter().copied().chain(joins.map(|it| it.0 + 1)));
         let work = |client, lock| {

@@ -65,10 +65,12 @@ impl History<'_> {
             What::Signal(&Signal::Work(a, l, change)) if (a, l) == (agent, lock) => match change {
                 Change::Holds(runs) => new(Some(runs)),
                 Change::Timer(runs) => current.and_then(|it| new(it.holds.and(Some(runs)))),
-                Change::Joins => current.filter(|it| it.holds != Some(false)).or(new(None)),
-                Change::JoinsIfHeld => current.or(new(None)).filter(|_| is_held()),
-                Change::Resumes => new(None).filter(|_| self.has_outer_work(all, worker, at)),
-                Change::Asks | Change::Ends => None,
+                Change::Joins { .. } => current.filter(|it| it.holds != Some(false)).or(new(None)),
+                Change::JoinsIfHeld if is_held() => current.or(new(None)),
+                Change::JoinsIfHeld | Change::Asks | Change::Resumes => {
+                    new(None).filter(|_| self.has_outer_work(all, worker, at))
+                }
+                Change::Ends => None,
             },
             What::Signal(&Signal::Starts(starter, thread)) if Agent::Thread(thread) == agent => {
                 new(None).filter(|_| {
@@ -86,9 +88,13 @@ impl History<'_> {
         }
     }
 
-    /// Whether a thread has inherited work, or begun some by `under`, since its start or its last outer `drop`.
+    /// Whether a thread with an inner section has inherited work, or begun some by `under`, since its start or its last outer `drop`.
     fn has_outer_work(&self, all: &[Interval], worker: Worker, before: Position) -> bool {
         let (agent, lock) = (Agent::of_worker(&worker), worker.lock);
+        let (codes, work) = (agent.codes(self.program), &self.program.annotations().work);
+        if !codes.iter().any(|it| work.has_inner_section(*it, lock)) {
+            return false;
+        }
         let has_joined = |at: Position| {
             let mut own = all.iter().filter(|it| it.is_of(agent, lock));
             own.any(|it| it.holds.is_none() && it.from <= at && it.until.is_none_or(|end| at < end))
@@ -96,7 +102,9 @@ impl History<'_> {
         let mut earlier = self.signals().rev().filter(|it| it.0 < before);
         let decided = earlier.find_map(|(at, signal)| match *signal {
             Signal::Work(a, l, Change::Ends) if (a, l) == (agent, lock) => Some((at, false)),
-            Signal::Work(a, l, Change::Joins) if (a, l) == (agent, lock) && has_joined(at) => {
+            Signal::Work(a, l, Change::Joins { is_outer: true })
+                if (a, l) == (agent, lock) && has_joined(at) =>
+            {
                 Some((at, true))
             }
             Signal::Starts(_, it) if Agent::Thread(it) == agent => Some((at, has_joined(at))),

@@ -4,7 +4,7 @@ use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
 use indexmap::IndexMap;
 
-use crate::check::{CheckResult, Conclusion, PropertyResult, Status, harm_first};
+use crate::check::{CheckResult, Conclusion, PropertyResult, Status, Waiver, harm_first};
 use crate::report::block::Block;
 use crate::report::options::ReportOptions;
 use crate::report::{fix, harm, variant_table, warning};
@@ -84,9 +84,12 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         return sentences;
     }
     let rows = || variants.iter().flat_map(|it| it.rows());
+    let unclear = rows()
+        .filter(|row| row.waiver == Some(Waiver::UnclearWork))
+        .count();
     let verdicts = rows().filter(|row| !row.is_warning()).count();
     let unexpected = rows().filter(|row| row.status.is_failure()).count();
-    let unknown = rows().filter(|row| row.status == Status::Unknown).count();
+    let unknown = rows().filter(|row| row.status == Status::Unknown).count() + unclear;
     let empty = variants.iter().filter_map(|it| it.empty_check()).count();
     let all = format!(
         "{} in {}",

@@ -11,7 +11,9 @@ impl Program {
         let mut all = BTreeMap::new();
         let clients = || (0..).take(self.clients.len());
         for &site @ (id, pc, lock) in &self.annotations().under {
-            let begins_work = self.changes(id, lock).any(|it| it == (pc, Change::Joins))
+            let begins_work = self
+                .changes(id, lock)
+                .any(|it| it.0 == pc && matches!(it.1, Change::Joins { .. }))
                 && !self.only_manages_lock(id, pc.into(), lock);
             if begins_work && clients().any(|it| self.has_hold(it, lock)) {
                 let mut users = clients().filter(|it| self.codes_of(*it).any(|it| it == id));

@@ -27,7 +27,9 @@ impl Program {
             } else if code.all_have(&code.statements_before(at), is_want) {
                 Some(Change::JoinsIfHeld)
             } else {
-                Some(Change::Joins)
+                Some(Change::Joins {
+                    is_outer: code.open_sections(lock)[at] == 0,
+                })
             }
         };
         let all = Vec::from_iter((0..code.lines.len()).map(change));
@@ -49,23 +51,29 @@ impl Program {
         drop: usize,
         lock: LockId,
     ) -> bool {
-        let lines = &code.lines;
-        let wants = |at| code.statement_has(at, &Instruction::Want(lock));
-        let drops = |at| code.statement_has(at, &Instruction::Drop(lock));
-        let outer = (0..lines.len()).filter(|at| drops(*at) || changes[*at] == Some(Change::Joins));
-        let outer = outer.flat_map(|at| successors(lines, at)).chain([0]);
-        let lacks_want = reach_from(lines, outer.collect(), &wants);
-        if lacks_want[drop] {
-            return false;
-        }
-        let ends_outer = |at: usize| lacks_want[at] && drops(at);
+        let (lines, depths) = (&code.lines, code.open_sections(lock));
+        let ends_outer = |at| depths[at] == 0 && code.statement_has(at, &Instruction::Drop(lock));
         let after = reach_from(lines, successors(lines, drop), &ends_outer);
         let mut after = (0..lines.len()).filter(|at| after[*at]);
         let repeats = |at: usize| {
-            changes[at] == Some(Change::Asks) && reach_from(lines, vec![at], &ends_outer)[drop]
+            changes[at] == Some(Change::Asks)
+                && depths[at] == 0
+                && reach_from(lines, vec![at], &ends_outer)[drop]
         };
-        !after.clone().any(repeats)
-            && after.any(|at| ends_outer(at) || self.can_be_work(&lines[at]))
+        let works = |at| self.can_be_work(&lines[at]) || self.begins_step_of_work(lines, at);
+        !ends_outer(drop)
+            && !after.clone().any(repeats)
+            && after.any(|at| ends_outer(at) || works(at))
+    }
+
+    /// Whether a line is a label whose step neither is about a lock nor just stops the thread.
+    fn begins_step_of_work(&self, lines: &[Instruction], at: usize) -> bool {
+        lines[at] == Instruction::Step && lines.get(at + 1) != Some(&Instruction::Stop) && {
+            let step = reach_from(lines, successors(lines, at), &|it| lines[it].ends_step());
+            let is_about_lock =
+                |it| matches!(it, &Instruction::Drop(_)) || self.is_lock_request(it);
+            !(lines.iter().zip(step)).any(|(it, is_in_step)| is_in_step && is_about_lock(it))
+        }
     }
 
     /// Whether an `under` only names the grant that is then dropped, released or renewed.
@@ -104,6 +112,31 @@ impl Program {
 
 /// A statement with a variable index has one line for each lock, and generated branches between them.
 impl Code {
+    /// For each line, the fewest `want`s without a `drop` with which it can be reached.
+    fn open_sections(&self, lock: LockId) -> Vec<usize> {
+        let (mut depths, mut todo) = (vec![usize::MAX; self.lines.len()], vec![(0, 0)]);
+        while let Some((at, depth)) = todo.pop() {
+            if depth < depths[at] {
+                depths[at] = depth;
+                let after = match self.lines[at] {
+                    Instruction::Want(_) if self.statement_has(at, &Instruction::Want(lock)) => {
+                        depth + 1
+                    }
+                    Instruction::Drop(_) if self.statement_has(at, &Instruction::Drop(lock)) => {
+                        depth.saturating_sub(1)
+                    }
+                    _ => depth,
+                };
+                todo.extend(
+                    successors(&self.lines, at)
+                        .into_iter()
+                        .map(|it| (it, after)),
+                );
+            }
+        }
+        depths
+    }
+
     fn is_generated(&self, at: usize) -> bool {
         self.spans[at].is_empty()
             && matches!(

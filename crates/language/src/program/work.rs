@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::site::Site;
-use super::{CodeId, LockId};
+use super::{CodeId, LockId, Pc};
 
 /// What a model says about the work of its threads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -25,6 +25,21 @@ pub struct Work {
     pub changes: BTreeMap<Site, Change>,
 }
 
+impl Work {
+    /// The changes of a routine for a lock.
+    pub fn changes_of(&self, code: CodeId, lock: LockId) -> impl Iterator<Item = Change> {
+        let own = self
+            .changes
+            .range((code, 0, 0)..=(code, Pc::MAX, LockId::MAX));
+        own.filter(move |it| it.0.2 == lock).map(|it| *it.1)
+    }
+
+    /// Whether a routine has an inner section. Its `want`s then do not interrupt its outer work.
+    pub fn has_inner_section(&self, code: CodeId, lock: LockId) -> bool {
+        self.changes_of(code, lock).any(|it| it == Change::Resumes)
+    }
+}
+
 /// A change in whether a thread is at work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
@@ -33,8 +48,11 @@ pub enum Change {
     /// Whether that timer runs from now on.
     Timer(bool),
     /// `under`.
-    Joins,
-    /// `under` directly after `want`. The thread is at work only if its client already holds.
+    Joins {
+        /// Whether it can be outside every section from `want` to `drop`, so that its work outlasts those.
+        is_outer: bool,
+    },
+    /// `under` directly after `want`. It begins work only if the client already holds.
     JoinsIfHeld,
     /// `want`, unless it nests in the thread's own `hold`.
     Asks,
@@ -47,7 +65,7 @@ pub enum Change {
 impl Change {
     /// Whether it is that of an `under`.
     pub fn is_under(self) -> bool {
-        matches!(self, Change::Joins | Change::JoinsIfHeld)
+        matches!(self, Change::Joins { .. } | Change::JoinsIfHeld)
     }
 }
 

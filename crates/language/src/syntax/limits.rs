@@ -145,9 +145,9 @@ pub(crate) const PROTECTED_VALUES: Limit = Limit {
     help: "use fewer `data` variables, a smaller `per` range or fewer servers: each entry on each server counts",
 };
 
-/// The monitors keep up to two values for each.
+/// The monitors keep at least one value for each.
 pub(crate) const PROMISES: Limit = Limit {
-    max: 30_000,
+    max: 65_535,
     what: "combinations of a lock, a server and a client",
     help: "use fewer locks, servers or clients",
 };

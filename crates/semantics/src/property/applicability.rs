@@ -161,8 +161,9 @@ impl Applicability<'_> {
                 let mut locks = self.locks();
                 locks.any(|lock| late_calls::any_can_be_late(self.program, &self.uses, lock))
             };
-            let interrupts_work = self.program.annotations().work.is_enforced
-                && workers(self.program).any(|it| can_release_beside(self.program, it));
+            let work = &self.program.annotations().work;
+            let interrupts_work = !work.unclear.is_empty()
+                || work.is_enforced && workers(self.program).any(|it| can_release_beside(self.program, it));
             because(
                 !is_foreign && !interrupts_work && !is_late(),
                 "every operation that clears a lock checks that its caller has it, and no release can be late",

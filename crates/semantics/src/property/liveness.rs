@@ -239,7 +239,7 @@ impl Liveness {
                 }
                 (
                     Event::HoldsWithoutQuorum(party, lock),
-                    &Signal::Work(agent, it, Change::Joins),
+                    &Signal::Work(agent, it, Change::Joins { .. }),
                 ) => {
                     let mut agents = ghost.workers.agents(party.client, lock);
                     ghost.enforces_work && it == lock && agents.any(|it| it == agent)

@@ -67,12 +67,8 @@ impl Worker {
                 (it, allocate(name, 1, owner))
             })
             .collect();
-        let (codes, mut changes) = (
-            agent.codes(program),
-            program.annotations().work.changes.iter(),
-        );
-        let resumes =
-            changes.any(|(at, it)| codes.contains(&at.0) && at.2 == lock && *it == Change::Resumes);
+        let work = &program.annotations().work;
+        let resumes = (agent.codes(program).iter()).any(|it| work.has_inner_section(*it, lock));
         let inherits = |starter: &Agent| {
             (worker.thread).is_some_and(|it| inherits_hold(program, starter.thread(), it, lock))
         };
@@ -138,24 +134,25 @@ impl Worker {
     ) {
         let state = || store.get(self.state);
         let replaced = |from, to| state().is(from).choose(Term::number(to), state());
+        let outer = || {
+            let works = self
+                .has_outer_work
+                .map_or(Term::number(0), |it| store.get(it));
+            works.choose(Term::number(JOINED), Term::number(IDLE))
+        };
         let next = match change {
+            Change::Asks | Change::Resumes => outer(),
             Change::Ends => return self.end(store),
-            Change::Asks => Term::number(IDLE),
-            Change::Resumes => (self.has_outer_work)
-                .map_or(Term::number(0), |it| store.get(it))
-                .choose(Term::number(JOINED), Term::number(IDLE)),
             Change::Holds(runs) => Term::number(if runs { HOLDS } else { EXPIRED }),
             Change::Timer(true) => replaced(EXPIRED, HOLDS),
             Change::Timer(false) => replaced(HOLDS, EXPIRED),
-            Change::Joins => state()
+            Change::Joins { .. } => state()
                 .is(HOLDS)
                 .choose(Term::number(HOLDS), Term::number(JOINED)),
-            Change::JoinsIfHeld => {
-                is_held(store).choose(replaced(IDLE, JOINED), Term::number(IDLE))
-            }
+            Change::JoinsIfHeld => is_held(store).choose(replaced(IDLE, JOINED), outer()),
         };
         store.set(self.state, next);
-        if let (Change::Joins, Some(slot)) = (change, self.has_outer_work) {
+        if let (Change::Joins { is_outer: true }, Some(slot)) = (change, self.has_outer_work) {
             store.set(slot, store.get(slot).or(store.get(self.state).is(JOINED)));
         }
     }
@@ -259,8 +256,11 @@ impl Workers {
             Signal::Work(
                 agent,
                 lock,
-                Change::Joins | Change::JoinsIfHeld | Change::Resumes | Change::Timer(true),
+                Change::Joins { .. } | Change::JoinsIfHeld | Change::Timer(true),
             ) => (agent, lock) == (it.agent, it.lock),
+            Signal::Work(agent, lock, Change::Asks | Change::Resumes) => {
+                (agent, lock) == (it.agent, it.lock) && it.has_outer_work.is_some()
+            }
             Signal::Starts(_, thread) => Agent::Thread(thread) == it.agent,
             _ => false,
         });

@@ -40,6 +40,8 @@ fn the_oracle_and_the_compiler_agree_on_handlers_inner_sections_and_endless_work
         "work-started-by-a-handler",
         "work-after-an-inner-section",
         "work-by-under-around-an-inner-section",
+        "work-after-nested-sections",
+        "work-after-a-failed-try",
         "work-without-end",
         "work-in-single-steps-without-end",
     ];

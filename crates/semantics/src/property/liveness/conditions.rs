@@ -202,7 +202,7 @@ impl<'a> Builder<'a> {
                 let work = &self.program.annotations().work;
                 let mut changes = work.changes.iter().filter(|_| work.is_enforced);
                 self.program.can_hold_for_no_time(party.client, lock)
-                    || changes.any(|(at, it)| at.2 == lock && *it == Change::Joins)
+                    || changes.any(|(at, it)| at.2 == lock && matches!(it, Change::Joins { .. }))
             });
             let acts = facts(Fact::BelievesWithoutQuorum, &own)
                 .or(events(Event::HoldsWithoutQuorum, &instant));
