@@ -305,6 +305,22 @@ fn monitors_that_overflow_the_state_are_an_error_in_both_back_ends() {
     let asked = [Property::LostUpdate].into_iter().collect();
     let error = Compiled::new(&program, asked, Options::default()).err();
     assert!(error.unwrap().contains("the monitors need more than"));
+    let task = fencepost_search::Task {
+        program: program.clone(),
+        asked,
+    };
+    let failure = fencepost_search::check(
+        &fencepost_search::Fast::default(),
+        &task,
+        &Default::default(),
+    )
+    .err();
+    assert!(
+        failure
+            .unwrap()
+            .message
+            .contains("the monitors need more than")
+    );
     let product = Product::new(&program, asked);
     let initial = product.initial();
     let error = product.step(&initial, &product.events(&initial)[0]).err();

@@ -192,18 +192,10 @@ impl Program {
                 .inner_lines(lock, &|it| self.is_under(id, it, lock))
         };
         let inner = BTreeMap::from_iter(locks.iter().map(|it| (it, inner_lines(*it))));
-        let stays_at_work = |lock: &LockId, at: usize| {
-            let changes = Vec::from_iter(self.changes(id, *lock));
-            is_job
-                && changes.iter().any(|it| it.1 == Change::Resumes)
-                && !changes
-                    .iter()
-                    .any(|it| (it.0.into(), it.1) == (at, Change::Ends))
-        };
         let ends = |at: &usize| match &lines[*at] {
             Instruction::Drop(lock) | Instruction::Want(lock) => inner
                 .get(lock)
-                .is_some_and(|it| !(can_work && (it.contains(at) || stays_at_work(lock, *at)))),
+                .is_some_and(|it| !(can_work && it.contains(at))),
             line => !can_work && (line.ends_step() || line.can_wait()),
         };
         let entry = (!(can_work && is_job)).then_some(0);

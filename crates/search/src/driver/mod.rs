@@ -98,6 +98,11 @@ fn check_with(
     hints: &Hints,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
+    // A pass may need only some of the monitors, but the replay of its counterexample needs all.
+    let monitors = Monitors::new(&task.program, task.asked);
+    monitors
+        .check_size()
+        .map_err(|why| Failure::new(Cause::Model, why))?;
     let log = Log::default();
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
