@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{ExpectedVerdict, Model};
+use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Verdict};
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
@@ -275,9 +275,9 @@ impl PropertyResult {
         let is_vacuous = stays_vacuous || self.vacuity().is_some();
         match self.verdict {
             Verdict::Unknown(_) => None,
-            Verdict::Proved if is_vacuous => ExpectedVerdict::Proved.vacuous_word(),
+            Verdict::Proved if is_vacuous => vacuous_word(ExpectedVerdict::Proved),
             Verdict::ProvedWithin(_) if is_vacuous => {
-                ExpectedVerdict::ProvedWithinBounds.vacuous_word()
+                vacuous_word(ExpectedVerdict::ProvedWithinBounds)
             }
             _ => Some(self.word()),
         }

@@ -63,7 +63,7 @@ pub(super) const EXPECT: Key<()> = key("expect", r#"{ stale-overwrite = "proved"
 /// Only the long form can declare properties.
 pub(super) fn expectations(is_long: bool) -> Value {
     let all = ExpectedVerdict::ALL.into_iter();
-    let vacuous = all.filter_map(ExpectedVerdict::vacuous_word);
+    let vacuous = all.filter_map(crate::vacuous_word);
     let others = Vec::from_iter(vacuous.chain([UNKNOWN]));
     let predefined = |id: PropertyId| {
         let is_note = id.built_in().is_some_and(Property::is_note);

@@ -88,7 +88,7 @@ fn expectation(
     };
     let vacuous = ExpectedVerdict::ALL
         .into_iter()
-        .find(|it| !is_goal && it.vacuous_word().is_some_and(is_written));
+        .find(|it| !is_goal && crate::vacuous_word(*it).is_some_and(is_written));
     let verdict = vacuous.map_or_else(|| verdict(id, is_goal, entry, word), Ok);
     if let Some(model) = model {
         // An older format may have required an expectation for a property that nothing in the model can

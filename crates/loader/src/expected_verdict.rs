@@ -32,15 +32,15 @@ impl ExpectedVerdict {
             ExpectedVerdict::Reached => "reached",
         }
     }
+}
 
-    /// The word for a proof that is meant to be vacuous.
-    #[must_use]
-    pub fn vacuous_word(self) -> Option<&'static str> {
-        match self {
-            ExpectedVerdict::Proved => Some("proved vacuously"),
-            ExpectedVerdict::ProvedWithinBounds => Some("proved vacuously within bounds"),
-            ExpectedVerdict::Violated | ExpectedVerdict::Reached => None,
-        }
+/// The word for a proof that is meant to be vacuous.
+#[must_use]
+pub fn vacuous_word(verdict: ExpectedVerdict) -> Option<&'static str> {
+    match verdict {
+        ExpectedVerdict::Proved => Some("proved vacuously"),
+        ExpectedVerdict::ProvedWithinBounds => Some("proved vacuously within bounds"),
+        ExpectedVerdict::Violated | ExpectedVerdict::Reached => None,
     }
 }
 

@@ -65,7 +65,7 @@ pub use variant::Variant;
 pub use variant_kind::VariantKind;
 
 pub use expectation::{Expectation, Expected};
-pub use expected_verdict::ExpectedVerdict;
+pub use expected_verdict::{ExpectedVerdict, vacuous_word};
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
 
 /// The first error, for callers that can report only one.

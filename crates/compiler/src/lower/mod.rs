@@ -59,7 +59,7 @@ pub fn lower(
         false => (program.clone(), vec![1; program.services.len()]),
     };
     let monitors = Monitors::new(&program, asked);
-    monitors.check_size()?;
+    fencepost_semantics::property::check_size(&monitors)?;
     let asked = carrier::resolve_all(&program, asked);
     let safety: Vec<_> = asked.iter().filter(|it| !it.is_liveness()).collect();
     let layout = Layout::new(&program, &monitors, safety.len())?;

@@ -22,7 +22,7 @@ use std::time::Instant;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property};
+use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property, check_size};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
@@ -100,9 +100,7 @@ fn check_with(
 ) -> Result<Checked, Failure> {
     // A pass may need only some of the monitors, but the replay of its counterexample needs all.
     let monitors = Monitors::new(&task.program, task.asked);
-    monitors
-        .check_size()
-        .map_err(|why| Failure::new(Cause::Model, why))?;
+    check_size(&monitors).map_err(|why| Failure::new(Cause::Model, why))?;
     let log = Log::default();
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {

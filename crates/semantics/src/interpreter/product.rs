@@ -284,7 +284,7 @@ impl Product {
         seen: &[Observation],
         before: usize,
     ) -> Result<ObservedStep, ModelError> {
-        self.monitors.check_size().map_err(|message| ModelError {
+        crate::property::check_size(&self.monitors).map_err(|message| ModelError {
             message,
             at: None,
             way_out: None,

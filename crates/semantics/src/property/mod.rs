@@ -71,7 +71,7 @@ pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use liveness::response_conditions;
-pub use monitors::{MonitorOutput, Monitors, SignalOutput, note_cutoffs};
+pub use monitors::{MonitorOutput, Monitors, SignalOutput, check_size, note_cutoffs};
 pub use name::{Level, Property};
 pub use older_files::OlderFiles;
 pub use rivals::Rivals;

@@ -97,6 +97,19 @@ impl SignalOutput {
     }
 }
 
+/// Whether the monitors fit in a state. Those that do not watch nothing, so no search may take a step with them.
+///
+/// # Errors
+/// With a message for the author of the model.
+pub fn check_size(monitors: &Monitors) -> Result<(), String> {
+    monitors.excess.as_ref().map_or(Ok(()), |name| {
+        Err(format!(
+            "the monitors need more than 65,535 values; `{name}` is the first that does not fit. \
+             Check fewer properties, or use fewer protected values, locks, threads or servers"
+        ))
+    })
+}
+
 impl Monitors {
     /// Monitors of these properties, for this program.
     #[must_use]
@@ -140,19 +153,6 @@ impl Monitors {
             ghost,
             monitors,
         }
-    }
-
-    /// Whether the monitors fit in a state. Those that do not watch nothing, so no search may take a step with them.
-    ///
-    /// # Errors
-    /// With a message for the author of the model.
-    pub fn check_size(&self) -> Result<(), String> {
-        self.excess.as_ref().map_or(Ok(()), |name| {
-            Err(format!(
-                "the monitors need more than 65,535 values; `{name}` is the first that does not fit. \
-                 Check fewer properties, or use fewer protected values, locks, threads or servers"
-            ))
-        })
     }
 
     /// The properties to check.
