@@ -42,8 +42,8 @@ use crate::resolve::{self, Input, Skipped};
   fencepost check --fencing reads --clients any
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory
-  fencepost check locks/ --recursive --deny-warnings
-  fencepost check my-lock.toml --save-expect   record its verdicts in the file
+  fencepost check models/ --recursive --deny-warnings
+  fencepost check models/ --save-expect   record the verdicts in the files
   fencepost check my-lock.toml --watch   again after each save
   fencepost check no-expiry --variant unfenced
   fencepost check --set lock.servers=51 --property stale-overwrite
