@@ -223,7 +223,7 @@ pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
     steps.into_iter().collect()
 }
 
-fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
+pub(super) fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
     phrases
         .into_iter()
         .filter_map(|(applies, phrase)| applies.then_some(phrase))

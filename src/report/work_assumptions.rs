@@ -7,6 +7,8 @@ use fencepost_loader::Model;
 use fencepost_loader::threads::Declaration;
 use indexmap::IndexSet;
 
+use super::semantic_rules::applying;
+
 /// One phrase for each assumption that applies.
 pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
     let program = &*model.program;
@@ -28,12 +30,7 @@ pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
             "a thread works only under the locks that it names or inherits",
         ),
     ];
-    phrases.extend(
-        rules
-            .into_iter()
-            .filter(|it| it.0)
-            .map(|it| it.1.to_owned()),
-    );
+    phrases.extend(applying(rules).into_iter().map(str::to_owned));
     phrases.into_iter()
 }
 

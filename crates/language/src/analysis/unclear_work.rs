@@ -51,12 +51,15 @@ impl Program {
             let names = |it: &LockId| {
                 self.declares_work(id, *it) || self.code(id).has(Instruction::Want(*it))
             };
-            let mut own = Vec::from_iter(locks.iter().copied().filter(names));
-            let mut others = locks.clone();
-            others.retain(|it| self.is_held_outside(kind, *it, &own));
-            for lock in others {
-                if !own.iter().any(|it| self.are_parts_of_one_lock(*it, lock)) {
-                    own.push(lock);
+            let own = Vec::from_iter(locks.iter().copied().filter(names));
+            let mut covered = own.clone();
+            for &lock in &locks {
+                if !covered
+                    .iter()
+                    .any(|it| self.are_parts_of_one_lock(*it, lock))
+                    && self.is_held_outside(kind, lock, &own)
+                {
+                    covered.push(lock);
                     found.push((id, lock));
                 }
             }
@@ -66,14 +69,13 @@ impl Program {
 
     /// Whether a client has a section of a lock that is not within a section of the `outer` ones.
     fn is_held_outside(&self, kind: &ClientKind, lock: LockId, outer: &[LockId]) -> bool {
-        let jobs = self.jobs(kind, outer);
-        kind.codes().any(|id| {
-            let lines = &self.code(id).lines;
-            let is_outside = self.may_not_hold(kind, id, outer, jobs.contains(&id));
-            let is_boundary = |it: &Instruction| it.holds(lock) || *it == Instruction::Drop(lock);
-            lines.iter().any(|it| it.holds(lock))
-                && (lines.iter().zip(is_outside))
-                    .any(|(it, is_outside)| is_outside && is_boundary(it))
+        let holds = |id: &CodeId| self.code(*id).lines.iter().any(|it| it.holds(lock));
+        let is_boundary = |it: &Instruction| it.holds(lock) || *it == Instruction::Drop(lock);
+        kind.codes().filter(holds).any(|id| {
+            let is_job = self.jobs(kind, outer).contains(&id);
+            let is_outside = self.may_not_hold(kind, id, outer, is_job);
+            let mut lines = self.code(id).lines.iter().zip(is_outside);
+            lines.any(|(it, is_outside)| is_outside && is_boundary(it))
         })
     }
 
