@@ -10,16 +10,16 @@ const SIDEWAYS: &str = "[...document.querySelectorAll('html, body *:not(svg *)')
     (it.localName === 'html' || /auto|scroll/.test(getComputedStyle(it).overflowX))
     && it.scrollWidth > it.clientWidth).map(it => it.outerHTML.slice(0, 80))";
 
-/// The labels that are too small, leave the drawing, or touch another label or a mark.
+/// The labels that are too small, leave the drawing, or touch another label or a mark other than their own.
 const BAD_LABELS: &str = "(() => {
     const svg = document.querySelector('.diagram > svg'), all = svg.getBoundingClientRect();
-    const boxes = [...svg.querySelectorAll('text, [data-mark], [data-arrow], [data-bar]')]
+    const boxes = [...svg.querySelectorAll('text, [data-mark], [data-arrow], [data-bar], [data-label]')]
         .map(it => [it, it.getBoundingClientRect()]);
     const touch = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
         && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
     return boxes.filter(([it, box]) => it.localName === 'text' && (box.height < 11
         || box.left < all.left || box.right > all.right || box.bottom > all.bottom
-        || boxes.some(([other, place]) => other !== it && touch(box, place))))
+        || boxes.some(([other, place]) => !other.contains(it) && touch(box, place))))
         .map(([it]) => it.textContent);
 })()";
 
@@ -42,7 +42,7 @@ const ARRIVALS: &str =
     .map(line => {
         const [x, y] = [line.x2.baseVal.value, line.y2.baseVal.value];
         const lane = [...document.querySelectorAll('[data-lane]')]
-            .find(it => Math.abs(it.firstChild.x1.baseVal.value - x) <= 6);
+            .find(it => Math.abs(it.firstChild?.x1?.baseVal.value - x) <= 10);
         const row = [...document.querySelectorAll('[data-row]')]
             .findLast(it => it.getBBox().y <= y);
         return [line.parentNode.dataset.arrow, lane?.dataset.lane ?? 'no lane',
@@ -182,6 +182,15 @@ fn a_long_timed_counterexample_with_messages_fits() {
     in_each_page(model, "lost-update", |chrome, _| {
         assert!(chrome.holds("document.querySelector('[data-bar=paused]')"));
         assert!(chrome.holds("document.querySelector('[data-arrow=answer]')"));
+    });
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn threads_and_timers_fit() {
+    in_each_page("etcd-mutex", "belief-overlap", |chrome, _| {
+        assert_contains(&texts(chrome, ".lanes text"), "worker|keep-alive|watch");
+        assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=timer]')"));
     });
 }
 

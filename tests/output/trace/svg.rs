@@ -1,10 +1,10 @@
-//! SVG traces are well-formed XML, have a title and show names verbatim.
+//! SVG traces are well-formed XML, have a title and show names verbatim, with tokens, threads and timers.
 
 use std::sync::Arc;
 
 use fencepost::schedule::ScheduleFile;
 use fencepost_loader::Fencing;
-use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{StateDescription, Trace, describe_node, svg};
 
@@ -46,7 +46,7 @@ fn the_violation_is_named_and_highlighted() {
         "violates stale-overwrite",
         "paused",
         "A [0, 10)",
-        "⋮ 7 ticks",
+        "⋮ 7 ticks until t=10, held by A",
         "t=12",
     ] {
         assert!(texts.contains(wanted), "{wanted} in {texts}");
@@ -171,4 +171,255 @@ fn names_are_escaped() {
     let shown = name.replace('\u{1}', "\u{fffd}");
     assert!(text_of(&picture).iter().any(|it| it.starts_with(&shown)));
     assert!(!picture.contains("<b>"));
+}
+
+/// The text of each row.
+fn rows(picture: &str) -> Vec<String> {
+    let document = roxmltree::Document::parse(picture).expect("the picture is XML");
+    let rows = document
+        .descendants()
+        .filter(|it| it.has_attribute("data-row"));
+    let text = |row: roxmltree::Node<'_, '_>| text_of(&format!("<g>{}</g>", &picture[row.range()]));
+    rows.map(|it| text(it).join(" ")).collect()
+}
+
+fn assert_has_row(picture: &str, parts: &[&str]) {
+    let rows = rows(picture);
+    let has_all = |row: &String| parts.iter().all(|it| row.contains(it));
+    assert!(rows.iter().any(has_all), "{parts:?} in {rows:#?}");
+}
+
+/// The numbers in the marks of this kind, from the top.
+fn tokens(picture: &str, mark: &str) -> Vec<String> {
+    let document = roxmltree::Document::parse(picture).expect("the picture is XML");
+    let marks = document
+        .descendants()
+        .filter(|it| it.attribute("data-mark") == Some(mark));
+    marks
+        .filter_map(|it| Some(it.last_child()?.text()?.to_string()))
+        .collect()
+}
+
+/// The x, top and bottom of the bars of this kind in a lane, if they are lines.
+fn bars(picture: &str, lane: &str, kind: &str) -> Vec<[f64; 3]> {
+    let document = roxmltree::Document::parse(picture).expect("the picture is XML");
+    let lane = document
+        .descendants()
+        .find(|it| it.attribute("data-lane") == Some(lane));
+    let bars = lane.expect("the lane exists").children();
+    let bars = bars.filter(|it| it.attribute("data-bar") == Some(kind));
+    let number = |bar: roxmltree::Node<'_, '_>, name| {
+        let value = bar.first_child().and_then(|it| it.attribute(name));
+        value.map_or(f64::NAN, |it| it.parse().expect("a number"))
+    };
+    bars.map(|bar| ["x1", "y1", "y2"].map(|it| number(bar, it)))
+        .collect()
+}
+
+/// The lane in which each request starts, from the top.
+fn senders(picture: &str) -> Vec<String> {
+    let document = roxmltree::Document::parse(picture).expect("the picture is XML");
+    let at =
+        |it: roxmltree::Node<'_, '_>, name| Some(it.first_child()?.attribute(name)?.to_string());
+    let all = || document.descendants();
+    let mut requests: Vec<_> = all()
+        .filter(|it| it.attribute("data-arrow") == Some("request"))
+        .collect();
+    requests.sort_by_key(|it| at(*it, "y1").map(|it| (it.len(), it)));
+    let lane = |request| {
+        let mut lanes = all().filter(|it| at(*it, "x1") == at(request, "x1"));
+        lanes
+            .find_map(|it| it.attribute("data-lane"))
+            .expect("a lane")
+            .to_string()
+    };
+    requests.into_iter().map(lane).collect()
+}
+
+fn counterexample_picture(model: &fencepost_loader::Model, property: Property) -> String {
+    svg::Diagram::of(&violation(model, property), Some(property.into()), "").svg
+}
+
+#[test]
+fn reads_and_writes_show_their_tokens() {
+    let off = counterexample_picture(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    assert_eq!(tokens(&off, "read under that token"), ["1", "2"]);
+    assert_eq!(tokens(&off, "write under that token"), ["2", "1"]);
+    assert_has_row(&off, &["A: reads", "read under token 1"]);
+    assert_has_row(&off, &["B: writes", "write under token 2"]);
+    assert_has_row(&off, &["A: writes", "token 1 overwrites token 2"]);
+    let on = counterexample_picture(&study_guide(Fencing::On), Property::LostUpdate);
+    assert_eq!(tokens(&on, "write under that token"), ["1", "2"]);
+}
+
+#[test]
+fn the_same_schedule_with_fencing_shows_why_the_write_is_refused() {
+    let found = counterexample(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    let choices = found.expect("a counterexample").choices;
+    let trace = Trace::of_choices(&checked(&study_guide(Fencing::On)), &choices, None);
+    let diagram = svg::Diagram::of(&trace, None, "");
+    assert_has_row(
+        &diagram.svg,
+        &["refused: token 1 < bar 2", "write under token 1"],
+    );
+    assert_eq!(tokens(&diagram.svg, "write under that token"), ["2"]);
+    assert!(
+        diagram
+            .svg
+            .contains(&format!(" width=\"{}\"", diagram.width))
+    );
+    assert!(diagram.width <= 720.0 && diagram.height < 520.0);
+}
+
+/// The write arrives after its sender has given up the lock.
+#[test]
+fn a_message_has_the_token_under_which_it_was_sent() {
+    let text = "name = \"late\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  last: counter\n\
+                operation take\n  refuse unless owner is nobody\n  owner = caller\n  raise last\n  return last\n\
+                operation free\n  if owner is caller\n    owner = nobody\n'''\n\
+                [service.store]\ncode = '''\nstate\n  value: data\noperation write\n  write value\n'''\n\
+                [client.worker]\ncopies = 2\ncode = '''\nwait any\ntake: token = lock.take\nif token is none\n  stop\n\
+                hold with token\nsave: send store.write\nfree: drop\n      lock.free\nstop\n'''\n\
+                [network.store]\ndelay = 6\n";
+    let picture = counterexample_picture(&model(text), Property::StaleOverwrite);
+    assert_has_row(&picture, &["'s write", "token 1 overwrites token 2"]);
+}
+
+#[test]
+fn time_is_not_grey() {
+    let picture = counterexample_picture(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    assert_has_row(&picture, &["⋮ 7 ticks"]);
+    assert!(!picture.contains("#767676"), "{picture}");
+}
+
+/// A client renews its lease once, and its estimate of it is too long. The timer `unused` decides nothing.
+fn with_long_estimate(unit: &str, more: &str) -> fencepost_loader::Model {
+    model(&format!(
+        "name = \"estimate\"\n{more}\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+         operation take\n  refuse unless owner is nobody\n  owner = caller for 6{unit}\n\
+         operation renew\n  refuse unless owner is caller\n  owner = caller for 6{unit}\n'''\n\
+         [client.host]\ncopies = 2\ncode = '''\nstate\n  estimate: timer\n  unused: timer\n\
+         thread main\n  wait any\n  take: if not lock.take\n          stop\n\
+         \x20 start estimate for 8{unit}\n  start unused for 2{unit}\n  hold while estimate\n  start heart\n\
+         thread heart, stopped, background\n  wait 2{unit}\n  renew: if lock.renew\n\
+         \x20          start estimate for 8{unit}\n'''\n"
+    ))
+}
+
+#[test]
+fn threads_have_named_lifelines() {
+    let trace = violation(&with_long_estimate("", ""), Property::BeliefOverlap);
+    let diagram = svg::Diagram::of(&trace, None, "");
+    assert_eq!(
+        text_of(&diagram.header),
+        [
+            "A", "B", "lock", "service", "main", "heart", "main", "heart"
+        ]
+    );
+    assert_eq!(senders(&diagram.svg), ["A's main", "A's heart", "B's main"]);
+    assert!(diagram.width <= 720.0);
+}
+
+#[test]
+fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
+    let property = Property::BeliefOverlap;
+    for (unit, more, [lease, timer, rest]) in [
+        (
+            "",
+            "",
+            [
+                "6 ticks, due at t=8",
+                "8 ticks, due at t=10",
+                "2 ticks left, due at t=10",
+            ],
+        ),
+        (
+            "s",
+            "[time]\nstep = \"1s\"",
+            ["6 s, due at", "8 s, due at", "2 s left, due at"],
+        ),
+    ] {
+        let trace = violation(&with_long_estimate(unit, more), property);
+        for violated in [Some(property.into()), None] {
+            let picture = svg::Diagram::of(&trace, violated, "").svg;
+            let labels = [
+                format!("A's lease: {lease}"),
+                format!("A's timer estimate: {timer}"),
+            ];
+            assert_has_row(&picture, &["A's heart: renews", &labels[0], &labels[1]]);
+            assert_has_row(
+                &picture,
+                &["lease expires", &format!("A's timer estimate: {rest}")],
+            );
+            // The renewal continues both bars.
+            let (timers, leases) = (
+                bars(&picture, "A", "timer"),
+                bars(&picture, "lock service", "lease"),
+            );
+            assert_eq!((timers.len(), leases.len()), (1, 2), "{picture}");
+            assert!(timers[0][1] <= leases[0][1] && timers[0][2] > leases[0][2]);
+            assert!(!picture.contains("timer unused"), "{picture}");
+        }
+    }
+}
+
+/// The client tests its deadline once, after which the state no longer has it.
+#[test]
+fn a_timer_is_drawn_until_it_is_due() {
+    let program = r#""acquire", "read", "check-deadline", "write", "release""#;
+    let picture = counterexample_picture(
+        &with_program(Fencing::Off, program),
+        Property::StaleOverwrite,
+    );
+    assert_has_row(&picture, &["A's timer deadline: 10 ticks, due at t=10"]);
+    let (timer, lease) = (
+        bars(&picture, "A", "timer")[0],
+        bars(&picture, "lock service", "lease")[0],
+    );
+    assert_eq!(timer[1..], lease[1..]);
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_session_is_compared_with_the_timer_of_its_server() {
+    let picture = counterexample_picture(
+        &of_catalogue("etcd-mutex", "defaults", &[]),
+        Property::StaleOverwrite,
+    );
+    let labels = [
+        "A's timer session: 61 s, due at t=62 s",
+        "etcd's timer lease[A]: 60 s, due at t=61 s",
+    ];
+    assert_has_row(&picture, &labels);
+    assert_has_row(&picture, &["revoked", "A's timer session: 1 s left"]);
+    assert_eq!(bars(&picture, "A", "timer").len(), 1);
+}
+
+#[test]
+fn the_range_of_a_step_contains_its_labels() {
+    let trace = violation(&with_long_estimate("", ""), Property::BeliefOverlap);
+    let diagram = svg::Diagram::of(&trace, None, "");
+    let document = roxmltree::Document::parse(&diagram.svg).expect("the picture is XML");
+    let label = document
+        .descendants()
+        .find(|it| it.attribute("data-label") == Some("A's lease"));
+    let y = label.and_then(|it| it.first_child()?.attribute("y1")?.parse::<f64>().ok());
+    let renews = |it: &fencepost_trace::Step| matches!(it.event, Event::Act { thread: 1, .. });
+    let position = trace.steps.iter().rposition(renews).expect("a renewal");
+    let (top, bottom) = diagram.y_range(position..position + 1).expect("a step");
+    assert!((top..bottom).contains(&y.expect("a label")));
+}
+
+#[test]
+fn the_names_of_threads_and_timers_are_escaped() {
+    let mut model = with_long_estimate("", "");
+    let program = Arc::make_mut(&mut model.program);
+    program.threads[1].name = "<i>\"".to_string();
+    program.kinds[0].state[0].name = "<u>\"&".to_string();
+    let picture = counterexample_picture(&model, Property::BeliefOverlap);
+    assert_has_row(
+        &picture,
+        &["A's <i>\": renews", "A's timer <u>\"&: 8 ticks"],
+    );
+    assert!(!picture.contains("<i>") && !picture.contains("<u>"));
 }

@@ -1,15 +1,28 @@
 //! The kinds of lifelines, marks, arrows and bars that a diagram has.
 
-use fencepost_language::program::{ClientId, LockId, Machine, Program, ServerId, ServiceId};
+use fencepost_language::program::{
+    ClientId, LockId, Machine, Program, ServerId, ServiceId, ThreadId,
+};
 
 /// The owner of a lifeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Actor {
     Client(ClientId),
+    /// One of several threads of a client.
+    Thread(ClientId, ThreadId),
     Server(ServiceId, ServerId),
 }
 
 impl Actor {
+    /// A client's only thread runs on the lifeline of the client.
+    pub(super) fn thread(program: &Program, thread: ThreadId) -> Actor {
+        let client = program.client_of(thread);
+        match program.clients[usize::from(client)].threads.len() {
+            1 => Actor::Client(client),
+            _ => Actor::Thread(client, thread),
+        }
+    }
+
     pub(super) fn on(program: &Program, machine: Machine) -> Vec<Actor> {
         match machine {
             Machine::Node(node) => program.inhabitants(node).map(Actor::Client).collect(),
@@ -27,7 +40,10 @@ impl Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Symbol {
     Step,
-    Write,
+    /// A read under this token.
+    Read(u16),
+    /// A write, with its token.
+    Write(Option<u16>),
     Refused,
     Fault,
     Crash,
@@ -50,16 +66,26 @@ pub(super) enum Condition {
     Lease(ClientId, LockId),
     /// The lease is still valid, but the server no longer records it.
     Promise(ClientId, LockId),
+    /// A timer runs. It has the colour of this client, if any, and this number among the timers of its lane.
+    Timer(Option<ClientId>, usize),
+}
+
+/// A place for bars beside a lifeline.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Track {
+    Lock(ClientId, LockId),
+    Timer(usize),
 }
 
 impl Condition {
-    /// The client and lock, if the condition is drawn beside the lifeline rather than on it.
-    pub(super) fn track(self) -> Option<(ClientId, LockId)> {
+    /// `None` if the condition is drawn on the lifeline.
+    pub(super) fn track(self) -> Option<Track> {
         match self {
             Condition::Paused | Condition::Down => None,
             Condition::Holder(client, lock)
             | Condition::Lease(client, lock)
-            | Condition::Promise(client, lock) => Some((client, lock)),
+            | Condition::Promise(client, lock) => Some(Track::Lock(client, lock)),
+            Condition::Timer(_, number) => Some(Track::Timer(number)),
         }
     }
 }

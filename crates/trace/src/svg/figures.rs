@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{ClientId, Machine, Program};
+use fencepost_language::program::{ClientId, Machine, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use super::elements::{Actor, Fate, Symbol};
 use super::rows::{Moment, Rows};
+use super::tokens::{self, Access};
 use crate::calls::{self, Stage, Tracked};
 use crate::rule::Rule;
-use crate::state_messages;
+use crate::{Trace, state_messages};
 
 /// A request or reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +29,10 @@ pub(super) struct Figures {
     /// By actor and row.
     pub marks: BTreeMap<(Actor, usize), Symbol>,
     pub arrows: BTreeSet<Arrow>,
+    /// What the text of a row adds about the token of a read or write at a service.
+    pub tokens: BTreeMap<(usize, ServiceId), String>,
+    /// The sender of each request, by its number.
+    callers: BTreeMap<usize, Actor>,
 }
 
 impl Figures {
@@ -37,8 +42,10 @@ impl Figures {
             figures.add_row(rows, index);
         }
         let calls = calls::tracked(rows.trace);
-        for call in &calls {
-            figures.add_call(rows, call);
+        for (call, access) in calls.iter().zip(tokens::accesses(rows.trace, &calls)) {
+            let caller = figures.callers.entry(call.id);
+            caller.or_insert_with(|| sender(rows.trace, call));
+            figures.add_call(rows, call, access);
         }
         figures.add_in_flight(rows, &calls);
         figures
@@ -54,8 +61,7 @@ impl Figures {
     /// Marks the steps of clients, and what happens to a machine without a call.
     fn add_row(&mut self, rows: &Rows<'_>, index: usize) {
         let (program, row) = (rows.trace.program(), &rows.all[index]);
-        let clients = row.actions.iter().map(|it| Actor::Client(it.0));
-        self.mark(clients, index, Symbol::Step);
+        self.mark(acting(rows, index), index, Symbol::Step);
         if rows.is_folded(index) {
             return;
         }
@@ -99,7 +105,7 @@ impl Figures {
     }
 
     /// Draws the message that ends with this stage of a call, and marks its execution.
-    fn add_call(&mut self, rows: &Rows<'_>, tracked: &Tracked) {
+    fn add_call(&mut self, rows: &Rows<'_>, tracked: &Tracked, access: Option<Access>) {
         let (call, program) = (&tracked.call, rows.trace.program());
         let row = rows.index(tracked.position);
         let Some(row) = row.filter(|_| !rows.losses.covers(tracked.position)) else {
@@ -115,25 +121,30 @@ impl Figures {
             Stage::ReplyLost => (true, Fate::Lost),
         };
         if let (Stage::Executed(response), Fate::Arrives) = (call.stage, fate) {
-            let can_write = &call.callee(program).can_write;
-            let writes = rows.trace.steps[tracked.position].seen.iter().any(
-                |it| matches!(it, Observation::Wrote { data, .. } if can_write.contains(data)),
-            );
-            let symbol = match response {
-                Response::No => Symbol::Refused,
-                _ if writes => Symbol::Write,
+            let symbol = match (response, access.map(|it| (it.is_write, it.token))) {
+                (Response::No, _) => Symbol::Refused,
+                (_, Some((true, token))) => Symbol::Write(token),
+                (_, Some((false, Some(token)))) => Symbol::Read(token),
                 _ => Symbol::Step,
             };
+            if let Some(text) = access
+                .and_then(Access::text)
+                .filter(|_| !rows.is_folded(row))
+            {
+                self.tokens.insert((row, call.service), text);
+            }
             self.mark([Actor::Server(call.service, call.server)], row, symbol);
         }
         // A blocked operation resumes without a message.
         if is_reply || tracked.previous.is_none_or(|it| it.1 == Stage::Sent) {
             let end = match call.stage {
-                Stage::ReplyDelivered if !rows.all[row].is_repetition => reply_end(rows, tracked),
+                Stage::ReplyDelivered if !rows.all[row].is_repetition => {
+                    reply_end(rows, tracked, self.callers[&tracked.id])
+                }
                 _ => Moment::at(row),
             };
             let start = sent.map_or(Moment::above(0), Moment::at);
-            self.add_arrow(program, tracked, (start, end), is_reply, fate);
+            self.add_arrow(rows.trace, tracked, (start, end), is_reply, fate);
         }
     }
 
@@ -160,23 +171,19 @@ impl Figures {
             };
             let start = rows.index(origin.position);
             let moments = (start.map_or(Moment::above(0), Moment::at), rows.end());
-            self.add_arrow(program, origin, moments, message.is_reply(), Fate::InFlight);
+            self.add_arrow(trace, origin, moments, message.is_reply(), Fate::InFlight);
         }
     }
 
     fn add_arrow(
         &mut self,
-        program: &Program,
-        Tracked { call, .. }: &Tracked,
+        trace: &Trace,
+        Tracked { call, id, .. }: &Tracked,
         (start, end): (Moment, Moment),
         is_reply: bool,
         fate: Fate,
     ) {
-        let client = program.client_of(call.thread);
-        let caller = match program.sent_by(call.thread).server {
-            Some((service, server)) => Actor::Server(service, server),
-            None => Actor::Client(client),
-        };
+        let (client, caller) = (trace.client_of(call.thread), self.callers[id]);
         let callee = Actor::Server(call.service, call.server);
         let (from, to) = match is_reply {
             true => (callee, caller),
@@ -192,14 +199,52 @@ impl Figures {
     }
 }
 
+/// Who sends a new request. A handler has the id of a thread, but runs on the lifeline of its client.
+fn sender(trace: &Trace, Tracked { call, position, .. }: &Tracked) -> Actor {
+    let program = trace.program();
+    match (
+        program.sent_by(call.thread).server,
+        trace.steps[*position].thread(),
+    ) {
+        (Some((service, server)), _) => Actor::Server(service, server),
+        (None, Some(thread)) => Actor::thread(program, thread),
+        (None, None) => Actor::Client(program.client_of(call.thread)),
+    }
+}
+
+/// The threads that step, pause or resume in a row, and the other clients that have a text in it.
+fn acting(rows: &Rows<'_>, index: usize) -> Vec<Actor> {
+    let (trace, program, row) = (rows.trace, rows.trace.program(), &rows.all[index]);
+    let end = rows
+        .all
+        .get(index + 1)
+        .map_or(trace.steps.len(), |it| it.position);
+    let mut threads = BTreeSet::new();
+    for position in (row.position..end).filter(|it| !rows.losses.covers(*it)) {
+        match trace.steps[position].event {
+            Event::Act { thread, .. } => threads.extend([thread]),
+            Event::Pause(it) | Event::Resume(it) => threads.extend(program.threads_paused_by(it)),
+            _ => {}
+        }
+    }
+    let mut actors = Vec::new();
+    for &(client, ..) in &row.actions {
+        let mut own = threads
+            .range(program.clients[usize::from(client)].threads.clone())
+            .peekable();
+        actors.extend(own.peek().is_none().then_some(Actor::Client(client)));
+        actors.extend(own.map(|it| Actor::thread(program, *it)));
+    }
+    actors
+}
+
 /// The arrival of a reply has no row. It is drawn at the caller's next step in that tick, or else
 /// above the next row.
-fn reply_end(rows: &Rows<'_>, reply: &Tracked) -> Moment {
-    let client = rows.trace.client_of(reply.call.thread);
+fn reply_end(rows: &Rows<'_>, reply: &Tracked, caller: Actor) -> Moment {
     let tick = rows.trace.steps[reply.position].tick;
     let next = rows.index(reply.position).map_or(0, |it| it + 1);
-    let mut same_tick = rows.all[next..].iter().take_while(|it| it.tick == tick);
+    let mut same_tick = (next..rows.all.len()).take_while(|it| rows.all[*it].tick == tick);
     same_tick
-        .position(|row| row.actions.iter().any(|it| it.0 == client))
-        .map_or(Moment::above(next), |it| Moment::at(next + it))
+        .find(|it| acting(rows, *it).contains(&caller))
+        .map_or(Moment::above(next), Moment::at)
 }

@@ -1,16 +1,18 @@
 //! The lanes of a diagram and their names. Servers of one service with the same history share a lane.
+//! A client with several threads has a narrow lane for each, and then one for what concerns it as a whole.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{Program, ServerId};
+use fencepost_language::program::{ClientId, Program, ServerId};
 
-use super::elements::Actor;
+use super::elements::{Actor, Track};
 use super::figures::Figures;
 use super::paint::{Canvas, Colour, LINE, length, lines_height, text_width};
 use super::rows::Rows;
 use super::spans::{self, Span};
+use super::timers::{self, Period};
 use crate::phrase;
-use crate::timeline::cell::width;
+use crate::timeline::cell::{TextStyle, width};
 
 /// The width that the lanes share, unless that makes them too narrow or too wide.
 const ROOM: f64 = 300.0;
@@ -21,31 +23,82 @@ const NAME: usize = 10;
 const WORD: usize = 16;
 /// The space between two names, and above and below them.
 const PADDING: f64 = 8.0;
+/// The width of a thread's lane.
+const THREAD: f64 = 16.0;
+/// The distance from a lifeline to its first track, and between two tracks.
+const FIRST_TRACK: f64 = 12.0;
+const TRACK: f64 = 7.0;
 
 pub(super) struct Lane {
-    /// A client, or servers of one service.
+    /// A client, a thread, or servers of one service.
     pub actors: Vec<Actor>,
     pub spans: Vec<Span>,
     pub left: f64,
     pub right: f64,
+    /// The x of the lifeline.
+    pub x: f64,
+    /// A client needs none if only its threads act.
+    pub has_lifeline: bool,
     /// Which of several servers it shows: "2", "1, 3", "all 5".
     numbers: Vec<String>,
+    /// The name of its thread.
+    thread: Option<String>,
 }
 
 impl Lane {
-    /// The x of the lifeline.
-    pub(super) fn x(&self) -> f64 {
-        f64::midpoint(self.left, self.right)
+    /// Not yet placed.
+    fn new(actors: Vec<Actor>, spans: Vec<Span>) -> Lane {
+        Lane {
+            actors,
+            spans,
+            left: 0.0,
+            right: 0.0,
+            x: 0.0,
+            has_lifeline: true,
+            numbers: Vec::new(),
+            thread: None,
+        }
+    }
+
+    fn tracks(&self) -> BTreeSet<Track> {
+        self.spans
+            .iter()
+            .filter_map(|it| it.condition.track())
+            .collect()
+    }
+
+    /// Each span with its x. The tracks are to the right of the lifeline.
+    pub(super) fn bars(&self) -> impl Iterator<Item = (f64, &Span)> {
+        let tracks = self.tracks();
+        self.spans.iter().map(move |span| {
+            let offset = |track| FIRST_TRACK + length(tracks.range(..track).count()) * TRACK;
+            (self.x + span.condition.track().map_or(0.0, offset), span)
+        })
+    }
+
+    /// Starts at `left`, and is `share` wide unless it needs more, or is or follows the lane of a thread.
+    fn place(&mut self, left: f64, share: f64, follows_threads: bool) {
+        let half = share.max(widest(&self.numbers)) / 2.0;
+        let bars = FIRST_TRACK + length(self.tracks().len()) * TRACK;
+        let (before, after) = match (&self.thread, follows_threads) {
+            (Some(_), false) => (FIRST_TRACK, THREAD / 2.0),
+            (Some(_), true) => (THREAD / 2.0, THREAD / 2.0),
+            (None, true) if self.has_lifeline => (THREAD / 2.0, bars),
+            (None, true) => (-THREAD / 2.0, bars),
+            (None, false) => (half, half.max(bars - TRACK / 2.0)),
+        };
+        (self.left, self.x, self.right) = (left, left + before, left + before + after);
     }
 
     pub(super) fn colour(&self) -> Colour {
         Colour::of(self.actors[0])
     }
 
-    /// "A", "redis 1, 3".
+    /// "A", "A's heart", "redis 1, 3".
     pub(super) fn name(&self, program: &Program) -> String {
         match self.actors[0] {
             Actor::Client(client) => phrase::name(program, client),
+            Actor::Thread(_, thread) => phrase::thread(program, thread),
             Actor::Server(service, _) => {
                 let some = phrase::some(program, " ", service, &servers(&self.actors));
                 phrase::service(program, service) + &some
@@ -73,32 +126,34 @@ pub(super) struct Lanes {
 impl Lanes {
     pub(super) fn new(rows: &Rows<'_>, figures: &Figures, left: f64) -> Lanes {
         let program = rows.trace.program();
+        let timers = timers::deciding(rows.trace, rows.slice.as_ref());
         let clients = rows.trace.client_ids();
-        let clients = clients.map(|it| (phrase::name(program, it), vec![Actor::Client(it)]));
-        let services = (0..).take(program.services.len());
-        let services =
-            services.map(|it| (phrase::service(program, it), Actor::servers(program, it)));
-        let owners: Vec<_> = clients
-            .chain(services)
-            .map(|(name, actors)| (name, lanes_of(rows, figures, &actors)))
-            .collect();
-        Lanes::placed(owners, left)
+        let clients = clients.map(|it| {
+            (
+                phrase::name(program, it),
+                client_lanes(rows, figures, &timers, it),
+            )
+        });
+        let services = (0..).take(program.services.len()).map(|it| {
+            let lanes = server_lanes(rows, figures, &timers, &Actor::servers(program, it));
+            (phrase::service(program, it), lanes)
+        });
+        Lanes::placed(clients.chain(services).collect(), left)
     }
 
     /// One lane without bars for each name.
     pub(super) fn named(owners: impl Iterator<Item = (String, Actor)>, left: f64) -> Lanes {
-        let lane = |actor| Lane {
-            actors: vec![actor],
-            spans: Vec::new(),
-            left: 0.0,
-            right: 0.0,
-            numbers: Vec::new(),
-        };
+        let lane = |actor| Lane::new(vec![actor], Vec::new());
         Lanes::placed(owners.map(|it| (it.0, vec![lane(it.1)])).collect(), left)
     }
 
     fn placed(owners: Vec<(String, Vec<Lane>)>, left: f64) -> Lanes {
-        let share = ROOM / length(owners.iter().map(|it| it.1.len()).sum());
+        // A client with several threads needs about two shares.
+        let shares = |lanes: &[Lane]| match lanes.iter().any(|it| it.thread.is_some()) {
+            true => 2,
+            false => lanes.len(),
+        };
+        let share = ROOM / length(owners.iter().map(|it| shares(&it.1)).sum());
         let (mut all, mut titles, mut right) = (Vec::new(), Vec::new(), left);
         for (name, lanes) in owners {
             let (lines, start) = (wrapped(&name), right);
@@ -106,12 +161,17 @@ impl Lanes {
                 .clamp(NARROWEST, WIDEST)
                 .max(widest(&lines) / length(lanes.len()));
             let colour = lanes.first().map_or(Colour::FAINT, Lane::colour);
+            let (mut names_end, mut follows_threads) = (start + widest(&lines), false);
             for mut lane in lanes {
-                lane.left = right;
-                right += least.max(widest(&lane.numbers));
-                lane.right = right;
+                lane.place(right, least, follows_threads);
+                if let Some(name) = &lane.thread {
+                    names_end = names_end.max(lane.x + text_width(name) + PADDING / 2.0);
+                    follows_threads = true;
+                }
+                right = lane.right;
                 all.push(lane);
             }
+            right = right.max(names_end);
             titles.push(Title {
                 lines,
                 left: start,
@@ -120,7 +180,8 @@ impl Lanes {
             });
         }
         let title_lines = titles.iter().map(|it| it.lines.len()).max();
-        let number_lines = all.iter().map(|it| it.numbers.len()).max();
+        let threads = all.split(|it| it.thread.is_none()).map(<[Lane]>::len);
+        let number_lines = all.iter().map(|it| it.numbers.len()).chain(threads).max();
         let lines = title_lines.unwrap_or(0) + number_lines.unwrap_or(0);
         Lanes {
             all,
@@ -133,7 +194,7 @@ impl Lanes {
 
     pub(super) fn of(&self, actor: Actor) -> &Lane {
         let lane = self.all.iter().find(|it| it.actors.contains(&actor));
-        lane.expect("every client and server has a lane")
+        lane.expect("every client, thread and server has a lane")
     }
 
     /// The names as a picture of their own.
@@ -163,18 +224,60 @@ impl Lanes {
             let ends = ((title.left + 4.0, rule), (title.right - 4.0, rule));
             canvas.line(ends.0, ends.1, title.colour, 3.0);
         }
+        let y = |line| rule + 4.0 + lines_height(line) + LINE / 2.0;
         for lane in &self.all {
             for (index, line) in lane.numbers.iter().enumerate() {
-                let y = rule + 4.0 + lines_height(index) + LINE / 2.0;
-                canvas.centred((lane.x(), y), line, false);
+                canvas.centred((lane.x, y(index)), line, false);
+            }
+        }
+        // Each thread's name has its own line, from which its lifeline descends.
+        for threads in self.all.split(|it| it.thread.is_none()) {
+            for (index, lane) in threads.iter().enumerate() {
+                let name = lane.thread.as_deref().unwrap_or_default();
+                canvas.text((lane.x - 4.0, y(index)), "", name, TextStyle::Plain);
+                let top = (lane.x, y(index) + LINE / 2.0);
+                canvas.line(top, (lane.x, bottom), lane.colour(), 1.0);
             }
         }
         canvas.line((0.0, bottom), (width, bottom), Colour::GRID, 2.0);
     }
 }
 
-/// One lane for each history among the actors, not yet placed.
-fn lanes_of(rows: &Rows<'_>, figures: &Figures, actors: &[Actor]) -> Vec<Lane> {
+fn client_lanes(
+    rows: &Rows<'_>,
+    figures: &Figures,
+    timers: &[Period],
+    client: ClientId,
+) -> Vec<Lane> {
+    let program = rows.trace.program();
+    let lane = |actor| Lane::new(vec![actor], spans::of(rows, timers, actor));
+    let threads = program.clients[usize::from(client)].threads.clone();
+    let threads = threads.filter_map(|thread| {
+        let name = phrase::thread_of_several(program, thread)?;
+        let name = match name.char_indices().nth(WORD) {
+            Some((end, _)) => format!("{}…", &name[..end]),
+            None => name,
+        };
+        Some(Lane {
+            thread: Some(name),
+            ..lane(Actor::Thread(client, thread))
+        })
+    });
+    let (mut lanes, actor) = (Vec::from_iter(threads), Actor::Client(client));
+    lanes.push(Lane {
+        has_lifeline: lanes.is_empty() || figures.marks.keys().any(|it| it.0 == actor),
+        ..lane(actor)
+    });
+    lanes
+}
+
+/// One lane for each history among the servers of a service.
+fn server_lanes(
+    rows: &Rows<'_>,
+    figures: &Figures,
+    timers: &[Period],
+    actors: &[Actor],
+) -> Vec<Lane> {
     let mut groups = BTreeMap::<_, Vec<Actor>>::new();
     for &actor in actors {
         let marks = figures.marks.range((actor, 0)..=(actor, usize::MAX));
@@ -189,7 +292,7 @@ fn lanes_of(rows: &Rows<'_>, figures: &Figures, actors: &[Actor]) -> Vec<Lane> {
             })
             .collect();
         arrows.sort_unstable();
-        let history = (spans::of(rows, actor), marks, arrows);
+        let history = (spans::of(rows, timers, actor), marks, arrows);
         groups.entry(history).or_default().push(actor);
     }
     let lane = |((spans, ..), group): ((Vec<Span>, _, _), Vec<Actor>)| Lane {
@@ -198,10 +301,7 @@ fn lanes_of(rows: &Rows<'_>, figures: &Figures, actors: &[Actor]) -> Vec<Lane> {
             all if all == group.len() => vec![format!("all {all}")],
             _ => wrapped(&phrase::numbers(&servers(&group))),
         },
-        actors: group,
-        spans,
-        left: 0.0,
-        right: 0.0,
+        ..Lane::new(group, spans)
     };
     let mut lanes: Vec<_> = groups.into_iter().map(lane).collect();
     lanes.sort_by_key(|it| it.actors[0]);
@@ -211,7 +311,7 @@ fn lanes_of(rows: &Rows<'_>, figures: &Figures, actors: &[Actor]) -> Vec<Lane> {
 fn servers(actors: &[Actor]) -> Vec<ServerId> {
     let server = |actor: &Actor| match *actor {
         Actor::Server(_, server) => Some(server),
-        Actor::Client(_) => None,
+        Actor::Client(_) | Actor::Thread(..) => None,
     };
     actors.iter().filter_map(server).collect()
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::elements::{Actor, Condition, Fate, Symbol};
+use super::elements::{Condition, Fate, Symbol};
 use super::figures::Figures;
 use super::lanes::Lanes;
 use super::paint::{Canvas, Colour, Point, text_width};
@@ -29,7 +29,9 @@ impl Sign {
     pub(super) fn meaning(self) -> &'static str {
         match self {
             Sign::Mark(Symbol::Step) => "step",
-            Sign::Mark(Symbol::Write) => "write",
+            Sign::Mark(Symbol::Read(_)) => "read under that token",
+            Sign::Mark(Symbol::Write(None)) => "write",
+            Sign::Mark(Symbol::Write(Some(_))) => "write under that token",
             Sign::Mark(Symbol::Refused) => "refused",
             Sign::Mark(Symbol::Fault) => "fault",
             Sign::Mark(Symbol::Crash) => "crash or restart",
@@ -42,6 +44,7 @@ impl Sign {
             Sign::Bar(Condition::Holder(..)) => "acts as holder",
             Sign::Bar(Condition::Lease(..)) => "lease",
             Sign::Bar(Condition::Promise(..)) => "lease that is valid but no longer recorded",
+            Sign::Bar(Condition::Timer(..)) => "timer",
             Sign::Unrelated => "grey text: the violation does not depend on it",
         }
     }
@@ -92,17 +95,26 @@ impl Legend {
     }
 
     pub(super) fn draw(&self, canvas: &mut Canvas) {
-        let colour = Colour::of(Actor::Server(0, 0));
+        let colour = Colour::SERVER;
         for &(sign, (x, y)) in &self.entries {
             match sign {
                 Sign::Mark(symbol) => canvas.symbol((x + 13.0, y), symbol, colour),
                 Sign::Arrow(fate, is_reply) => {
                     canvas.arrow([(x, y), (x + 16.0, y)], is_reply, fate, colour);
                 }
-                Sign::Bar(condition) => canvas.bar(x + 13.0, (y - 8.0, y + 8.0), condition),
+                Sign::Bar(condition) => {
+                    canvas.bar(x + 13.0, (y - 8.0, y + 8.0), condition);
+                    if let Condition::Timer(..) = condition {
+                        canvas.timer_end((x + 13.0, y + 8.0), false, Colour::of_bar(condition));
+                    }
+                }
                 Sign::Unrelated => {}
             }
-            canvas.text((x + SYMBOL, y), "", sign.meaning(), TextStyle::Idle);
+            let style = match sign {
+                Sign::Unrelated => TextStyle::Idle,
+                _ => TextStyle::Plain,
+            };
+            canvas.text((x + SYMBOL, y), "", sign.meaning(), style);
         }
     }
 }

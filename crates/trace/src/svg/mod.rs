@@ -1,9 +1,10 @@
 //! Renders a trace as an SVG sequence diagram, with time running down.
 //!
-//! The lanes hold only marks, arrows and bars. Each row's text stands to their right, so no label
-//! can overlap another, and the width does not depend on the length of the trace.
+//! The lanes hold only marks, arrows and bars. Each row's text stands to their right, with the labels
+//! of its bars, so no label can overlap another, and the width does not depend on the length of the trace.
 //!
-//! `figures` decides what is drawn, `lanes` and `rows` give it its x and y, and `scene` paints it.
+//! `figures` and `spans` decide what is drawn, with the help of `tokens` and `timers`. `lanes` and `rows`
+//! give it its x and y, and `scene` paints it.
 //!
 //! The SVG is self-contained and embeddable: no style sheet, script or class names. Colours are
 //! based on the colour-blind-safe Okabe-Ito palette, and never carry information alone.
@@ -17,6 +18,8 @@ pub mod recorded;
 mod rows;
 mod scene;
 mod spans;
+mod timers;
+mod tokens;
 
 use std::ops::Range;
 
@@ -33,6 +36,8 @@ pub struct Diagram {
     pub svg: String,
     /// Its top with the lane names, as an SVG of the same width.
     pub header: String,
+    /// Width in pixels.
+    pub width: f64,
     /// Height in pixels.
     pub height: f64,
     rows: Vec<(f64, f64)>,
@@ -47,6 +52,7 @@ impl Diagram {
         Diagram {
             svg: scene.paint(id),
             header: scene.lanes.header(scene.width),
+            width: scene.width,
             height: scene.height(),
             rows: (0..trace.steps.len())
                 .map(|position| scene.y_range(position))

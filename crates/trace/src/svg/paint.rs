@@ -27,6 +27,7 @@ impl Colour {
     pub(super) const LIFELINE: Colour = Colour("#bbbbbb");
     pub(super) const GRID: Colour = Colour("#e2e2e2");
     pub(super) const HEADER: Colour = Colour("#f4f5f7");
+    pub(super) const SERVER: Colour = Colour("#444444");
     const BACKGROUND: Colour = Colour("#ffffff");
     /// Distinct from every client colour, and always paired with a label.
     pub(super) const VIOLATION: Colour = Colour("#c2001d");
@@ -43,8 +44,20 @@ impl Colour {
 
     pub(super) fn of(actor: Actor) -> Colour {
         match actor {
-            Actor::Client(client) => Colour::CLIENTS[usize::from(client) % Colour::CLIENTS.len()],
-            Actor::Server(..) => Colour("#444444"),
+            Actor::Client(client) | Actor::Thread(client, _) => {
+                Colour::CLIENTS[usize::from(client) % Colour::CLIENTS.len()]
+            }
+            Actor::Server(..) => Colour::SERVER,
+        }
+    }
+
+    pub(super) fn of_bar(condition: Condition) -> Colour {
+        match condition {
+            Condition::Holder(client, _)
+            | Condition::Lease(client, _)
+            | Condition::Promise(client, _)
+            | Condition::Timer(Some(client), _) => Colour::of(Actor::Client(client)),
+            Condition::Paused | Condition::Down | Condition::Timer(None, _) => Colour::SERVER,
         }
     }
 }
@@ -146,7 +159,9 @@ impl Canvas {
         let (paper, ink) = (Colour::BACKGROUND, Colour::TEXT);
         match symbol {
             Symbol::Step => self.circle(at, 3.2, colour, colour),
-            Symbol::Write => self.shape(at, "m-5 -5h10v10h-10z", colour, colour, 1.0),
+            Symbol::Read(token) => self.token(at, token, (paper, colour), 8),
+            Symbol::Write(Some(token)) => self.token(at, token, (colour, paper), 0),
+            Symbol::Write(None) => self.shape(at, "m-5 -5h10v10h-10z", colour, colour, 1.0),
             Symbol::Refused => {
                 self.circle(at, 5.5, paper, ink);
                 self.shape(at, "m-4 4l8 -8", paper, ink, 1.6);
@@ -156,6 +171,36 @@ impl Canvas {
                 let bolt = "m3 -10l-9 12h5l-2 8l9 -12h-5z";
                 self.shape(at, bolt, Colour("#f0e442"), ink, 1.3);
             }
+        }
+    }
+
+    /// A number in a box whose corners have this radius.
+    fn token(&mut self, at: Point, token: u16, (fill, ink): (Colour, Colour), radius: u8) {
+        let (text, outline) = (token.to_string(), Colour::SERVER.0);
+        let width = text_width(&text).max(11.0) + 4.0;
+        let paint = format!("rx=\"{radius}\" fill=\"{}\" stroke=\"{outline}\"", fill.0);
+        self.rectangle((at.0 - width / 2.0, at.1 - 7.5), (width, 15.0), &paint);
+        self.put(format_args!(
+            "<text x=\"{:.1}\" y=\"{:.1}\" fill=\"{}\" font-weight=\"bold\" \
+             text-anchor=\"middle\">{text}</text>",
+            at.0,
+            at.1 + BASELINE,
+            ink.0
+        ));
+    }
+
+    /// A dotted line from the bars at these x, leftmost first, to their label.
+    pub(super) fn leader(&mut self, bars: &[f64], label: Point, colour: Colour) {
+        let style = " stroke-dasharray=\"1 2\"";
+        self.stroke((bars[0], label.1), label, colour, 1.0, style);
+        for x in bars {
+            self.shape(
+                (*x, label.1),
+                "m0 -4l4 4l-4 4l-4 -4z",
+                Colour::BACKGROUND,
+                colour,
+                1.2,
+            );
         }
     }
 
@@ -193,25 +238,32 @@ impl Canvas {
     /// The bar of a condition, centred on `x`.
     pub(super) fn bar(&mut self, x: f64, (top, bottom): (f64, f64), condition: Condition) {
         let (wide, ends) = ((12.0, bottom - top), ((x, top), (x, bottom)));
-        let of = |client| Colour::of(Actor::Client(client));
+        let colour = Colour::of_bar(condition);
         match condition {
             Condition::Paused => {
                 let paint = format!("fill=\"url(#{})\" stroke=\"#6b6b6b\"", self.hatching);
                 self.rectangle((x - 6.0, top), wide, &paint);
             }
             Condition::Down => self.tint((x - 6.0, top), wide, Colour::TEXT, 0.45),
-            Condition::Holder(client, _) => {
-                let paint = format!(
-                    "fill=\"{0}\" fill-opacity=\"0.2\" stroke=\"{0}\"",
-                    of(client).0
-                );
+            Condition::Holder(..) => {
+                let paint = format!("fill=\"{0}\" fill-opacity=\"0.2\" stroke=\"{0}\"", colour.0);
                 self.rectangle((x - 2.0, top), (4.0, bottom - top), &paint);
             }
-            Condition::Lease(client, _) => self.line(ends.0, ends.1, of(client), 4.0),
-            Condition::Promise(client, _) => {
-                self.stroke(ends.0, ends.1, of(client), 4.0, " stroke-dasharray=\"2 3\"");
+            Condition::Lease(..) => self.line(ends.0, ends.1, colour, 4.0),
+            Condition::Promise(..) => {
+                self.stroke(ends.0, ends.1, colour, 4.0, " stroke-dasharray=\"2 3\"");
+            }
+            Condition::Timer(..) => {
+                self.line(ends.0, ends.1, colour, 2.0);
+                self.line((x - 4.0, top), (x + 4.0, top), colour, 2.0);
             }
         }
+    }
+
+    /// The lower end of a timer's bar: a tip if the timer still runs.
+    pub(super) fn timer_end(&mut self, at: Point, runs: bool, colour: Colour) {
+        let path = if runs { "l-3.5 -7h7z" } else { "m-4 0h8" };
+        self.shape(at, path, colour, colour, if runs { 1.0 } else { 2.0 });
     }
 
     /// A line of text that starts with `subject` in bold. `at` is the middle of its left edge.

@@ -89,6 +89,7 @@ pub fn diagram(steps: &[Step]) -> Diagram {
     Diagram {
         svg: scene.paint(),
         header: scene.lanes.header(scene.width),
+        width: scene.width,
         height: scene.bottom,
         rows: scene.bands.iter().map(|it| (it.top, it.bottom)).collect(),
     }
@@ -136,7 +137,7 @@ impl<'a> Scene<'a> {
             band.draw_text(&mut canvas, self.lanes.right);
         }
         for lane in &self.lanes.all {
-            let (x, top) = (lane.x(), self.lanes.header_height);
+            let (x, top) = (lane.x, self.lanes.header_height);
             canvas.line((x, top), (x, self.bottom), Colour::LIFELINE, 1.0);
         }
         for index in 0..self.steps.len() {
@@ -160,7 +161,7 @@ impl<'a> Scene<'a> {
             let mut later = self.steps.iter().zip(&self.bands).skip(index);
             let end = later.find(|it| it.0.kind == Kind::Drop && it.0.client == step.client);
             let range = (y, end.map_or(self.bottom, |it| it.1.marks()));
-            canvas.bar(lane.x() + 11.0, range, Condition::Holder(id, 0));
+            canvas.bar(lane.x + 11.0, range, Condition::Holder(id, 0));
         }
         if let Some(server) = self
             .servers
@@ -177,23 +178,23 @@ impl<'a> Scene<'a> {
                 );
             };
             if step.kind != Kind::Notice {
-                arrow((lane.x(), y), (server.x(), y), false);
+                arrow((lane.x, y), (server.x, y), false);
             }
             if step.kind != Kind::Unanswered {
-                arrow((server.x(), y + 7.0), (lane.x(), y + 7.0), true);
+                arrow((server.x, y + 7.0), (lane.x, y + 7.0), true);
             }
             let symbol = if step.kind == Kind::Refused {
                 Symbol::Refused
             } else {
                 Symbol::Step
             };
-            canvas.symbol((server.x(), y), symbol, server.colour());
+            canvas.symbol((server.x, y), symbol, server.colour());
         }
         let symbol = if step.kind == Kind::Fault {
             Symbol::Fault
         } else {
             Symbol::Step
         };
-        canvas.symbol((lane.x(), y), symbol, lane.colour());
+        canvas.symbol((lane.x, y), symbol, lane.colour());
     }
 }

@@ -1,7 +1,8 @@
 //! The rows of a diagram: which steps each stands for, its text, and its y range in pixels.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::program::ServiceId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{CheckId, PropertyInfo};
 
@@ -40,6 +41,22 @@ impl Moment {
     }
 }
 
+/// The name and length of bars, as a paragraph of a row.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Label {
+    pub row: usize,
+    pub name: String,
+    pub text: String,
+}
+
+/// What the diagram adds to the timeline's text.
+pub(super) struct Additions<'a> {
+    /// By row and service.
+    pub tokens: &'a BTreeMap<(usize, ServiceId), String>,
+    /// Sorted.
+    pub labels: &'a [Label],
+}
+
 /// The timeline's rows.
 pub(super) struct Rows<'a> {
     pub trace: &'a Trace,
@@ -47,7 +64,7 @@ pub(super) struct Rows<'a> {
     /// Each remark, with the index of the row that follows it.
     remarks: Vec<(usize, String)>,
     /// The steps on which a counterexample's violation depends.
-    slice: Option<BTreeSet<usize>>,
+    pub slice: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
     rounding: Rounding,
 }
@@ -126,35 +143,76 @@ impl<'a> Rows<'a> {
         is_new.then(|| format!("t={}", self.rounding.apply(&time)))
     }
 
-    /// A row's paragraphs: what clients do, what services do, violations, and skewed clocks.
-    fn paragraphs(&self, index: usize, skewed: &[usize]) -> Vec<Text> {
+    /// What the clients and services do in a row.
+    fn actions(&self, index: usize, additions: &Additions<'_>) -> Vec<Text> {
         let (program, row) = (self.trace.program(), &self.all[index]);
         let mut texts = Vec::new();
         for (client, text, _) in &row.actions {
-            let name = phrase::name(program, *client);
-            texts.push(Text::about(&name, text));
+            let mut threads = program.clients[usize::from(*client)].threads.clone();
+            let of_thread = threads.find_map(|it| {
+                let name =
+                    phrase::thread_of_several(program, it).filter(|_| !self.is_folded(index))?;
+                let text = text.strip_prefix(&name)?.strip_prefix(": ")?;
+                Some(Text::about(&phrase::thread(program, it), text))
+            });
+            texts.push(
+                of_thread.unwrap_or_else(|| Text::about(&phrase::name(program, *client), text)),
+            );
         }
         for (service, Cell(cell)) in (0..).zip(&row.services) {
-            let mut parts = Vec::new();
-            for (text, style) in cell {
-                match style {
-                    TextStyle::Violation | TextStyle::Note => {}
-                    TextStyle::Idle => texts.push(Text::new(format!("⋮ {text}"), *style)),
-                    _ => parts.push(text.as_str()),
-                }
-            }
+            let is_action = |style| {
+                !matches!(
+                    style,
+                    TextStyle::Violation | TextStyle::Note | TextStyle::Idle
+                )
+            };
+            let parts = cell.iter().filter(|it| is_action(it.1)).map(|it| &it.0);
+            let parts = parts.chain(additions.tokens.get(&(index, service)));
+            let parts: Vec<_> = parts.map(String::as_str).collect();
             if !parts.is_empty() {
                 let name = phrase::service(program, service);
                 texts.push(Text::about(&name, &parts.join("; ")));
             }
         }
-        if let Some(length) = row.folded.filter(|_| row.is_repetition) {
-            let end = timeline::cell::non_breaking(&time::short(program, row.tick + length));
-            texts.push(Text::new(format!("⋮ until t={end}"), TextStyle::Idle));
-        }
         if self.is_unrelated(index) {
             texts.iter_mut().for_each(|it| it.style = TextStyle::Idle);
         }
+        texts
+    }
+
+    /// The time that passes in a row: "⋮ 7 ticks until t=10, held by A".
+    fn elapsed(&self, index: usize) -> Option<Text> {
+        let (program, row) = (self.trace.program(), &self.all[index]);
+        let length = time::duration(program, row.folded?);
+        let mut text = format!("⋮ {length} until {}", self.instant(row.tick + row.folded?));
+        let cells = row.services.iter().flat_map(|it| &it.0);
+        for (cell, _) in cells.filter(|it| it.1 == TextStyle::Idle) {
+            let holders = cell.strip_prefix(&length).unwrap_or(cell);
+            text += &phrase::prefixed(", ", holders.trim_start_matches(", "));
+        }
+        Some(Text::new(text, TextStyle::Plain))
+    }
+
+    /// "t=10".
+    pub(super) fn instant(&self, tick: u64) -> String {
+        timeline::cell::non_breaking(&format!("t={}", time::short(self.trace.program(), tick)))
+    }
+
+    /// A row's paragraphs: actions, elapsed time, the labels of bars, violations, and skewed clocks.
+    fn paragraphs(&self, index: usize, skewed: &[usize], additions: &Additions<'_>) -> Vec<Text> {
+        let (program, row) = (self.trace.program(), &self.all[index]);
+        let mut texts = self.actions(index, additions);
+        texts.extend(self.elapsed(index));
+        let first = additions.labels.partition_point(|it| it.row < index);
+        let labels = additions.labels.iter().enumerate().skip(first);
+        texts.extend(
+            labels
+                .take_while(|it| it.1.row == index)
+                .map(|(number, it)| Text {
+                    label: Some(number),
+                    ..Text::about(&it.name, &it.text)
+                }),
+        );
         if row.is_marked {
             let violated = self.trace.steps[row.position].violated.checks().iter();
             texts.extend(violated.map(|it| Text::verdict(PropertyInfo::of(program, it))));
@@ -166,7 +224,7 @@ impl<'a> Rows<'a> {
                 format!("{name} shows {}", timeline::cell::non_breaking(reading))
             };
             let readings: Vec<_> = skewed.iter().map(reading).collect();
-            texts.push(Text::new(readings.join(", "), TextStyle::Idle));
+            texts.push(Text::new(readings.join(", "), TextStyle::Plain));
         }
         for text in &mut texts {
             text.rest = self.rounding.apply(&text.rest);
@@ -181,6 +239,8 @@ pub(super) struct Text {
     pub subject: String,
     pub rest: String,
     pub style: TextStyle,
+    /// The index of the [`Label`] that starts with it.
+    pub label: Option<usize>,
 }
 
 impl Text {
@@ -189,6 +249,7 @@ impl Text {
             subject: String::new(),
             rest,
             style,
+            label: None,
         }
     }
 
@@ -212,13 +273,15 @@ impl Text {
         let whole = Cell::new(self.subject.clone() + &self.rest, self.style);
         let lines = whole.lines(columns).into_iter().enumerate();
         lines.map(|(index, (line, style))| {
-            match line.strip_prefix(&self.subject).filter(|_| index == 0) {
+            let text = match line.strip_prefix(&self.subject).filter(|_| index == 0) {
                 Some(rest) => Text {
                     subject: self.subject.clone(),
                     ..Text::new(rest.to_string(), style)
                 },
                 None => Text::new(line, style),
-            }
+            };
+            let label = self.label.filter(|_| index == 0);
+            Text { label, ..text }
         })
     }
 }
@@ -257,7 +320,7 @@ impl Band {
         }
         if let Some(time) = time {
             canvas.line((0.0, self.top), (width, self.top), Colour::GRID, 1.0);
-            canvas.text((MARGIN, self.marks()), "", time, TextStyle::Idle);
+            canvas.text((MARGIN, self.marks()), "", time, TextStyle::Plain);
         }
     }
 
@@ -290,7 +353,12 @@ pub(super) struct Layout {
 
 impl Layout {
     /// Stacks the rows from `top`, with their text wrapped at `columns`.
-    pub(super) fn new(rows: &Rows<'_>, top: f64, columns: usize) -> Layout {
+    pub(super) fn new(
+        rows: &Rows<'_>,
+        additions: &Additions<'_>,
+        top: f64,
+        columns: usize,
+    ) -> Layout {
         let skewed = clocks::skewed(rows.trace);
         let mut bottom = top;
         let mut band = |paragraphs: &[Text]| Band::stacked(&mut bottom, paragraphs, columns);
@@ -300,7 +368,7 @@ impl Layout {
                 remarks.push(band(&[Text::new(text.clone(), TextStyle::Violation)]));
             }
             if index < rows.all.len() {
-                bands.push(band(&rows.paragraphs(index, &skewed)));
+                bands.push(band(&rows.paragraphs(index, &skewed, additions)));
             }
         }
         if bands.is_empty() && remarks.is_empty() {

@@ -1,16 +1,18 @@
 //! Lays out and paints a diagram: times on the left, then the lanes, then the text of each row.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::document::wording::counted;
 use fencepost_semantics::property::CheckId;
 
-use super::elements::{Actor, Fate};
+use super::elements::{Actor, Condition, Fate, Symbol};
 use super::figures::{Arrow, Figures};
 use super::lanes::{Lane, Lanes};
 use super::legend::{Legend, Sign};
-use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, Point, length, text_width, towards};
-use super::rows::{Layout, Moment, Rows};
+use super::paint::{
+    CHARACTER, Canvas, Colour, GAP, MARGIN, Point, length, lines_height, text_width, towards,
+};
+use super::rows::{Additions, Label, Layout, Moment, Rows};
 use crate::{Trace, time};
 
 /// The width of a diagram, unless its lanes leave less than [`MIN_COLUMNS`] for the text.
@@ -18,12 +20,16 @@ const WIDTH: f64 = 720.0;
 const MIN_COLUMNS: usize = 34;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
+/// How far before it a request ends at a mark with a token.
+const TOKEN_GAP: f64 = 9.0;
 
 pub(super) struct Scene<'a> {
     rows: Rows<'a>,
     figures: Figures,
     pub lanes: Lanes,
     pub layout: Layout,
+    /// Sorted.
+    labels: Vec<Label>,
     legend: Legend,
     pub width: f64,
 }
@@ -43,13 +49,21 @@ impl<'a> Scene<'a> {
         let fitting = (MIN_COLUMNS..).take_while(|it| needed(*it) <= WIDTH);
         let columns = fitting.last().unwrap_or(MIN_COLUMNS);
         let width = needed(columns).max(WIDTH).ceil();
-        let layout = Layout::new(&rows, lanes.header_height, columns);
+        let spans = lanes.all.iter().flat_map(|it| &it.spans);
+        let labels: BTreeSet<_> = spans.flat_map(|it| &it.labels).collect();
+        let labels: Vec<_> = labels.into_iter().cloned().collect();
+        let additions = Additions {
+            tokens: &figures.tokens,
+            labels: &labels,
+        };
+        let layout = Layout::new(&rows, &additions, lanes.header_height, columns);
         Scene {
             legend: Legend::new(&rows, &figures, &lanes, layout.bottom, width),
             rows,
             figures,
             lanes,
             layout,
+            labels,
             width,
         }
     }
@@ -96,6 +110,7 @@ impl<'a> Scene<'a> {
         for lane in &self.lanes.all {
             canvas.group("lane", &lane.name(program), |it| self.draw_lane(it, lane));
         }
+        self.draw_leaders(&mut canvas);
         // Servers that share a lane share their arrows.
         let is_first = |actor: Actor| self.lanes.of(actor).actors[0] == actor;
         for arrow in &self.figures.arrows {
@@ -117,7 +132,7 @@ impl<'a> Scene<'a> {
     }
 
     fn point(&self, (actor, moment): (Actor, Moment)) -> Point {
-        (self.lanes.of(actor).x(), self.layout.y(moment))
+        (self.lanes.of(actor).x, self.layout.y(moment))
     }
 
     fn draw_rows(&self, canvas: &mut Canvas) {
@@ -142,21 +157,46 @@ impl<'a> Scene<'a> {
         rule(canvas, self.layout.bottom, Colour::GRID);
     }
 
-    /// The lifeline and its bars. Each client and lock has its own track to the right of it.
+    /// The lifeline and its bars.
     fn draw_lane(&self, canvas: &mut Canvas, lane: &Lane) {
-        let (x, top) = (lane.x(), self.lanes.header_height);
-        canvas.line((x, top), (x, self.layout.bottom), Colour::LIFELINE, 1.0);
-        let tracks = lane.spans.iter().filter_map(|it| it.condition.track());
-        let tracks: BTreeSet<_> = tracks.collect();
-        let spacing = (lane.right - x) / length(tracks.len().max(1));
-        for span in &lane.spans {
-            let offset = span.condition.track().map_or(0.0, |track| {
-                11.0 + length(tracks.range(..track).count()) * spacing.min(6.0)
-            });
+        if lane.has_lifeline {
+            let (top, bottom) = (self.lanes.header_height, self.layout.bottom);
+            canvas.line((lane.x, top), (lane.x, bottom), Colour::LIFELINE, 1.0);
+        }
+        for (x, span) in lane.bars() {
             let range = (self.layout.y(span.from), self.layout.y(span.to));
             canvas.group("bar", Sign::Bar(span.condition).meaning(), |it| {
-                it.bar(x + offset, range, span.condition);
+                it.bar(x, range, span.condition);
+                if let Condition::Timer(..) = span.condition {
+                    it.timer_end((x, range.1), span.lasts, Colour::of_bar(span.condition));
+                }
             });
+        }
+    }
+
+    /// Joins each label to its bars.
+    fn draw_leaders(&self, canvas: &mut Canvas) {
+        let mut bars = BTreeMap::new();
+        for (x, span) in self.lanes.all.iter().flat_map(Lane::bars) {
+            for label in &span.labels {
+                let entry = bars.entry(label);
+                entry.or_insert((span.condition, Vec::new())).1.push(x);
+            }
+        }
+        for band in &self.layout.bands {
+            for (index, line) in band.lines.iter().enumerate() {
+                let Some(label) = line.label.map(|it| &self.labels[it]) else {
+                    continue;
+                };
+                let (condition, bars) = &bars[label];
+                let end = (
+                    self.lanes.right + MARGIN - 2.0,
+                    band.marks() + lines_height(index),
+                );
+                canvas.group("label", &label.name, |it| {
+                    it.leader(bars, end, Colour::of_bar(*condition));
+                });
+            }
         }
     }
 
@@ -166,7 +206,10 @@ impl<'a> Scene<'a> {
             // Below its request.
             (from.1, to.1) = (from.1 + 7.0, to.1 + 7.0);
         }
+        let mark = self.figures.marks.get(&(arrow.to.0, arrow.to.1.row));
+        let has_token = matches!(mark, Some(Symbol::Read(_) | Symbol::Write(Some(_))));
         let end = match arrow.fate {
+            Fate::Arrives if has_token => towards(to, from, TOKEN_GAP),
             Fate::Arrives => towards(to, from, GAP),
             Fate::Lost | Fate::InFlight => {
                 let share = (SHORT / (to.0 - from.0).abs().max(1.0)).min(0.5);

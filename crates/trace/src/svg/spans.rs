@@ -1,95 +1,232 @@
-//! The bars of a diagram: pauses, downtime, beliefs and leases.
+//! The bars of a diagram and their labels: pauses, downtime, beliefs, leases and timers.
 
-use fencepost_language::program::Machine;
+use std::ops::Range;
+
+use fencepost_language::program::{ClientId, LockId, Machine, ServerId, ServiceId, ThreadId};
+use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
 
 use super::elements::{Actor, Condition};
-use super::rows::{Moment, Rows};
+use super::rows::{Label, Moment, Rows};
+use super::timers::{self, Period};
 use crate::witness::witness;
-use crate::{Frame, LeaseEnd, LeaseInterval};
+use crate::{Frame, LeaseEnd, LeaseInterval, phrase, time};
 
 /// A period in which a condition holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Span {
     pub condition: Condition,
     pub from: Moment,
     pub to: Moment,
+    /// Whether the condition still holds at the end of the trace.
+    pub lasts: bool,
+    pub labels: Vec<Label>,
 }
 
 /// The spans on an actor's lifeline.
-pub(super) fn of(rows: &Rows<'_>, actor: Actor) -> Vec<Span> {
-    let (trace, program) = (rows.trace, rows.trace.program());
-    let mut spans = Vec::new();
-    let mut add = |condition, holds: &dyn Fn(usize, &Frame) -> bool| {
-        let states = trace.steps.iter().enumerate();
-        let states: Vec<_> = states.map(|(at, it)| (at, holds(at, &it.after))).collect();
-        for run in states.chunk_by(|one, next| one.1 == next.1) {
-            let (from, after) = (rows.moment(run[0].0), run[0].0 + run.len());
-            let to = match after < states.len() {
-                true => rows.moment(after),
-                false => rows.end(),
-            };
-            if run[0].1 && from < to {
-                spans.push(Span {
-                    condition,
-                    from,
-                    to,
-                });
-            }
-        }
+pub(super) fn of(rows: &Rows<'_>, timers: &[Period], actor: Actor) -> Vec<Span> {
+    let program = rows.trace.program();
+    let mut spans = Spans {
+        rows,
+        all: Vec::new(),
     };
-    let locks = (0..).zip(&program.locks);
     match actor {
+        Actor::Thread(client, thread) => spans.add_faults(client, Some(thread)),
         Actor::Client(client) => {
-            let machine = Machine::Node(program.clients[usize::from(client)].node);
-            add(Condition::Paused, &|_, now| now.is_paused(program, client));
-            add(Condition::Down, &|_, now| !now.node.state.is_up(machine));
-            // A thread at work makes its client a holder beyond the end of the hold.
-            let overlap = Property::BeliefOverlap;
-            let last = trace
-                .violation(overlap)
-                .filter(|_| !program.annotations().work.workers.is_empty());
-            let claims = last
-                .and_then(|_| witness(trace, overlap.into()).ok())
-                .map_or_else(Vec::new, |it| it.claims());
-            for (lock, _) in locks {
-                let work = claims
-                    .iter()
-                    .find(|it| (it.client, it.lock) == (client, lock) && it.at_work.is_some());
-                add(Condition::Holder(client, lock), &|at, now| {
-                    now.believes[usize::from(client)][usize::from(lock)]
-                        || work.is_some_and(|it| it.step <= at && Some(at) <= last)
-                });
+            if program.clients[usize::from(client)].threads.len() <= 1 {
+                spans.add_faults(client, None);
             }
+            spans.add_beliefs(client);
         }
-        Actor::Server(service, server) => {
-            let machine = Machine::Server(service, server);
-            add(Condition::Down, &|_, now| !now.node.state.is_up(machine));
-            let leases = trace.leases_with_steps();
-            let broken: Vec<_> = leases.filter(|it| is_broken(it.1)).collect();
-            let granted = locks.filter(|it| it.1.service == service);
-            for (lock, it) in granted.filter(|_| !program.sharing.is_implicit()) {
-                let server = if it.shared { 0 } else { server };
-                for client in trace.client_ids() {
-                    let field = Frame::field(program, lock, server, client);
-                    let is_recorded =
-                        |now: &Frame| now.holders[usize::from(lock)][field] == Some(client);
-                    add(Condition::Lease(client, lock), &|_, now| is_recorded(now));
-                    let mut broken = broken.clone();
-                    broken.retain(|(_, it)| {
-                        (it.lock, it.server, it.client) == (lock, server, client)
-                    });
-                    add(Condition::Promise(client, lock), &|position, now| {
-                        let time = trace.steps[position].seen_at();
-                        let is_valid =
-                            |it: &(usize, &LeaseInterval)| it.0 <= position && it.1.covers(time);
-                        !is_recorded(now) && broken.iter().any(is_valid)
-                    });
+        Actor::Server(service, server) => spans.add_server(service, server),
+    }
+    spans.add_timers(timers, actor);
+    spans.all
+}
+
+struct Spans<'a> {
+    rows: &'a Rows<'a>,
+    all: Vec<Span>,
+}
+
+impl Spans<'_> {
+    /// The longest ranges of steps after which a condition holds.
+    fn runs(&self, holds: impl Fn(usize, &Frame) -> bool) -> Vec<Range<usize>> {
+        let states = self.rows.trace.steps.iter().enumerate();
+        let states: Vec<_> = states.map(|(at, it)| (at, holds(at, &it.after))).collect();
+        let runs = states.chunk_by(|one, next| one.1 == next.1);
+        let runs = runs.filter(|it| it[0].1);
+        runs.map(|it| it[0].0..it[0].0 + it.len()).collect()
+    }
+
+    fn add(&mut self, condition: Condition, holds: impl Fn(usize, &Frame) -> bool) {
+        for steps in self.runs(holds) {
+            self.push(condition, steps, []);
+        }
+    }
+
+    /// Adds a span unless it has no height. Each label has a step, a name and a text.
+    fn push(
+        &mut self,
+        condition: Condition,
+        steps: Range<usize>,
+        labels: impl IntoIterator<Item = (usize, String, String)>,
+    ) {
+        let (rows, lasts) = (self.rows, steps.end == self.rows.trace.steps.len());
+        let from = rows.moment(steps.start);
+        let to = if lasts {
+            rows.end()
+        } else {
+            rows.moment(steps.end)
+        };
+        let label = |(position, name, text)| {
+            let row = rows.index(position).unwrap_or(0).max(from.row);
+            (row < to.row).then_some(Label { row, name, text })
+        };
+        if from < to {
+            self.all.push(Span {
+                condition,
+                from,
+                to,
+                lasts,
+                labels: labels.into_iter().filter_map(label).collect(),
+            });
+        }
+    }
+
+    /// The pauses and downtime of a client, or of one of its threads.
+    fn add_faults(&mut self, client: ClientId, thread: Option<ThreadId>) {
+        let program = self.rows.trace.program();
+        let machine = Machine::Node(program.clients[usize::from(client)].node);
+        self.add(Condition::Paused, |_, now| match thread {
+            Some(thread) => now.node.state.pause_of(program, thread).is_some(),
+            None => now.is_paused(program, client),
+        });
+        self.add(Condition::Down, |_, now| !now.node.state.is_up(machine));
+    }
+
+    fn add_beliefs(&mut self, client: ClientId) {
+        let (trace, program) = (self.rows.trace, self.rows.trace.program());
+        // A thread at work makes its client a holder beyond the end of the hold.
+        let overlap = Property::BeliefOverlap;
+        let last = trace
+            .violation(overlap)
+            .filter(|_| !program.annotations().work.workers.is_empty());
+        let claims = last
+            .and_then(|_| witness(trace, overlap.into()).ok())
+            .map_or_else(Vec::new, |it| it.claims());
+        for lock in (0..).take(program.locks.len()) {
+            let work = claims
+                .iter()
+                .find(|it| (it.client, it.lock) == (client, lock) && it.at_work.is_some());
+            self.add(Condition::Holder(client, lock), |at, now| {
+                now.believes[usize::from(client)][usize::from(lock)]
+                    || work.is_some_and(|it| it.step <= at && Some(at) <= last)
+            });
+        }
+    }
+
+    fn add_server(&mut self, service: ServiceId, server: ServerId) {
+        let (trace, program) = (self.rows.trace, self.rows.trace.program());
+        let machine = Machine::Server(service, server);
+        self.add(Condition::Down, |_, now| !now.node.state.is_up(machine));
+        let leases = trace.leases_with_steps();
+        let broken: Vec<_> = leases.filter(|it| is_broken(it.1)).collect();
+        let granted = (0..)
+            .zip(&program.locks)
+            .filter(|it| it.1.service == service);
+        for (lock, it) in granted.filter(|_| !program.sharing.is_implicit()) {
+            let server = if it.shared { 0 } else { server };
+            for client in trace.client_ids() {
+                let field = Frame::field(program, lock, server, client);
+                let is_recorded =
+                    |now: &Frame| now.holders[usize::from(lock)][field] == Some(client);
+                for steps in self.runs(|_, now| is_recorded(now)) {
+                    let label = self.lease_label(steps.clone(), (lock, server, client));
+                    self.push(Condition::Lease(client, lock), steps, label);
                 }
+                let mut broken = broken.clone();
+                broken.retain(|(_, it)| (it.lock, it.server, it.client) == (lock, server, client));
+                self.add(Condition::Promise(client, lock), |position, now| {
+                    let time = trace.steps[position].seen_at();
+                    let is_valid =
+                        |it: &(usize, &LeaseInterval)| it.0 <= position && it.1.covers(time);
+                    !is_recorded(now) && broken.iter().any(is_valid)
+                });
             }
         }
     }
-    spans
+
+    /// The length that the last grant or renewal in these steps promises, unless it has no end.
+    fn lease_label(
+        &self,
+        steps: Range<usize>,
+        of: (LockId, ServerId, ClientId),
+    ) -> Option<(usize, String, String)> {
+        let (trace, program) = (self.rows.trace, self.rows.trace.program());
+        let (position, lease) = steps.rev().find_map(|position| {
+            let mut seen = trace.steps[position].seen.iter().rev();
+            seen.find_map(|seen| match *seen {
+                Observation::Granted {
+                    lock,
+                    server,
+                    client,
+                    lease,
+                    ..
+                } if (lock, server, client) == of => Some((position, lease)),
+                _ => None,
+            })
+        })?;
+        let (client, lock) = (phrase::name(program, of.2), phrase::of_lock(program, of.0));
+        let length = time::length(program, lease?);
+        let due = trace.steps[position].seen_at() + length;
+        let text = self.length(length, "", Some(due));
+        Some((position, format!("{client}'s lease{lock}"), text))
+    }
+
+    fn add_timers(&mut self, timers: &[Period], actor: Actor) {
+        let (trace, program) = (self.rows.trace, self.rows.trace.program());
+        let own = timers
+            .iter()
+            .filter(|it| it.actors(program).contains(&actor));
+        let client = match actor {
+            Actor::Client(client) => Some(client),
+            _ => None,
+        };
+        for period in own.clone() {
+            let track = own
+                .clone()
+                .take_while(|it| it.timer != period.timer)
+                .count();
+            let name = period.name(program, actor);
+            let start = (
+                period.started,
+                name.clone(),
+                self.length(period.length, "", period.due),
+            );
+            let rest = period.outlasts.and_then(|position| {
+                let step = &trace.steps[position];
+                let left = timers::left(program, &step.after, &period.timer)?;
+                let due = period.due.map(|_| step.seen_at() + left);
+                Some((position, name, self.length(left, " left", due)))
+            });
+            let labels = [Some(start), rest].into_iter().flatten();
+            self.push(
+                Condition::Timer(client, track),
+                period.steps.clone(),
+                labels,
+            );
+        }
+    }
+
+    /// "61 s, due at t=62 s".
+    fn length(&self, length: u64, suffix: &str, due: Option<u64>) -> String {
+        let length = time::duration(self.rows.trace.program(), length);
+        match due {
+            Some(due) => format!("{length}{suffix}, due at {}", self.rows.instant(due)),
+            None => format!("{length}{suffix} by its clock"),
+        }
+    }
 }
 
 /// Whether the server dropped the lease while its promise remained in force.

@@ -1,0 +1,180 @@
+//! The timer variables that get a bar, and the periods in which they run.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Instruction, Machine, Program};
+use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
+use fencepost_semantics::interpreter::{Event, Observation, Value};
+
+use super::elements::Actor;
+use crate::{Frame, Trace, changes, phrase, time, variables};
+
+/// Of a timer that ends again and again, only this many last periods are drawn.
+const MAX_PERIODS: usize = 2;
+
+/// The time from the start of a timer to its end. To restart a running timer continues its period.
+pub(super) struct Period {
+    pub timer: Location,
+    /// The steps after which it runs.
+    pub steps: Range<usize>,
+    /// The step that last starts it.
+    pub started: usize,
+    /// The time that it then has left.
+    pub length: u64,
+    /// When that time is over; `None` if it counts the ticks of a clock that may drift.
+    pub due: Option<u64>,
+    /// The step in which its client loses the lock, but goes on acting as holder.
+    pub outlasts: Option<usize>,
+    /// Whether the state still has the timer.
+    is_open: bool,
+    decides: bool,
+}
+
+impl Period {
+    /// The lifelines beside which it is drawn.
+    pub(super) fn actors(&self, program: &Program) -> Vec<Actor> {
+        match self.timer.scope {
+            Scope::Thread(thread) => vec![Actor::Client(program.client_of(thread))],
+            Scope::State(VariableOwner::Client(client)) => vec![Actor::Client(client)],
+            Scope::State(VariableOwner::Node(node)) => Actor::on(program, Machine::Node(node)),
+            Scope::State(VariableOwner::Server(service, it)) => vec![Actor::Server(service, it)],
+            Scope::State(VariableOwner::Service(service)) => Actor::servers(program, service),
+            Scope::Routine(_) => Vec::new(),
+        }
+    }
+
+    /// "A's timer session".
+    pub(super) fn name(&self, program: &Program, actor: Actor) -> String {
+        let owner = match actor {
+            Actor::Client(client) | Actor::Thread(client, _) => phrase::name(program, client),
+            Actor::Server(service, _) => phrase::service(program, service),
+        };
+        format!("{owner}'s timer {}", changes::part(program, &self.timer).0)
+    }
+
+    /// Follows a step that has these journal entries.
+    fn advance(&mut self, trace: &Trace, position: usize, journal: &[Entry]) {
+        let (program, step) = (trace.program(), &trace.steps[position]);
+        if left(program, &step.after, &self.timer).is_none() {
+            let is_stopped = journal.iter().any(
+                |it| matches!(it, Entry::Store { location, .. } if location.overlaps(&self.timer)),
+            );
+            // The state also drops a running timer that no code will read again.
+            let is_dropped =
+                !is_stopped && matches!(step.event, Event::Act { .. } | Event::Handle { .. });
+            self.steps.end = match self.due.filter(|_| is_dropped) {
+                Some(due) => trace.steps.partition_point(|it| it.seen_at() < due),
+                None => position,
+            };
+            self.is_open = false;
+        } else if let [Actor::Client(client)] = self.actors(program)[..]
+            && let Some(lock) = trace.lost_lock(position, client)
+            && step.after.believes[usize::from(client)][usize::from(lock)]
+        {
+            (self.outlasts, self.decides) = (Some(position), true);
+        }
+    }
+}
+
+/// The periods of the timers that decide: those that a step of the `slice` reads, and those that outlast their
+/// client's lock. Without a slice, the steps that count are those in which a client gains, loses or checks a lock.
+pub(super) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Period> {
+    let program = trace.program();
+    let mut periods: Vec<Period> = Vec::new();
+    let mut lines = program.codes.iter().flat_map(|it| &it.lines);
+    if !lines.any(|it| matches!(it, Instruction::StartTimer(..))) {
+        return periods;
+    }
+    for (position, step) in trace.steps.iter().enumerate() {
+        let counts = slice.map_or_else(
+            || concerns_lock(trace, position),
+            |it| it.contains(&position),
+        );
+        let journal = match step.event.duration() == 0 && !step.is_silent() {
+            true => trace.journal(position),
+            false => Vec::new(),
+        };
+        for entry in &journal {
+            match entry {
+                Entry::Load(location) if counts => {
+                    if let Some(period) = periods.iter_mut().rfind(|it| it.timer == *location) {
+                        period.decides = true;
+                    }
+                }
+                Entry::Store {
+                    location,
+                    new: Value::Timer(countdown @ 1..),
+                    ..
+                } if variables::is_declared(changes::declaration(program, location)) => {
+                    start(&mut periods, trace, position, location, *countdown);
+                }
+                _ => {}
+            }
+        }
+        for period in periods.iter_mut().filter(|it| it.is_open) {
+            period.advance(trace, position, &journal);
+        }
+    }
+    let mut last: Vec<Period> = Vec::new();
+    for period in periods.into_iter().rev().filter(|it| it.decides) {
+        if last.iter().filter(|it| it.timer == period.timer).count() < MAX_PERIODS {
+            last.push(period);
+        }
+    }
+    last.reverse();
+    last
+}
+
+fn start(
+    periods: &mut Vec<Period>,
+    trace: &Trace,
+    position: usize,
+    timer: &Location,
+    countdown: u16,
+) {
+    let (program, step) = (trace.program(), &trace.steps[position]);
+    let length = left(program, &step.after, timer)
+        .unwrap_or_else(|| time::left(program, trace.before(position), countdown));
+    let is_true_time = program.timing.is_some() || program.adversary.clocks.all.is_empty();
+    let due = is_true_time.then(|| step.seen_at() + length);
+    match periods.iter_mut().rfind(|it| it.timer == *timer) {
+        Some(it) if it.is_open || it.steps.end > position => {
+            (it.started, it.length, it.due) = (position, length, due);
+            (it.steps.end, it.is_open) = (trace.steps.len(), true);
+        }
+        _ => periods.push(Period {
+            timer: timer.clone(),
+            steps: position..trace.steps.len(),
+            started: position,
+            length,
+            due,
+            outlasts: None,
+            is_open: true,
+            decides: false,
+        }),
+    }
+}
+
+/// The time that a timer has left, if it runs.
+pub(super) fn left(program: &Program, now: &Frame, timer: &Location) -> Option<u64> {
+    match changes::content(program, now, timer)? {
+        (_, Value::Timer(left @ 1..)) => Some(time::left(program, now, *left)),
+        _ => None,
+    }
+}
+
+/// Whether a step changes who has a lease or acts as holder, or a holder tests a timer in it.
+fn concerns_lock(trace: &Trace, position: usize) -> bool {
+    let (before, step) = (trace.before(position), &trace.steps[position]);
+    before.holders != step.after.holders
+        || before.believes != step.after.believes
+        || step.seen.iter().any(|seen| match *seen {
+            Observation::Held { .. } => true,
+            Observation::LookedAtTimer(thread, _) => {
+                before.believes[usize::from(trace.client_of(thread))].contains(&true)
+            }
+            _ => false,
+        })
+}
