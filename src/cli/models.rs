@@ -29,7 +29,7 @@ use crate::report::sanitise::Sanitised;
   fencepost models --format json
   fencepost models --pages catalogue          write it as Markdown pages")]
 pub(super) struct Models {
-    /// Built-in model name; --expanded and --slots also take a model file
+    /// Built-in model name, or a component such as library/lock; --expanded and --slots also take a model file
     #[arg(value_name = "NAME")]
     name: Option<String>,
 
@@ -80,7 +80,10 @@ impl Models {
             (None, None | Some(Format::Human)) if !self.verbose => {
                 Sanitised::plain(&report::list(&catalogue::models()))
             }
-            (Some(name), None) => Sanitised::plain(catalogue::text(name).map_err(spec_error)?),
+            (Some(name), None) => Sanitised::plain(match fencepost_loader::library_code(name) {
+                Some(code) => code,
+                None => catalogue::text(name).map_err(spec_error)?,
+            }),
             (None, format) => render(&catalogue::models(), format.unwrap_or(Format::Human))?,
             (Some(name), Some(format)) => {
                 catalogue::text(name).map_err(spec_error)?;

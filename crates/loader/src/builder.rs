@@ -10,13 +10,13 @@ use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::PropertySet;
 
-use super::code::{ParseCache, with_notes};
+use super::code::{ParseCache, Source, with_notes};
 use super::directory::Directory;
 use super::file_format::FileFormat;
 use super::model::{Model, Required};
 use super::remarks;
 use super::short;
-use super::{long, overrides};
+use super::{long, origin, overrides};
 
 #[derive(Debug)]
 pub(super) struct ModelBuilder {
@@ -43,13 +43,29 @@ impl ModelBuilder {
         };
         model.check_marks().map_err(|error| vec![error])?;
         super::threads::check(&model)?;
-        model.with_requirements(root).map_err(|error| vec![error])
+        let model = model.with_requirements(root).map_err(|error| vec![error])?;
+        Ok(self.with_printed_lines(model, root))
+    }
+
+    /// The printed expansion of a short form can have a `require` line, which follows from the model. The code must
+    /// have the line numbers of that text.
+    fn with_printed_lines(&self, mut model: Model, root: &Node) -> Model {
+        if let Some(short) = &model.short {
+            let text = short::expanded(root, short, &model.requirements_when_expanded());
+            let text = SourceText::file(origin::in_full(&self.origin), text);
+            let moved = |it: &Source| match it.origin() == text.origin {
+                true => it.moved_to(&text),
+                false => it.clone(),
+            };
+            model.sources = model.sources.iter().map(moved).collect();
+        }
+        model
     }
 
     fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         let short = short::read(root)?;
         let text = short::expanded(root, &short, &[]);
-        let text = SourceText::file(format!("{} (in full)", self.origin), text);
+        let text = SourceText::file(origin::in_full(&self.origin), text);
         let mut long = toml::parse(&text).map_err(|error| vec![error])?;
         // `[clock]` is the same in both forms. The original has the places for its errors.
         if let (Some(clock), Some(long)) = (root.entry("clock"), long.table_mut()) {

@@ -17,6 +17,8 @@ pub struct Source {
     span: Range<usize>,
     /// The code, if the span has TOML escapes.
     unescaped: Option<Arc<Unescaped>>,
+    /// The command that prints the whole text, if that is not a file on disk.
+    pub(super) command: Option<Arc<str>>,
 }
 
 impl Source {
@@ -27,6 +29,7 @@ impl Source {
             text: Arc::clone(text),
             span: 0..text.content.len(),
             unescaped: None,
+            command: None,
         }
     }
 
@@ -41,6 +44,17 @@ impl Source {
             text,
             span,
             unescaped,
+            command: None,
+        }
+    }
+
+    /// The same code in a text that has additional lines before it, and none after it.
+    pub(super) fn moved_to(&self, text: &Arc<SourceText>) -> Source {
+        let added = text.content.len() - self.text.content.len();
+        Source {
+            text: Arc::clone(text),
+            span: self.span.start + added..self.span.end + added,
+            ..self.clone()
         }
     }
 

@@ -14,7 +14,7 @@ use crate::{ModelFile, Source};
 /// The code that `use` names.
 #[must_use]
 pub fn library(name: &str) -> Option<Source> {
-    Component::named(name).map(|it| Source::whole(&it.text()))
+    Component::named(name).map(Component::source)
 }
 
 /// Whether a document is meant to be a model. Other tools have tables such as `[service]` and `[client]` too, so a

@@ -53,6 +53,7 @@ pub use code_files::code_files;
 pub use common_keys::CLIENT_COUNT;
 pub use fencing::Fencing;
 pub use file_format::FileFormat;
+pub use library::library_code;
 pub use long::BrokenLimit;
 pub use model::{Model, broken_limits};
 pub use model_file::ModelFile;

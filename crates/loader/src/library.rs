@@ -1,11 +1,11 @@
 //! Built-in service components that models include with `use = "library/store"`.
 
-use std::sync::Arc;
-
 use fencepost_language::document::SourceText;
 
+use crate::code::Source;
 use crate::fencing::Fencing;
 use crate::key::{Key, key, number_or_expression, words};
+use crate::origin::BUILT_IN;
 
 /// The largest number that a parameter of the library takes.
 pub(super) const MAX_PARAMETER: u16 = 10_000;
@@ -90,9 +90,18 @@ impl Component {
             .find(|component| component.name == name)
     }
 
-    pub(super) fn text(&self) -> Arc<SourceText> {
-        SourceText::file(format!("models/{}.lock (built in)", self.name), self.code)
+    pub(super) fn source(&self) -> Source {
+        let text = SourceText::file(format!("models/{}.lock{BUILT_IN}", self.name), self.code);
+        let mut source = Source::whole(&text);
+        source.command = Some(format!("fencepost models {}", self.name).into());
+        source
     }
+}
+
+/// The code of a component, such as `library/lock`.
+#[must_use]
+pub fn library_code(name: &str) -> Option<&'static str> {
+    Component::named(name).map(|it| it.code)
 }
 
 #[cfg(test)]

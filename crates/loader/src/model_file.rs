@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use fencepost_language::document::duration::NEEDS_STEP;
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{did_you_mean, for_a_shell, listed, quoted};
 use fencepost_language::document::{
     Errors, Override, Quantity, SourceText, SpecError, file_kind, read, toml,
 };
@@ -20,7 +20,7 @@ use super::directory::Directory;
 use super::file_format::FileFormat;
 use super::formatted::Formatted;
 use super::model::Model;
-use super::origin::is_built_in;
+use super::origin::{in_full, is_built_in};
 use super::settings::Settings;
 use super::variant::{self, Variant};
 use super::{client_count, form, overrides, short};
@@ -145,14 +145,36 @@ impl ModelFile {
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Result<Model, Vec<SpecError>> {
+        let variant_flag = variant.map(|it| ("--variant", it.to_string()));
+        let flags = variant_flag.into_iter().chain(set_flags(overrides));
         if let (Some(name), []) = (variant, overrides)
             && let Some(model) = &self.variant(name).map_err(|error| vec![error])?.model
         {
-            return Ok(model.clone());
+            return Ok(self.with_commands(model.clone(), flags));
         }
         let document = self.changed(variant, overrides);
         let model = self.builder.model(&document.map_err(|error| vec![error])?);
-        model.map_err(|errors| self.attribute_errors(errors, variant, overrides))
+        let model = model.map_err(|errors| self.attribute_errors(errors, variant, overrides))?;
+        Ok(self.with_commands(model, flags))
+    }
+
+    /// Gives the sources that are not on disk the command that prints them. `flags` select the model's configuration.
+    fn with_commands(
+        &self,
+        mut model: Model,
+        flags: impl Iterator<Item = (&'static str, String)>,
+    ) -> Model {
+        let command = format!("fencepost models {}", for_a_shell(self.argument()));
+        let flags = flags.map(|(flag, value)| format!(" {flag} {}", for_a_shell(&value)));
+        let expands = format!("{command} --expanded{}", flags.collect::<String>());
+        for source in Arc::make_mut(&mut model.sources) {
+            if source.origin() == in_full(&self.origin) {
+                source.command = Some(expands.as_str().into());
+            } else if source.origin() == self.origin && is_built_in(&self.origin) {
+                source.command = Some(command.as_str().into());
+            }
+        }
+        model
     }
 
     /// What is set in a variant with these overrides.
@@ -249,9 +271,12 @@ impl ModelFile {
     ) -> Result<Model, Vec<SpecError>> {
         let mut document = self.document.clone();
         let mut entries = set.iter();
+        let written = |it: &Entry| ("--set", format!("{}={}", it.key, it.node.value.written()));
+        let flags = set.iter().map(written).chain(set_flags(overrides));
         let set = entries.try_for_each(|entry| form::apply(&mut document, entry, SCHEDULE));
         let changed = set.and_then(|()| overridden(document, overrides));
-        self.builder.model(&changed.map_err(|error| vec![error])?)
+        let model = self.builder.model(&changed.map_err(|error| vec![error])?)?;
+        Ok(self.with_commands(model, flags))
     }
 
     /// The formatted long-form text of a variant with overrides. A long-form file is returned
@@ -354,6 +379,10 @@ impl ModelFile {
         }
         overridden(document, overrides)
     }
+}
+
+fn set_flags(overrides: &[Override]) -> impl Iterator<Item = (&'static str, String)> {
+    overrides.iter().map(|it| ("--set", it.argument()))
 }
 
 fn needs_step(errors: &[SpecError]) -> bool {

@@ -1,4 +1,6 @@
-//! Distinguishes built-in catalogue models from files on disk by their origin string.
+//! Where a text comes from: a file on disk, the catalogue, or the expansion of a short form.
+
+use crate::code::Source;
 
 /// The suffix of a catalogue model's origin.
 pub const BUILT_IN: &str = " (built in)";
@@ -10,4 +12,18 @@ pub fn path_of(origin: &str) -> &str {
 
 pub(super) fn is_built_in(origin: &str) -> bool {
     origin.ends_with(BUILT_IN)
+}
+
+/// The origin of a short form's expansion.
+pub(super) fn in_full(origin: &str) -> String {
+    format!("{origin} (in full)")
+}
+
+/// Where a user finds the lines of a source: the path of a file, or "the output of `fencepost models redlock`".
+#[must_use]
+pub fn file_to_open(source: &Source) -> String {
+    match &source.command {
+        Some(command) => format!("the output of `{command}`"),
+        None => source.origin().to_string(),
+    }
 }

@@ -8,12 +8,13 @@ use fencepost_semantics::interpreter::{Event, Value};
 use crate::phrase::plain;
 use crate::{Frame, Trace, variables};
 
-/// The new value of a variable or table entry of a service.
+/// The old and new value of a variable or table entry of a service.
 pub(crate) struct ServiceChange<'a> {
     pub owner: VariableOwner,
     /// "lease[A]".
     pub name: String,
     pub ty: &'a Type,
+    pub old: String,
     pub value: String,
 }
 
@@ -21,6 +22,8 @@ pub(crate) struct ServiceChange<'a> {
 pub(crate) struct Store {
     pub location: Location,
     pub name: String,
+    /// The value before the step, unless it [is forgotten](is_forgotten).
+    pub old: Option<String>,
     pub value: String,
     /// Whether the value is the result of a call.
     pub is_result: bool,
@@ -57,11 +60,13 @@ pub(crate) fn of_service(
                     continue;
                 }
                 let value = variables::describe(trace, &step.after, ty, new, 0);
-                if value != variables::describe(trace, trace.before(position), ty, old, 0) {
+                let old = variables::describe(trace, trace.before(position), ty, old, 0);
+                if value != old {
                     changes.push(ServiceChange {
                         owner,
                         name,
                         ty,
+                        old,
                         value,
                     });
                 }
@@ -92,15 +97,42 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
         }
         let (name, ty) = part(program, &location);
         let lines = &program.codes[usize::from(code)].lines;
-        stores.retain(|it| it.location != location);
+        let before = trace.before(position);
+        let describe = |value| variables::describe(trace, before, ty, value, 0);
+        let old = match stores.iter().position(|it| it.location == location) {
+            Some(earlier) => stores.remove(earlier).old,
+            None => (!is_forgotten(program, before, &location)).then(|| describe(&old)),
+        };
         stores.push(Store {
             location,
             name,
-            value: variables::describe(trace, trace.before(position), ty, &new, 0),
+            old,
+            value: describe(&new),
             is_result: matches!(lines.get(usize::from(pc)), Some(Instruction::Call(_))),
         });
     }
     stores
+}
+
+/// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals
+/// of an operation, rule or handler have no value between steps.
+pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) -> bool {
+    let dead = |thread| match variables::is_stopped(now, thread) {
+        true => Some(program.forget_when_stopped(thread)),
+        false => variables::rest(program, now, thread).map(|it| it.forget.clone()),
+    };
+    let variable = location.variable;
+    match location.scope {
+        Scope::Routine(_) => true,
+        Scope::Thread(thread) => dead(thread).is_none_or(|it| it.locals.contains(&variable)),
+        Scope::State(VariableOwner::Client(client)) => {
+            let client = &program.clients[usize::from(client)];
+            let mut threads = client.threads.clone();
+            !program.outlasts_restarts(client.kind, variable)
+                && threads.all(|it| dead(it).is_some_and(|it| it.state.contains(&variable)))
+        }
+        Scope::State(_) => false,
+    }
 }
 
 /// The names and values of the client's and node's variables that a step reads before it writes them.

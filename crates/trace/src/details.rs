@@ -8,6 +8,7 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServiceId};
 use fencepost_language::syntax::ast::Span;
 use fencepost_loader::Source;
+use fencepost_loader::origin::file_to_open;
 use fencepost_semantics::interpreter::journal::Scope;
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 use serde::Serialize;
@@ -37,7 +38,9 @@ pub struct StepDetails {
 pub struct SourceLine {
     /// An index into the model's sources.
     pub source: u16,
-    /// The line number in the file of that source, from 1.
+    /// Where the user finds the line: a path, or the output of a command.
+    pub file: String,
+    /// The line number in that file, from 1.
     pub line: usize,
     /// The line number in [`Source::code`], from 1.
     pub line_in_code: usize,
@@ -59,19 +62,27 @@ pub struct CallDetails {
     pub outcome: String,
 }
 
-/// A name and its value. Displays as `name = value`.
+/// A name and its value. Displays as `name = value`, or as `name: old → value`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Binding {
     /// The name.
     pub name: String,
+    /// The value before a change. `None` for an argument, and for a client's value that nothing could read any more,
+    /// which states do not keep.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub old: Option<String>,
     /// The value.
     pub value: String,
 }
 
 impl Display for Binding {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{} = {}", self.name, self.value)
+        match &self.old {
+            None => write!(f, "{} = {}", self.name, self.value),
+            Some(old) if *old == self.value => write!(f, "{} stays {old}", self.name),
+            Some(old) => write!(f, "{}: {old} → {}", self.name, self.value),
+        }
     }
 }
 
@@ -139,7 +150,7 @@ impl Trace {
     }
 
     /// The first line of the rule or declared fault that a step runs.
-    fn header(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
+    pub(crate) fn header(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
         let program = self.program();
         let (code, span) = match self.steps[position].event {
             Event::Serve { service, act, .. } => {
@@ -160,7 +171,7 @@ impl Trace {
         source_line(sources, code.source, &code.spans[usize::from(pc)])
     }
 
-    fn call_details(&self, position: usize) -> Vec<CallDetails> {
+    pub(crate) fn call_details(&self, position: usize) -> Vec<CallDetails> {
         let (program, before) = (self.program(), self.before(position));
         let of_call = |call: &Call| {
             let (service, callee) = (
@@ -169,6 +180,7 @@ impl Trace {
             );
             let arguments = call.bindings(program).map(|(variable, value)| Binding {
                 name: plain(&variable.name),
+                old: None,
                 value: variables::describe(self, before, &variable.ty, value, 0),
             });
             let results = callee.answers.iter().zip(&call.results);
@@ -212,6 +224,7 @@ impl Trace {
             if let Observation::Wrote { data, .. } = *seen {
                 all.push(Binding {
                     name: plain(&program.data[usize::from(data)].name),
+                    old: Some(self.show(self.value_before(position, data))),
                     value: self.show(&step.after.values[usize::from(data)]),
                 });
             }
@@ -224,8 +237,8 @@ impl Trace {
                 _ => String::new(),
             };
             let name = plain(&owner) + if owner.is_empty() { "" } else { "." } + &store.name;
-            let value = store.value;
-            all.push(Binding { name, value });
+            let (old, value) = (store.old, store.value);
+            all.push(Binding { name, old, value });
         }
         all
     }
@@ -236,17 +249,17 @@ impl Trace {
         let changes = changes::of_service(self, position, service).into_iter();
         let changes = grouped(changes.map(|it| match it.owner {
             VariableOwner::Server(_, server) if declared.servers > 1 => {
-                ((it.name, it.value), Some(server))
+                ((it.name, Some(it.old), it.value), Some(server))
             }
-            _ => ((it.name, it.value), None),
+            _ => ((it.name, Some(it.old), it.value), None),
         }));
-        let binding = |((name, value), servers): ((String, String), Vec<_>)| {
+        let binding = |((name, old, value), servers): ((String, _, _), Vec<_>)| {
             let servers = match &servers.into_iter().flatten().collect::<Vec<_>>()[..] {
                 [] => String::new(),
                 servers => format!("[{}]", phrase::numbers(servers)),
             };
             let name = format!("{}{servers}.{name}", plain(&declared.name));
-            Binding { name, value }
+            Binding { name, old, value }
         };
         changes.into_iter().map(binding).collect()
     }
@@ -257,6 +270,7 @@ pub(crate) fn source_line(sources: &[Source], source: u16, span: &Span) -> Optio
     let index = text.code().get(..span.start)?.matches('\n').count();
     Some(SourceLine {
         source,
+        file: plain(&file_to_open(text)),
         line: text.line_and_column(span).0,
         line_in_code: index + 1,
         text: plain(text.code().lines().nth(index)?.trim()),

@@ -6,7 +6,7 @@
 //!
 //! - Construction: `replay`, `leases`.
 //! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`.
-//! - The model's own text and data for each step: [`details`].
+//! - The model's own text and data for each step: [`details`]; for a whole trace: [`code_listing`].
 //! - Wording: `narrate` for steps, `time` and `rounding` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
 //! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
@@ -14,6 +14,7 @@
 mod calls;
 mod changes;
 mod clocks;
+pub mod code_listing;
 mod contents;
 pub mod details;
 mod episodes;

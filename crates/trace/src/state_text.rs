@@ -110,14 +110,19 @@ impl StateDescription {
 }
 
 impl StepDetails {
-    /// The line, each call and the changes, as pairs of a label and a text.
+    /// The line and its file, each call and the changes, as pairs of a label and a text.
     #[must_use]
     pub fn rows(&self) -> Vec<(String, String)> {
         let line = self.line.iter();
-        let line = line.map(|it| (format!("line {}", it.line), it.text.clone()));
+        let line = line.flat_map(|it| {
+            [
+                (format!("line {}", it.line), it.text.clone()),
+                ("in".into(), it.file.clone()),
+            ]
+        });
         let calls = self.calls.iter().map(|it| ("call".into(), it.to_string()));
         let changes: Vec<_> = self.changes.iter().map(ToString::to_string).collect();
-        let changes = (!changes.is_empty()).then(|| ("sets".into(), changes.join(", ")));
+        let changes = (!changes.is_empty()).then(|| ("sets".into(), changes.join("; ")));
         line.chain(calls).chain(changes).collect()
     }
 }

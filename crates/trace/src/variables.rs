@@ -25,7 +25,11 @@ pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<
     rest(program, now, thread)?.label.as_deref().map(plain)
 }
 
-fn rest<'a>(program: &'a Program, now: &Frame, thread: ThreadId) -> Option<&'a YieldPoint> {
+pub(super) fn rest<'a>(
+    program: &'a Program,
+    now: &Frame,
+    thread: ThreadId,
+) -> Option<&'a YieldPoint> {
     let pc = pc(now, thread)?;
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
     code.rests.iter().find(|point| point.pc == pc)

@@ -72,7 +72,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         Some("code") => field.text().map(|_| Source::of_string(&field.node.place)),
         Some("file") => read_relative(reader.directory, field),
         _ => match field.node.text().and_then(Component::named) {
-            Some(component) => Ok(Source::whole(&component.text())),
+            Some(component) => Ok(component.source()),
             // Already reported.
             None => {
                 reader.broken.lacks_code = true;

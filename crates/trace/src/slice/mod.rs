@@ -112,6 +112,18 @@ impl Slice {
         shown
     }
 
+    /// Whether a later step of the slice reads what this step writes to a location, or is too early to read it.
+    pub(crate) fn needs(&self, position: usize, location: &Location) -> bool {
+        self.stores_of(position)
+            .iter()
+            .any(|it| it.1.overlaps(location))
+    }
+
+    fn stores_of(&self, position: usize) -> &[(usize, Location)] {
+        let from = &self.stores[self.stores.partition_point(|it| it.0 < position)..];
+        &from[..from.partition_point(|it| it.0 == position)]
+    }
+
     /// What a step assigns to a client's variables for a later step of the slice: "retried = yes". The results of
     /// calls, and arguments with the name and value of the variable, are in the step's `row` already.
     pub(crate) fn assignments(&self, trace: &Trace, row: &Row) -> Vec<String> {
@@ -121,14 +133,12 @@ impl Slice {
             let mut actions = row.actions.iter();
             actions.any(|it| ends.iter().any(|end| it.1.contains(end)))
         };
-        let own = &self.stores[self.stores.partition_point(|it| it.0 < position)..];
-        let own = &own[..own.partition_point(|it| it.0 == position)];
-        if own.is_empty() {
+        if self.stores_of(position).is_empty() {
             return Vec::new();
         }
         let stores = changes::stores(trace, position).into_iter();
         stores
-            .filter(|store| !store.is_result && own.iter().any(|it| it.1.overlaps(&store.location)))
+            .filter(|store| !store.is_result && self.needs(position, &store.location))
             .map(|it| assignment(&it.name, &it.value))
             .filter(|it| !is_argument(it))
             .collect()

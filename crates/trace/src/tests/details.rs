@@ -30,8 +30,8 @@ fn a_step_has_its_lines_its_call_and_its_changes() {
     assert_eq!(
         texts(&details.changes),
         [
-            "lock[1, 2].owner = A (no end)",
-            "lock[1, 2].session = 2",
+            "lock[1, 2].owner: nobody → A (no end)",
+            "lock[1, 2].session: 0 → 2",
             "A.mine = 2"
         ]
     );

@@ -1,5 +1,10 @@
 //! Lists every step with its source lines, calls and changed variables.
 
+use std::collections::BTreeSet;
+
+use fencepost_loader::Source;
+use fencepost_loader::origin::file_to_open;
+
 use super::View;
 use crate::details::{Binding, SourceLine};
 use crate::phrase::plain;
@@ -14,6 +19,9 @@ pub(super) fn draw(trace: &Trace, view: &View<'_>, width: usize) -> String {
             .subsequent_indent(rest);
         text += &(fill(line, options) + "\n");
     };
+    for note in files(trace, view) {
+        put(&note, "", "    ");
+    }
     for episode in trace.episodes() {
         let (position, step) = (episode.start, &trace.steps[episode.start]);
         let details = match episode.len() {
@@ -36,7 +44,7 @@ pub(super) fn draw(trace: &Trace, view: &View<'_>, width: usize) -> String {
         );
         for line in &details.lines {
             put(
-                &format!("{}: {}", place(view, line), line.text),
+                &format!("{}: {}", place(trace, view, line), line.text),
                 "  ",
                 "      ",
             );
@@ -52,10 +60,37 @@ pub(super) fn draw(trace: &Trace, view: &View<'_>, width: usize) -> String {
     text
 }
 
-/// "line 12" in the model file, and otherwise "lock.lock:12".
-fn place(view: &View<'_>, line: &SourceLine) -> String {
+/// The origin of the text whose lines are cited by number alone: the one that has all code, or else the model file.
+fn main_origin<'a>(trace: &Trace, view: &View<'a>) -> &'a str {
+    let mut origins = code_sources(trace, view).map(Source::origin);
+    let first = origins.next();
+    let only = first.filter(|first| origins.all(|it| it == *first));
+    only.unwrap_or(view.file)
+}
+
+fn code_sources<'a>(trace: &Trace, view: &View<'a>) -> impl Iterator<Item = &'a Source> {
+    let (sources, codes) = (view.sources, trace.program().codes.iter());
+    codes.filter_map(move |it| sources.get(usize::from(it.source)))
+}
+
+/// Says where the lines are, unless that is the model file or a file that each line names.
+fn files(trace: &Trace, view: &View<'_>) -> BTreeSet<String> {
+    let main = main_origin(trace, view);
+    let note = |source: &Source| match (source.origin(), file_to_open(source)) {
+        (origin, file) if origin == main && file != view.file => {
+            Some(format!("Line numbers refer to {file}."))
+        }
+        (origin, file) if origin != file => Some(format!("{origin} is {file}.")),
+        _ => None,
+    };
+    let notes = code_sources(trace, view).filter_map(note);
+    notes.map(|it| plain(&it)).collect()
+}
+
+/// "line 12" in the main text, and otherwise "lock.lock:12".
+fn place(trace: &Trace, view: &View<'_>, line: &SourceLine) -> String {
     match view.sources[usize::from(line.source)].origin() {
-        origin if origin == view.file => format!("line {}", line.line),
+        origin if origin == main_origin(trace, view) => format!("line {}", line.line),
         origin => format!("{}:{}", plain(origin), line.line),
     }
 }

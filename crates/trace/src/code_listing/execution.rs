@@ -1,0 +1,94 @@
+//! The instructions of one step, each with its source line, and the step's reads and writes.
+
+use fencepost_language::program::{CodeId, Instruction, Pc, Program, ServerId, ServiceId};
+use fencepost_loader::Source;
+use fencepost_semantics::interpreter::journal::Entry;
+
+use crate::Trace;
+use crate::details::source_line;
+
+/// A line of code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct LineId {
+    pub source: u16,
+    /// Its position in the source, from 0.
+    pub index: usize,
+}
+
+impl LineId {
+    /// `None` for a generated instruction.
+    pub(super) fn of(program: &Program, at: (CodeId, Pc), sources: &[Source]) -> Option<LineId> {
+        let code = &program.codes[usize::from(at.0)];
+        let span = code
+            .spans
+            .get(usize::from(at.1))
+            .filter(|it| !it.is_empty())?;
+        Some(LineId {
+            source: code.source,
+            index: source_line(sources, code.source, span)?.line_in_code - 1,
+        })
+    }
+}
+
+/// One execution of an instruction.
+pub(super) struct Executed {
+    pub at: (CodeId, Pc),
+    pub line: LineId,
+    /// The instruction that the step executes next.
+    pub next: Option<(CodeId, Pc)>,
+    /// Whether the step begins here.
+    pub is_first: bool,
+    /// For a branch in a service's code, who evaluates it.
+    pub server: Option<(ServiceId, ServerId)>,
+}
+
+impl Executed {
+    pub(super) fn instruction<'a>(&self, program: &'a Program) -> &'a Instruction {
+        &program.codes[usize::from(self.at.0)].lines[usize::from(self.at.1)]
+    }
+}
+
+pub(super) struct Execution {
+    pub position: usize,
+    /// The first line of the rule or declared fault that the step runs.
+    pub header: Option<LineId>,
+    /// Those that stand in the source, in order.
+    pub instructions: Vec<Executed>,
+    pub journal: Vec<Entry>,
+}
+
+impl Execution {
+    pub(super) fn of(trace: &Trace, position: usize, sources: &[Source]) -> Execution {
+        let (program, lines) = (trace.program(), &trace.steps[position].lines);
+        let journal = trace.journal(position);
+        let branches = journal.iter().filter_map(|it| match *it {
+            Entry::Branch(service, server, code) => Some((code, (service, server))),
+            _ => None,
+        });
+        let (mut branches, mut instructions) = (branches.peekable(), Vec::new());
+        for (index, &at) in lines.iter().enumerate() {
+            let instruction = program.codes[usize::from(at.0)]
+                .lines
+                .get(usize::from(at.1));
+            let is_branch = matches!(instruction, Some(Instruction::Branch(..)));
+            let server = branches.next_if(|it| is_branch && it.0 == at.0);
+            instructions.extend(LineId::of(program, at, sources).map(|line| Executed {
+                at,
+                line,
+                next: lines.get(index + 1).copied(),
+                is_first: index == 0,
+                server: server.map(|it| it.1),
+            }));
+        }
+        let header = trace.header(position, sources).map(|it| LineId {
+            source: it.source,
+            index: it.line_in_code - 1,
+        });
+        Execution {
+            position,
+            header,
+            instructions,
+            journal,
+        }
+    }
+}

@@ -1,0 +1,209 @@
+//! A model's code, with marks on the lines on which a violation depends.
+//!
+//! `execution` relates the lines of a step to its reads and writes, `relevance` selects among them, `effects` says
+//! what each did, and `blocks` has the text. All texts are printable, but not escaped for markup.
+
+mod blocks;
+mod effects;
+mod execution;
+mod relevance;
+
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::Machine;
+use fencepost_loader::Source;
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::property::CheckId;
+
+use crate::narrate::grouped;
+use crate::rounding::Rounding;
+use crate::slice::Slice;
+use crate::{Trace, phrase};
+use execution::{Execution, LineId};
+
+/// The code of a model, marked for one trace.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CodeListing {
+    /// The code of each service and client, in the order of the file.
+    pub blocks: Vec<CodeBlock>,
+}
+
+/// The code of a service or client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CodeBlock {
+    /// "service lock", "client worker".
+    pub title: String,
+    /// Where the user finds the lines: a path, or "the output of `fencepost models redlock`".
+    pub file: String,
+    /// All of its lines.
+    pub lines: Vec<CodeLine>,
+}
+
+/// A line of code.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CodeLine {
+    /// Its number in [`CodeBlock::file`], from 1.
+    pub number: usize,
+    /// Its text, with its indentation.
+    pub text: String,
+    /// The marked steps that executed it, in order.
+    pub marks: Vec<Mark>,
+}
+
+/// The execution of a line in one step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Mark {
+    /// The number of the step among the marked ones, from 1.
+    pub order: usize,
+    /// The position of the step in the trace.
+    pub position: usize,
+    /// Who takes the step: "A", "A.renewer", "lock\[2\]". An operation runs for its caller.
+    pub who: String,
+    /// What this line did: "owner: nobody → A (no end)", "refused". Empty if its text says it all.
+    pub effects: Vec<String>,
+}
+
+/// A step and its marked lines, in the order of their execution.
+struct MarkedStep {
+    execution: Execution,
+    lines: Vec<LineId>,
+    /// The number of similar steps before it that get no marks.
+    folded: usize,
+}
+
+impl CodeListing {
+    /// Marks the lines on which the violation of `violated` depends. Without a violation, it marks those of the last
+    /// step. `sources` are those of the model.
+    #[must_use]
+    pub fn of(trace: &Trace, violated: Option<CheckId>, sources: &[Source]) -> CodeListing {
+        let slice = violated.and_then(|it| Slice::of(trace, it));
+        let positions = match &slice {
+            Some(slice) => Vec::from_iter(slice.steps.iter().copied()),
+            None => Vec::from_iter(trace.steps.len().checked_sub(1)),
+        };
+        let steps = positions.into_iter().filter_map(|position| {
+            let execution = Execution::of(trace, position, sources);
+            let lines = relevance::lines(trace, &execution, slice.as_ref());
+            (!lines.is_empty()).then_some(MarkedStep {
+                execution,
+                lines,
+                folded: 0,
+            })
+        });
+        let steps = match &slice {
+            Some(slice) => fold(trace, slice, steps),
+            None => steps.collect(),
+        };
+
+        let (mut blocks, rounding) = (blocks::of(trace.program(), sources), Rounding::of(trace));
+        for (order, step) in (1..).zip(&steps) {
+            let position = step.execution.position;
+            for (index, line) in step.lines.iter().enumerate() {
+                let mut effects = effects::of(trace, &step.execution, *line, sources);
+                if index == 0 {
+                    effects.extend(history(trace, step));
+                }
+                let block = blocks.iter_mut().find(|it| it.0 == line.source);
+                if let Some(line) = block.and_then(|it| it.1.lines.get_mut(line.index)) {
+                    line.marks.push(Mark {
+                        order,
+                        position,
+                        who: who(trace, position),
+                        effects: effects.iter().map(|it| rounding.apply(it)).collect(),
+                    });
+                }
+            }
+        }
+        CodeListing {
+            blocks: blocks.into_iter().map(|it| it.1).collect(),
+        }
+    }
+}
+
+/// Of the steps in which someone takes the same way through the code, such as heartbeats, keeps the first, the last,
+/// and those that violate, fail or gain a lock.
+fn fold(trace: &Trace, slice: &Slice, steps: impl Iterator<Item = MarkedStep>) -> Vec<MarkedStep> {
+    let classes = grouped(steps.map(|it| {
+        let position = it.execution.position;
+        ((who(trace, position), &trace.steps[position].lines), it)
+    }));
+    let mut kept = Vec::new();
+    for (_, class) in classes {
+        let (last, mut folded) = (class.len() - 1, 0);
+        for (index, step) in class.into_iter().enumerate() {
+            let position = step.execution.position;
+            let stands_out = slice.witness.contains(&position)
+                || trace.steps[position].faults > 0
+                || !trace.steps[position].began.is_empty();
+            if index == 0 || index == last || stands_out {
+                let folded = std::mem::take(&mut folded);
+                kept.push(MarkedStep { folded, ..step });
+            } else {
+                folded += 1;
+            }
+        }
+    }
+    kept.sort_by_key(|it| it.execution.position);
+    kept
+}
+
+/// What precedes a step and has no mark of its own.
+fn history(trace: &Trace, step: &MarkedStep) -> impl Iterator<Item = String> {
+    let (program, position) = (trace.program(), step.execution.position);
+    let follows_pause = matches!(trace.steps[position].event, Event::Act { thread, .. } if {
+        let acts = |it: &Event| matches!(it, Event::Act { thread: it, .. } if *it == thread);
+        let targets = program.pauses_of_thread(thread);
+        let earlier = trace.steps[..position].iter().rev();
+        let mut since = earlier.take_while(|it| !acts(&it.event));
+        since.any(|it| targets.iter().any(|target| it.after.paused.contains(target)))
+    });
+    let folded = format!("after {}", counted(step.folded, "similar step"));
+    let pause = follows_pause.then(|| "after a pause".to_string());
+    pause.into_iter().chain((step.folded > 0).then_some(folded))
+}
+
+fn who(trace: &Trace, position: usize) -> String {
+    let program = trace.program();
+    let of_thread = |thread| {
+        let client = phrase::name(program, program.client_of(thread));
+        match phrase::thread_of_several(program, thread) {
+            Some(name) => format!("{client}.{name}"),
+            None => client,
+        }
+    };
+    let of_service = |service, server, of_each_server| match of_each_server {
+        true => program.machine_name(Machine::Server(service, server)),
+        false => program.services[usize::from(service)].name.clone(),
+    };
+    phrase::plain(&match trace.steps[position].event {
+        Event::Act { thread, .. } | Event::Proceed { thread, .. } => of_thread(thread),
+        Event::Deliver { letter, .. } => of_thread(program.sender(letter)),
+        Event::Handle { client, .. } => phrase::name(program, client),
+        Event::Serve {
+            service,
+            server,
+            act,
+            ..
+        } => {
+            let rule = &program.services[usize::from(service)].acts[usize::from(act)];
+            of_service(service, server, rule.of_each_server)
+        }
+        Event::Fault {
+            service,
+            server,
+            fault,
+            ..
+        } => {
+            let fault = &program.services[usize::from(service)].faults[usize::from(fault)];
+            of_service(service, server, fault.of_each_server)
+        }
+        Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
+            program.machine_name(machine)
+        }
+        // No other event executes code.
+        _ => String::new(),
+    })
+}

@@ -1,0 +1,75 @@
+//! Selects the lines of a step that get a mark.
+
+use fencepost_language::program::{Instruction, Type};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::journal::Entry;
+
+use super::execution::{Executed, Execution, LineId};
+use crate::Trace;
+use crate::slice::Slice;
+
+/// The lines in the order of their execution. Without a slice, these are all that do something.
+pub(super) fn lines(trace: &Trace, execution: &Execution, slice: Option<&Slice>) -> Vec<LineId> {
+    let mut lines = Vec::from_iter(execution.header);
+    for it in &execution.instructions {
+        if !lines.contains(&it.line) && matters(trace, execution, it, slice) {
+            lines.push(it.line);
+        }
+    }
+    lines
+}
+
+fn matters(trace: &Trace, execution: &Execution, it: &Executed, slice: Option<&Slice>) -> bool {
+    use Instruction as I;
+    let position = execution.position;
+    match (it.instruction(trace.program()), slice) {
+        (I::Step | I::Jump(_) | I::NextTick | I::End, _) => false,
+        (I::Wait { .. } | I::WaitAny, None) => it.next.is_none(),
+        (_, None) => true,
+        (I::Want(_) | I::WaitAny, _) => false,
+        // A wait can be too short or too long, if time passes before the violation.
+        (I::Wait { .. }, Some(slice)) => {
+            it.next.is_none()
+                && trace.wait_after(position).is_some()
+                && trace.time_before(slice.length) > trace.steps[position].tick
+        }
+        // The step that passes it has the mark, unless the thread stays there.
+        (I::WaitUntil(_) | I::Await { .. }, Some(_)) => {
+            it.is_first || trace.loop_from.is_some() && is_last_of_thread(trace, position)
+        }
+        (I::Set(place, _), _) if matches!(place.ty, Type::Grant(_)) => true,
+        (
+            I::Set(..) | I::Raise(_) | I::StartTimer(..) | I::Push(..) | I::Remove(..),
+            Some(slice),
+        ) => is_read_later(execution, it, slice),
+        (I::StartThread(number) | I::StopThread(number), Some(slice)) => {
+            let program = trace.program();
+            let client = trace.steps[position].client(program);
+            let thread = client.map(|it| program.clients[usize::from(it)].threads.start + number);
+            slice
+                .steps
+                .iter()
+                .any(|it| trace.steps[*it].thread() == thread)
+        }
+        _ => true,
+    }
+}
+
+fn is_last_of_thread(trace: &Trace, position: usize) -> bool {
+    let thread = trace.steps[position].thread();
+    let mut later = trace.steps[position + 1..].iter();
+    !later.any(|it| it.thread() == thread && matches!(it.event, Event::Act { .. }))
+}
+
+/// Whether the rest of the step or of the slice reads what an assignment stores.
+fn is_read_later(execution: &Execution, it: &Executed, slice: &Slice) -> bool {
+    let journal = &execution.journal;
+    journal.iter().enumerate().any(|(index, entry)| {
+        let Entry::Store { location, at, .. } = entry else {
+            return false;
+        };
+        let reads = |it: &Entry| matches!(it, Entry::Load(it) if it.overlaps(location));
+        *at == Some(it.at)
+            && (slice.needs(execution.position, location) || journal[index..].iter().any(reads))
+    })
+}
