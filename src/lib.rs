@@ -56,6 +56,7 @@
 mod api;
 mod atomic_file;
 mod cli;
+mod compare;
 mod compat;
 mod expectations;
 mod explain;

@@ -9,8 +9,10 @@
 
 mod annotations;
 mod any_clients;
+pub(crate) mod arguments;
 mod budget;
 mod clients;
+mod compared;
 mod decided;
 pub(crate) mod faults;
 mod fix;

@@ -157,6 +157,13 @@ impl CheckPlan {
         })
     }
 
+    /// The model, with this many clients if the plan asks for any number.
+    pub(crate) fn model_for(&self, clients: usize) -> Model {
+        let member = self.any_clients.as_ref().map(|it| it.member(clients));
+        let member = member.and_then(Result::ok);
+        member.map_or_else(|| self.model.clone(), |it| it.0)
+    }
+
     /// "redlock, variant forgetful-restart, ttl=4".
     pub(crate) fn configuration_name(&self) -> String {
         let variant = self.variant.as_ref();

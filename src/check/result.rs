@@ -33,6 +33,8 @@ pub struct CheckResult {
     pub(crate) any_clients: Option<AnyClients>,
     /// Empty unless a fix was searched for.
     pub(crate) advice: Advice,
+    /// The check of the variant that `--compare` names, for the properties with a counterexample here.
+    pub(crate) compared: Option<Box<CheckResult>>,
 }
 
 /// The searches beyond the configured number of clients.
@@ -84,6 +86,7 @@ impl CheckResult {
             error: None,
             any_clients: None,
             advice: Advice::default(),
+            compared: None,
         }
     }
 
@@ -100,6 +103,7 @@ impl CheckResult {
             error: Some(error),
             any_clients: None,
             advice: Advice::default(),
+            compared: None,
         }
     }
 

@@ -46,6 +46,7 @@ use crate::resolve::{self, Input, Skipped};
   fencepost check models/ --save-expect   record the verdicts in the files
   fencepost check my-lock.toml --watch   again after each save
   fencepost check no-expiry --variant unfenced
+  fencepost check redlock --variant forgetful-restart --compare delayed-restart
   fencepost check --set lock.servers=51 --property stale-overwrite
   fencepost check models/ --format human --format junit --out junit.xml
   fencepost check models/ --format human --format github   in GitHub Actions
@@ -72,6 +73,13 @@ pub(super) struct Check {
     /// Report a violation of this property without failing, in a check of one configuration (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
     accept: Vec<PropertyId>,
+
+    /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
+    ///
+    /// Without it, the schedule is replayed with the checked fix, if there is one. The variant is searched too, which
+    /// does not change the exit code. --fencing, --clients and --set apply to both sides.
+    #[arg(long, value_name = "VARIANT", conflicts_with_all = ["save_expect", "hosts"])]
+    compare: Option<String>,
 
     /// Exit with 1 if there is a warning, such as a vacuous proof
     #[arg(long)]
@@ -123,6 +131,7 @@ impl Check {
         let overrides = self.model_args.overrides_with_any_clients()?;
         let (files, skipped) = self.load(Input::load, |it| it)?;
         let (plans, notes) = self.plans(&Vec::from_iter(&files), &overrides, &skipped)?;
+        let mut compared = self.compared(&files, &plans)?;
         let is_one = plans.len() == 1 && self.property.len() == 1;
         let destinations = self.trace.destinations(is_one)?;
         let outputs = match destinations.take_standard_output() {
@@ -138,6 +147,9 @@ impl Check {
             checks.extend(session.check(model)?);
             let wanted = outputs.wanted_fixes(model.len() == plans.len());
             session.advise(&mut checks[start..], wanted);
+            if let Some(other) = compared.take() {
+                session.compare(&mut checks[start], other)?;
+            }
             if revision.is_some_and(Revision::is_outdated) {
                 return Ok(Conclusion::Unknown.exit_code());
             }
@@ -272,6 +284,25 @@ impl Check {
             }
         }
         Ok((plans, notes))
+    }
+
+    /// The plan of the variant that `--compare` names.
+    fn compared(
+        &self,
+        files: &[ModelFile],
+        plans: &[Arc<CheckPlan>],
+    ) -> Result<Option<CheckPlan>, CliError> {
+        let Some(variant) = &self.compare else {
+            return Ok(None);
+        };
+        let ([file], [plan, ..]) = (files, plans) else {
+            return Err(CliError::InvalidInput(format!(
+                "error: --compare takes one model at a time, and there are {}; name one file",
+                files.len()
+            )));
+        };
+        let failed = |error| self.outputs.load_errors(&[plan_failure(file, error)], &[]);
+        plan.compared(file, variant).map(Some).map_err(failed)
     }
 
     fn accepting(&self, mut plan: CheckPlan) -> Result<CheckPlan, CliError> {

@@ -21,7 +21,7 @@ use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
-use crate::check::{CheckPlan, CheckResult, Conclusion, Request};
+use crate::check::{CheckPlan, CheckResult, Conclusion, Request, WantedFixes};
 use crate::explore::{self, Address, Reloadable, Server, Stateright};
 use crate::report::ReportOptions;
 use crate::report::formats::{links, text};
@@ -47,6 +47,13 @@ pub(super) struct Explore {
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
+    /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
+    ///
+    /// Without it, the schedule is replayed with the checked fix, if there is one. The variant is searched too.
+    /// --fencing, --clients and --set apply to both sides.
+    #[arg(long, value_name = "VARIANT")]
+    compare: Option<String>,
+
     /// Listen address, as NAME:PORT; port 0 picks a free port
     ///
     /// The server accepts only requests addressed to this name, its IP address or `localhost`.
@@ -59,6 +66,12 @@ pub(super) struct Explore {
 
     #[command(flatten)]
     search: SearchArgs,
+}
+
+/// The configuration to explore, and the variant of `--compare`.
+struct Plans {
+    own: CheckPlan,
+    compared: Option<CheckPlan>,
 }
 
 impl Explore {
@@ -146,24 +159,36 @@ impl Explore {
         serving.join().unwrap_or_else(|panic| resume_unwind(panic))
     }
 
-    fn plan(&self, model: &str) -> Result<CheckPlan, CliError> {
+    fn plan(&self, model: &str) -> Result<Plans, CliError> {
         let file = one_model("explore", model)?;
         let overrides = self.model_args.overrides()?;
-        Request::new(&file, &overrides, &self.property)
+        let mut own = Request::new(&file, &overrides, &self.property)
             .plan(self.model_args.variant.as_deref())
-            .map_err(plan_error)
+            .map_err(plan_error)?;
+        let compared = self.compare.as_ref().map(|it| own.compared(&file, it));
+        let compared = compared.transpose().map_err(plan_error)?;
+        own.file = Some(Arc::new(file));
+        Ok(Plans { own, compared })
     }
 
-    fn check(&self, plan: CheckPlan, revision: &Revision) -> Result<CheckResult, CliError> {
+    fn check(&self, plans: Plans, revision: &Revision) -> Result<CheckResult, CliError> {
         self.search.reject_hosts("explore")?;
         let mut session = self.search.session(Instant::now(), Some(revision))?;
-        self.search.check_plan(&plan)?;
-        warn_about_limits(&plan.model);
-        let check = session.check_one(plan)?;
-        match check.model_error() {
-            Some(error) => Err(CliError::InvalidInput(error.render(false))),
-            None => Ok(check),
+        self.search.check_plan(&plans.own)?;
+        warn_about_limits(&plans.own.model);
+        let mut check = session.check_one(plans.own)?;
+        if let Some(error) = check.model_error() {
+            return Err(CliError::InvalidInput(error.render(false)));
         }
+        let wanted = WantedFixes {
+            of_configuration: true,
+            of_variants: false,
+        };
+        session.advise(slice::from_mut(&mut check), wanted);
+        if let Some(other) = plans.compared {
+            session.compare(&mut check, other)?;
+        }
+        Ok(check)
     }
 }
 

@@ -165,7 +165,7 @@ impl Outputs {
         self.on_stdout(Format::Human)
     }
 
-    /// The fixes that these reports print. Only the text has a summary, with fixes if it is about one model.
+    /// The fixes that these reports print. Of a check of all variants, the text has them if it is about one model.
     pub(super) fn wanted_fixes(&self, is_one_model: bool) -> WantedFixes {
         let has = |format| self.0.iter().any(|it| it.format == format);
         WantedFixes {
@@ -174,10 +174,11 @@ impl Outputs {
                 Format::Junit,
                 Format::Github,
                 Format::Markdown,
+                Format::Html,
             ]
             .into_iter()
             .any(has),
-            of_variants: has(Format::Human) && is_one_model,
+            of_variants: has(Format::Human) && is_one_model || has(Format::Html),
         }
     }
 

@@ -143,6 +143,17 @@ impl Session {
         advise(checks, wanted, &mut self.budget, &mut search);
     }
 
+    /// Searches the variant of `--compare`, with what is left of the limits.
+    pub(super) fn compare(
+        &mut self,
+        check: &mut CheckResult,
+        other: CheckPlan,
+    ) -> Result<(), CliError> {
+        let other = self.check_one(other.for_counterexamples_of(check))?;
+        check.compared = Some(Box::new(other));
+        Ok(())
+    }
+
     /// Whether another process of the cluster has the results.
     pub(super) fn is_worker(&self) -> bool {
         matches!(&self.backend, Backend::Cluster(_, session) if !session.reports())

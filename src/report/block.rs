@@ -27,6 +27,8 @@ pub(crate) struct Block {
     pub cause: Vec<String>,
     /// Only a checked remedy, or a defect's usual repair.
     pub fix: Vec<String>,
+    /// What the counterexample's schedule does with the fix, or in another variant.
+    pub replay: Vec<String>,
     pub warnings: Vec<String>,
     /// What the result covers, the most important first.
     pub scope: Vec<String>,
@@ -47,6 +49,7 @@ impl Block {
             result: result.into(),
             cause: Vec::new(),
             fix: Vec::new(),
+            replay: Vec::new(),
             warnings: Vec::new(),
             scope: Vec::new(),
             next: Vec::new(),
@@ -60,6 +63,7 @@ impl Block {
             rows(std::slice::from_ref(&self.result)),
             rows(&self.cause),
             rows(&self.fix),
+            rows(&self.replay),
             rows(&self.warnings),
             rows(&self.scope),
         ];
@@ -70,7 +74,9 @@ impl Block {
             shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
         }
         let mut text = String::new();
-        let labels = [self.label, "Cause", "Fix", "Warning", "Scope", "Next"];
+        let labels = [
+            self.label, "Cause", "Fix", "Replay", "Warning", "Scope", "Next",
+        ];
         for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
             if rows.is_empty() {
                 continue;
@@ -126,6 +132,7 @@ impl Block {
         let fields = [
             ("Cause", &self.cause),
             ("Fix", &self.fix),
+            ("Replay", &self.replay),
             ("Scope", &self.scope),
         ];
         let filled = fields.into_iter().filter(|(_, items)| !items.is_empty());

@@ -7,6 +7,7 @@ use super::block::Block;
 use super::command::Invocation;
 use super::{assumptions, explanation, finding, fix, harm, semantic_rules, verdict, warning};
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
+use crate::compare::Comparison;
 
 pub(super) fn of_configuration(
     check: &CheckResult,
@@ -46,6 +47,7 @@ pub(super) fn of_configuration(
     let shown = finding::first_drawn(check);
     if let Some(row) = shown {
         block.cause.extend(explanation::cause(row));
+        block.replay.extend(replay(check, row));
         block.next.extend(
             row.id
                 .built_in()
@@ -94,9 +96,19 @@ pub(super) fn of_property(
         return block;
     }
     block.cause.extend(explanation::cause(row));
+    block.replay.extend(replay(check, row));
     block.next.push(invocation.recheck(&row.plan, row.id));
     fix::add_to(&mut block, check, Some(row.id), invocation);
     block
+}
+
+/// The field `Fix` has the verdict of a fix, so only that of a variant is added.
+fn replay(check: &CheckResult, row: &PropertyResult) -> Option<String> {
+    let comparison = Comparison::of(check, row, &row.trace()?)?;
+    Some(match comparison.is_fix {
+        true => comparison.sentence,
+        false => format!("{} {}", comparison.sentence, comparison.verdict),
+    })
 }
 
 fn result(check: &CheckResult) -> String {

@@ -2,9 +2,9 @@
 
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::for_a_shell;
-use fencepost_loader::CLIENT_COUNT;
 use fencepost_semantics::property::PropertyId;
 
+use crate::check::arguments::override_arguments;
 use crate::check::{CheckPlan, Query};
 
 /// The program name and Explorer address to use in suggested commands.
@@ -88,18 +88,6 @@ impl Invocation {
     }
 }
 
-/// "--fencing reads", or "--set ttl=4".
-pub(super) fn option(set: &Override) -> String {
-    let [flag, value] = override_arguments(set);
-    let is_plain = value
-        .chars()
-        .all(|c| c.is_ascii_alphanumeric() || "=.-".contains(c));
-    format!(
-        "{flag} {}",
-        if is_plain { value } else { for_a_shell(&value) }
-    )
-}
-
 /// Each argument is followed by a space.
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let options = options(variant, overrides);
@@ -119,18 +107,4 @@ fn options(variant: Option<&str>, overrides: &[Override]) -> String {
         .chain(overrides.iter().flat_map(override_arguments))
         .map(|argument| format!("{} ", for_a_shell(&argument)))
         .collect()
-}
-
-fn override_arguments(set: &Override) -> [String; 2] {
-    let argument = set.argument();
-    let flag = match set.key() {
-        "resource.fencing" => "--fencing",
-        CLIENT_COUNT => "--clients",
-        _ => return ["--set".to_string(), argument],
-    };
-    let value = argument.split_once('=').map_or("", |it| it.1);
-    [
-        flag.to_string(),
-        value.trim().trim_matches(['"', '\'']).to_string(),
-    ]
 }

@@ -1,11 +1,10 @@
 //! Words the advice of a check: its checked fix, or else the commands that may lead to one.
 
-use fencepost_language::document::wording::for_a_shell;
 use fencepost_loader::{Change, Fencing};
 use fencepost_semantics::property::PropertyId;
 
 use super::block::Block;
-use super::command::{self, Invocation};
+use super::command::Invocation;
 use super::property_table::brief_violation;
 use crate::check::{Assessment, Candidate, CheckResult, CheckedFix};
 
@@ -28,7 +27,7 @@ pub(super) fn add_to(
     if let Some(candidate) = &advice.unchecked {
         block.scope.push(format!(
             "Not checked within the limits: whether `{}` helps.",
-            options(candidate)
+            candidate.arguments()
         ));
         let named = match check.plan.asked_by_name {
             true => &check.plan.properties[..],
@@ -85,13 +84,6 @@ fn rule_in_words(rule: Fencing) -> &'static str {
     }
 }
 
-fn options(candidate: &Candidate) -> String {
-    match (&candidate.options[..], &candidate.plan.variant) {
-        ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
-        (options, _) => Vec::from_iter(options.iter().map(command::option)).join(" "),
-    }
-}
-
 /// "`--fencing reads` (checked). It proves lost-update. Nothing gets worse." With `explained`, the check that it fixes,
 /// it also explains violations and bounds.
 ///
@@ -102,7 +94,7 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
         true => ", but in no release",
         false => "",
     };
-    let mut text = format!("`{}` (checked{release}).", options(candidate));
+    let mut text = format!("`{}` (checked{release}).", candidate.arguments());
     if !effect.worse.is_empty() {
         text += &format!(" The price: {}.", price(fix, explained.is_some()));
     }

@@ -32,6 +32,7 @@ mod narrate;
 mod phrase;
 mod queries;
 mod replay;
+pub mod requests;
 pub mod rounding;
 mod rule;
 mod slice;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::document::wording::for_a_shell;
 use fencepost_loader::{
     CLIENT_COUNT, Change, Fencing, ModelFile, Override, Settings, Variant, VariantKind,
     is_configurable,
@@ -11,7 +12,7 @@ use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
 use super::effect::{Assessment, Assessments, Goal};
-use crate::check::{CheckPlan, CheckResult, Request, Verdicts, faults};
+use crate::check::{CheckPlan, CheckResult, Request, Verdicts, arguments, faults};
 
 /// A variant that differs in more is another scenario.
 const MAX_CHANGES: usize = 3;
@@ -20,7 +21,7 @@ const MAX_CHANGES: usize = 3;
 const MAX_SOURCES: usize = 6;
 
 /// The keys that only describe a model.
-const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds"];
+pub(crate) const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds"];
 
 /// What `--fencing` sets.
 const FENCING: &str = "resource.fencing";
@@ -37,6 +38,16 @@ pub(crate) struct Candidate {
     /// Whether a change comes from hypothetical variants alone.
     pub is_hypothetical: bool,
     pub(super) settings: Settings,
+}
+
+impl Candidate {
+    /// What to add to the command line: "--fencing reads".
+    pub(crate) fn arguments(&self) -> String {
+        match (&self.options[..], &self.plan.variant) {
+            ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
+            (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
+        }
+    }
 }
 
 /// A variant that does not expect the violation.

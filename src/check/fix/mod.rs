@@ -14,8 +14,8 @@ use fencepost_semantics::property::PropertyId;
 use super::budget::Budget;
 use super::result::{CheckResult, PropertyResult};
 use super::status::{Conclusion, Status};
-pub(crate) use candidates::Candidate;
 use candidates::Configuration;
+pub(crate) use candidates::{Candidate, DESCRIPTIONS};
 pub(crate) use effect::{Assessment, Effect};
 use trials::{Searcher, Trials};
 

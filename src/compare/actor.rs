@@ -1,0 +1,120 @@
+//! [`Actor`]: who or what takes a step, by names that two configurations of a model share.
+
+use fencepost_language::program::{Program, ThreadId};
+use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
+use fencepost_semantics::interpreter::{DeliveryStage, Event, State};
+
+/// An event without its choices and its outcome. Labels and operations are left out, because a fix may rename them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Actor {
+    /// The client whose code runs, or whose message travels.
+    pub client: Option<String>,
+    name: String,
+}
+
+impl Actor {
+    pub(super) fn of(program: &Program, state: &State, event: &Event) -> Actor {
+        let client = match *event {
+            Event::Act { thread, .. }
+            | Event::Proceed { thread, .. }
+            | Event::Deliver { letter: thread, .. } => Some(program.client_of(thread)),
+            Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
+            _ => None,
+        };
+        Actor {
+            client: client.map(|it| program.clients[usize::from(it)].name.clone()),
+            name: name(program, state, event),
+        }
+    }
+}
+
+/// A client's first thread has no name of its own, so that a fix can add others.
+pub(super) fn thread_name(program: &Program, thread: ThreadId) -> String {
+    let it = &program.threads[usize::from(thread)];
+    let name = if it.number == 0 { "" } else { &it.name };
+    format!("{}/{name}", program.clients[usize::from(it.client)].name)
+}
+
+fn name(program: &Program, state: &State, event: &Event) -> String {
+    let service = |id: u8| &program.services[usize::from(id)];
+    let notice = |id: u8| &program.notices[usize::from(id)].name;
+    match event {
+        Event::Act { thread, .. } => format!("step {}", thread_name(program, *thread)),
+        Event::Proceed { thread, server, .. } => {
+            format!("call {} {server}", thread_name(program, *thread))
+        }
+        Event::Deliver { letter, .. } => message(program, state, *letter).unwrap_or_default(),
+        Event::Handle {
+            client, handler, ..
+        } => {
+            let kind = &program.kinds[usize::from(program.clients[usize::from(*client)].kind)];
+            let handler = &kind.handlers[usize::from(*handler)];
+            format!("handler {}", notice(handler.notice))
+        }
+        Event::Arrive { notice: id, .. } => format!("notice {}", notice(*id)),
+        Event::Serve {
+            service: id,
+            server,
+            act,
+            bound,
+            ..
+        } => {
+            let rule = &service(*id).acts[usize::from(*act)].name;
+            format!("rule {} {server} {rule} {bound:?}", service(*id).name)
+        }
+        Event::Fault {
+            service: id,
+            server,
+            fault,
+            bound,
+            ..
+        } => {
+            let fault = &service(*id).faults[usize::from(*fault)].name;
+            format!("fault {} {server} {fault} {bound:?}", service(*id).name)
+        }
+        Event::Pause(it) => format!("pause {}", program.pause_name(*it)),
+        Event::Resume(it) => format!("resume {}", program.pause_name(*it)),
+        Event::Crash(machine) => format!("crash {}", program.machine_name(*machine)),
+        Event::Restart { machine, .. } => format!("restart {}", program.machine_name(*machine)),
+        Event::Recover { machine, .. } => format!("recover {}", program.machine_name(*machine)),
+        Event::Part { .. } => "partition".to_owned(),
+        Event::Heal => "heal".to_owned(),
+        Event::Begin { .. } => "begin".to_owned(),
+        Event::Tick => "time".to_owned(),
+        Event::Jump { clock, .. } => match event.as_time() {
+            Some(TimeEvent::Expiry(it)) => timer(program, state.timers[it].site),
+            Some(_) => "time".to_owned(),
+            None => {
+                let clock = &program.adversary.clocks.all[usize::from(*clock)];
+                format!("jump {}", clock.name)
+            }
+        },
+    }
+}
+
+fn message(program: &Program, state: &State, letter: ThreadId) -> Option<String> {
+    let at = program.network.link_of(letter)?;
+    let link = program.network.links[at];
+    let stage = match state.letters[at].get(usize::from(letter - link.first))?.way {
+        DeliveryStage::Asks { .. } => "request",
+        DeliveryStage::Works(_) => "operation",
+        _ => "reply",
+    };
+    Some(format!(
+        "{stage} {} {:?} {} {}",
+        thread_name(program, link.from.thread),
+        link.from.server.map(|it| it.1),
+        program.services[usize::from(link.service)].name,
+        link.server
+    ))
+}
+
+fn timer(program: &Program, site: Site) -> String {
+    match site {
+        Site::Wait(it) | Site::Operation(it, _) => format!("wait {}", thread_name(program, it)),
+        Site::PauseGap(it) => format!("gap {}", program.pause_name(it)),
+        Site::Lease(_) => "lease".to_owned(),
+        _ if site.is_comparison() => "comparison".to_owned(),
+        _ => "timer".to_owned(),
+    }
+}

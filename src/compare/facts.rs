@@ -1,0 +1,210 @@
+//! [`Fact`]: the outcome of a step, in terms that two configurations of a model share.
+
+use fencepost_language::program::ClientId;
+use fencepost_language::program::clocks::Rate;
+use fencepost_semantics::interpreter::{Observation, Response};
+use fencepost_trace::Trace;
+use fencepost_trace::requests::{self, Progress};
+
+/// One part of an outcome. Arguments, tokens and variables are none, because a fix changes them without any effect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Fact {
+    pub client: Option<String>,
+    pub topic: Topic,
+    pub outcome: Outcome,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Topic {
+    /// A server grants or renews a lease.
+    Lease,
+    Quorum,
+    LeaseEnd,
+    /// The client begins to act as holder.
+    Hold,
+    HoldEnd,
+    Read,
+    Write,
+    /// Something else that the properties see, or a fault.
+    Effect(String),
+    TimerTest,
+    /// An operation at a server.
+    Call(String, String),
+    /// A message or rule, which matters only through what follows.
+    Detail(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Done,
+    /// Also a timer that has expired.
+    Refused,
+    Unanswered,
+    Blocked,
+    Lost,
+    Value(String),
+}
+
+impl Fact {
+    /// Whether a replay without it has left the schedule.
+    pub(super) fn is_essential(&self) -> bool {
+        self.outcome != Outcome::Refused
+            && !matches!(
+                self.topic,
+                Topic::TimerTest | Topic::Call(..) | Topic::Detail(_)
+            )
+    }
+
+    /// Whether it can explain why a client does less.
+    pub(super) fn is_setback(&self) -> bool {
+        matches!(self.outcome, Outcome::Refused | Outcome::Unanswered)
+            || matches!(self.topic, Topic::HoldEnd | Topic::LeaseEnd)
+    }
+
+    fn has_topic_of(&self, other: &Fact) -> bool {
+        (&self.client, &self.topic) == (&other.client, &other.topic)
+    }
+}
+
+/// The expected facts that are not among the actual ones.
+pub(super) fn missing(expected: &[Fact], actual: &[Fact]) -> Vec<Fact> {
+    let missing = expected.iter().filter(|it| !actual.contains(it));
+    missing.cloned().collect()
+}
+
+/// Whether something that was expected has another result.
+pub(super) fn contradict(expected: &[Fact], actual: &[Fact]) -> bool {
+    let new = missing(actual, expected);
+    let lacking = missing(expected, actual);
+    lacking
+        .iter()
+        .any(|it| new.iter().any(|new| new.has_topic_of(it)))
+}
+
+/// The facts of a step, each once.
+pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
+    let (program, step) = (trace.program(), &trace.steps[position]);
+    let mut facts = Vec::new();
+    let mut add = |(client, topic, outcome): Parts| {
+        let fact = Fact {
+            client: client.map(|it| program.clients[usize::from(it)].name.clone()),
+            topic,
+            outcome,
+        };
+        if !facts.contains(&fact) {
+            facts.push(fact);
+        }
+    };
+    let mut has_refusal = false;
+    for request in requests::of_step(trace, position) {
+        has_refusal |= request.progress == Progress::Executed(Response::No);
+        let (topic, outcome) = of_request(&request);
+        add((Some(request.client), topic, outcome));
+    }
+    let observed = step.seen.iter();
+    observed
+        .filter_map(|it| of_observation(trace, position, it, has_refusal))
+        .for_each(&mut add);
+    for grant in &step.began {
+        add((Some(grant.client), Topic::Quorum, Outcome::Done));
+    }
+    let beliefs = trace.before(position).believes.iter();
+    for (client, (before, after)) in (0..).zip(beliefs.zip(&step.after.believes)) {
+        for (_, holds) in before.iter().zip(after).filter(|it| it.0 != it.1) {
+            let topic = if *holds { Topic::Hold } else { Topic::HoldEnd };
+            add((Some(client), topic, Outcome::Done));
+        }
+    }
+    facts
+}
+
+type Parts = (Option<ClientId>, Topic, Outcome);
+
+fn of_request(request: &requests::Request) -> (Topic, Outcome) {
+    let (operation, server) = (&request.operation, &request.server);
+    let call = |outcome| (Topic::Call(operation.clone(), server.clone()), outcome);
+    let detail = |stage, outcome| {
+        (
+            Topic::Detail(format!("{stage} {operation} {server}")),
+            outcome,
+        )
+    };
+    match request.progress {
+        Progress::Sent => detail("send", Outcome::Done),
+        Progress::ReplyDelivered => detail("reply", Outcome::Done),
+        Progress::ReplyLost => detail("reply", Outcome::Lost),
+        Progress::Lost => call(Outcome::Lost),
+        Progress::Executed(Response::Yes) => call(Outcome::Done),
+        Progress::Executed(Response::No) => call(Outcome::Refused),
+        Progress::Executed(Response::Silence) => call(Outcome::Unanswered),
+        Progress::Executed(Response::Later) => call(Outcome::Blocked),
+    }
+}
+
+/// An operation that ends without its read or write counts as refused only if the step `has_refusal`.
+fn of_observation(
+    trace: &Trace,
+    position: usize,
+    seen: &Observation,
+    has_refusal: bool,
+) -> Option<Parts> {
+    use Observation as Seen;
+    let program = trace.program();
+    let by = |thread, topic, outcome| (Some(program.client_of(thread)), topic, outcome);
+    let effect = |verb: &str, name: &str| Topic::Effect(format!("{verb} {name}"));
+    let fault = |verb, name: &str| (None, effect(verb, name), Outcome::Done);
+    let clock = |id: u8, setting: String| {
+        let (before, after) = (trace.before(position), trace.before(position + 1));
+        let id = usize::from(id);
+        let moved = after.clocks[id].saturating_sub(before.clocks[id]);
+        let topic = effect("clock", &program.adversary.clocks.all[id].name);
+        (None, topic, Outcome::Value(format!("{moved} {setting}")))
+    };
+    Some(match *seen {
+        Seen::Granted { client, .. } | Seen::Joined { client, .. } => {
+            (Some(client), Topic::Lease, Outcome::Done)
+        }
+        Seen::Cleared { client, .. } | Seen::Expired { client, .. } => {
+            (Some(client), Topic::LeaseEnd, Outcome::Done)
+        }
+        Seen::Read(thread, data) => {
+            let value = trace.show(trace.value_before(position, data));
+            by(thread, Topic::Read, Outcome::Value(value))
+        }
+        Seen::Wrote { thread, .. } => by(thread, Topic::Write, Outcome::Done),
+        Seen::ReadRefused(thread, _) if has_refusal => by(thread, Topic::Read, Outcome::Refused),
+        Seen::WriteRefused(thread, _) if has_refusal => by(thread, Topic::Write, Outcome::Refused),
+        Seen::Served(thread, ..) => by(thread, effect("serve", ""), Outcome::Done),
+        Seen::Effect {
+            thread, effect: id, ..
+        } => {
+            let name = &program.effects[usize::from(id)];
+            by(thread, effect("perform", name), Outcome::Done)
+        }
+        Seen::LookedAtTimer(thread, true) => by(thread, Topic::TimerTest, Outcome::Done),
+        Seen::LookedAtTimer(thread, false) => by(thread, Topic::TimerTest, Outcome::Refused),
+        Seen::Notified(client, notice) => {
+            let name = &program.notices[usize::from(notice)].name;
+            (Some(client), Topic::Detail(name.clone()), Outcome::Done)
+        }
+        Seen::Paused(it) => fault("pause", &program.pause_name(it)),
+        Seen::Resumed(it) => fault("resume", &program.pause_name(it)),
+        Seen::Crashed(it) => fault("crash", &program.machine_name(it)),
+        Seen::Restarted(it) => fault("restart", &program.machine_name(it)),
+        Seen::CutOff(it) => fault("cut", &program.machine_name(it)),
+        Seen::Rejoined(it) => fault("rejoin", &program.machine_name(it)),
+        Seen::Faulted {
+            service, fault: id, ..
+        } => {
+            let faults = &program.services[usize::from(service)].faults;
+            fault("fault", &faults[usize::from(id)].name)
+        }
+        Seen::ClockSet {
+            clock: id,
+            rate,
+            ahead,
+        } if rate != Rate::TRUE || ahead != 0 => clock(id, format!("{rate:?}")),
+        Seen::Jumped { clock: id, .. } => clock(id, String::new()),
+        _ => return None,
+    })
+}

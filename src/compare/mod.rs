@@ -1,0 +1,107 @@
+//! Replays a counterexample's schedule with the checked fix, or in the variant of `--compare`, and says where its
+//! outcome first differs. A replay is one execution: only a search proves anything.
+//!
+//! `actor` and `facts` describe a step in terms that both configurations share, `run` executes the other one,
+//! `replay` follows the schedule, and `wording` states the difference.
+
+mod actor;
+mod facts;
+mod other;
+mod replay;
+mod run;
+mod wording;
+
+use fencepost_loader::Model;
+use fencepost_semantics::property::CheckId;
+use fencepost_trace::Trace;
+
+use crate::check::{CheckResult, PropertyResult};
+use other::Other;
+use replay::Kind;
+
+/// One schedule in two configurations. All texts are plain.
+#[derive(Clone, Debug)]
+pub(crate) struct Comparison {
+    /// What selects the other configuration: "--fencing reads", "--variant fixed".
+    pub options: String,
+    /// Whether it is the checked fix, and not the variant of `--compare`.
+    pub is_fix: bool,
+    /// The other configuration.
+    pub model: Model,
+    /// The schedule in it, as far as it can happen.
+    pub trace: Trace,
+    /// The position of the first differing or impossible step in the original trace.
+    pub original_step: Option<usize>,
+    /// Its position in `trace`, unless it cannot happen.
+    pub step: Option<usize>,
+    /// What the replay shows.
+    pub sentence: String,
+    /// What the search of the other configuration says about the property.
+    pub verdict: String,
+}
+
+impl Comparison {
+    /// `None` if the check has no `--compare`, and no checked fix that proves the row's property.
+    pub(crate) fn of(
+        check: &CheckResult,
+        row: &PropertyResult,
+        trace: &Trace,
+    ) -> Option<Comparison> {
+        let other = Other::of(check, row)?;
+        let (model, product) = other.prepared(row, trace.program());
+        let replayed = replay::replay(trace, &product);
+        let key = product.asked.checks().iter().next();
+        let was_violated = violates(trace, row.check());
+        let is_violated = key.is_some_and(|it| violates(&replayed.trace, it));
+        let addition = replayed.addition.filter(|_| !is_violated);
+        let difference = replayed.difference.or(addition);
+        let (name, violated) = (row.name(), row.info().word("violated"));
+        let has_loop = trace.loop_from.is_some();
+        let clause = match &difference {
+            Some(it) => wording::clause(trace, &replayed.trace, it),
+            None if has_loop && !replayed.is_complete => {
+                "no outcome differs within the replay's limit".to_owned()
+            }
+            None => "no step has another outcome".to_owned(),
+        };
+        let link = if difference.is_some() { "but" } else { "and" };
+        let ending = match difference.as_ref().map(|it| &it.kind) {
+            _ if is_violated && has_loop => {
+                format!(", {link} a loop still repeats in which {name} is {violated}")
+            }
+            _ if is_violated && was_violated => format!(", {link} {name} is still {violated}"),
+            _ if is_violated => format!(", and {name} is {violated}"),
+            Some(Kind::Exhausted) => String::new(),
+            _ if key.is_none() => String::new(),
+            Some(Kind::Impossible) if has_loop => ", so the loop cannot repeat".to_owned(),
+            Some(_) if has_loop => ", and the loop does not repeat as before".to_owned(),
+            None if has_loop && replayed.trace.loop_from.is_none() => {
+                ", but the loop does not return to its first state".to_owned()
+            }
+            None if has_loop && was_violated => {
+                format!(", and the loop repeats, but {name} is no longer {violated}")
+            }
+            None if was_violated => format!(", but {name} is no longer {violated}"),
+            _ => String::new(),
+        };
+        Some(Comparison {
+            sentence: format!("Replayed with `{}`, {clause}{ending}.", other.options),
+            original_step: difference.as_ref().map(|it| it.original),
+            step: difference.and_then(|it| it.kind.position()),
+            options: other.options,
+            is_fix: other.is_fix,
+            verdict: other.verdict,
+            trace: replayed.trace,
+            model,
+        })
+    }
+}
+
+fn violates(trace: &Trace, check: CheckId) -> bool {
+    if trace.loop_from.is_none() {
+        let initially = trace.initial.node.violated.checks().contains(check);
+        return initially || trace.violation(check).is_some();
+    }
+    let events = trace.steps.iter().map(|it| it.event.clone()).collect();
+    fencepost_oracle::witness(trace.program(), check, events, trace.loop_from).is_ok()
+}
