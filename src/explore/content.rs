@@ -15,14 +15,17 @@ use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
 use fencepost_trace::rounding::Rounding;
-use fencepost_trace::svg::Diagram;
 use serde::Serialize;
 
 use super::address::fragment;
 use super::position::{Action, Observed, Position};
-use super::source::{self, CodeBlock};
 use crate::check::{CheckResult, PropertyResult};
+use crate::compare::Comparison;
 use crate::report::explanation::explain_row;
+use crate::report::html::overview;
+
+/// The most states of a check whose model counts as small.
+const SMALL: usize = 20_000;
 
 /// The timeline page's script depends on the serialised field names.
 #[derive(Debug, Serialize)]
@@ -30,9 +33,17 @@ pub(super) struct Content {
     /// The model, variant and overrides; empty if they are not known.
     name: String,
     world: String,
-    code: Vec<CodeBlock>,
+    /// The closing block and the verdicts, as HTML.
     #[serde(skip)]
-    sources: Arc<[Source]>,
+    pub overview: String,
+    /// Whether stateright's search is likely to end soon, and to agree with the check.
+    #[serde(skip)]
+    pub is_small: bool,
+    /// The model file.
+    #[serde(skip)]
+    pub origin: String,
+    #[serde(skip)]
+    pub sources: Arc<[Source]>,
     pub findings: Vec<Entry>,
     #[serde(skip)]
     pub product: Product,
@@ -62,10 +73,15 @@ pub(super) struct Entry {
     pub path: Option<Counterexample>,
     /// The counterexample, replayed in the search that found it.
     #[serde(skip)]
-    trace: Option<Arc<Trace>>,
+    pub trace: Option<Arc<Trace>>,
     /// The property under which that search marks the violation.
     #[serde(skip)]
-    check: CheckId,
+    pub check: CheckId,
+    /// Its place among the findings by weight.
+    #[serde(skip)]
+    pub rank: usize,
+    #[serde(skip)]
+    pub comparison: Option<Comparison>,
 }
 
 /// A verdict to show.
@@ -84,7 +100,9 @@ impl Content {
         let mut content = Content {
             name: String::new(),
             world,
-            code: Vec::new(),
+            overview: String::new(),
+            is_small: false,
+            origin: String::new(),
             sources: Arc::new([]),
             findings: Vec::new(),
             product: product.clone(),
@@ -130,7 +148,7 @@ impl Content {
         }
     }
 
-    fn replay<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Option<Arc<Trace>> {
+    pub(super) fn replay<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Option<Arc<Trace>> {
         let events: Vec<_> = events.cloned().collect();
         Trace::replay(&self.product, &events, None)
             .ok()
@@ -159,9 +177,24 @@ impl Content {
         content
             .findings
             .sort_by_key(|entry| check.rows().position(|it| it.name() == entry.property));
+        for (rank, row) in check.rows_by_weight().enumerate() {
+            let mut entries = content.findings.iter_mut();
+            if let Some(entry) = entries.find(|it| it.property == row.name()) {
+                let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
+                entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
+                entry.rank = rank;
+            }
+        }
+        let address = |row: &PropertyResult| content.entry(row.name())?.address.clone();
+        let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
             name: check.plan.configuration_name(),
-            code: source::blocks(model),
+            overview: overview::of_check(check, &address),
+            is_small: model.program.timing.is_none()
+                && check.cut_off().is_none()
+                && check.rows().all(is_decided)
+                && check.statistics().states <= SMALL,
+            origin: check.plan.origin.clone(),
             sources: Arc::clone(&model.sources),
             ..content
         })
@@ -172,11 +205,8 @@ impl Content {
         Ok(json_in_html(&serde_json::to_string(self)?))
     }
 
-    /// Draws a trace. In a counterexample, the steps on which its violation does not depend are grey.
-    pub(super) fn diagram(&self, trace: &Arc<Trace>) -> Diagram {
-        let mut findings = self.findings.iter();
-        let own = findings.find(|it| it.trace.as_ref().is_some_and(|it| Arc::ptr_eq(it, trace)));
-        Diagram::of(trace, own.map(|it| it.check), "")
+    pub(super) fn entry(&self, property: &str) -> Option<&Entry> {
+        self.findings.iter().find(|it| it.property == property)
     }
 
     /// The code and data of an action's last step; empty if it has no steps.
@@ -192,12 +222,6 @@ impl Content {
             .filter(move |it| it.path.as_ref().is_some_and(|path| path.choices == choices))
     }
 
-    /// Replays a path, given both as indices and as actions. `None` on a model error.
-    pub(super) fn trace(&self, choices: &[usize], path: &[Action]) -> Option<Arc<Trace>> {
-        self.counterexample(choices)
-            .or_else(|| self.replay(path.iter().flat_map(|it| it.events.iter())))
-    }
-
     /// The counterexample with this path, which has its loop, its mark and the variables that its property reads.
     pub(super) fn counterexample(&self, choices: &[usize]) -> Option<Arc<Trace>> {
         let known = self.ending_at(choices).filter_map(|it| it.trace.as_ref());
@@ -206,21 +230,17 @@ impl Content {
 
     /// The properties that a single step can violate or reach.
     pub(super) fn safety_properties(&self) -> impl Iterator<Item = PropertyInfo<'_>> {
-        [&self.product]
-            .into_iter()
-            .chain(&self.observers)
-            .flat_map(|product| {
-                resolve(
-                    product,
-                    product
-                        .asked
-                        .checks()
-                        .iter()
-                        .filter(|it| !it.is_liveness())
-                        .collect::<CheckSet>()
-                        .into(),
-                )
-            })
+        self.products().flat_map(safety_properties)
+    }
+
+    /// The product that monitors one of those.
+    pub(super) fn monitor_of(&self, id: PropertyId) -> Option<&Product> {
+        self.products()
+            .find(|product| safety_properties(product).any(|it| it.id == id))
+    }
+
+    fn products(&self) -> impl Iterator<Item = &Product> {
+        [&self.product].into_iter().chain(&self.observers)
     }
 
     pub(super) fn observe_start(&self) -> Observed {
@@ -252,6 +272,11 @@ impl Content {
             .chain(others.flatten())
             .collect()
     }
+}
+
+fn safety_properties(product: &Product) -> impl Iterator<Item = PropertyInfo<'_>> {
+    let safety = product.asked.checks().iter().filter(|it| !it.is_liveness());
+    resolve(product, safety.collect::<CheckSet>().into())
 }
 
 fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = PropertyInfo<'_>> {
@@ -298,7 +323,14 @@ impl Entry {
             path,
             trace,
             check: CheckId::of(&searched.world.program, finding.id),
+            rank: 0,
+            comparison: None,
         }
+    }
+
+    /// Where the loop of its counterexample starts, as a number of actions.
+    pub(super) fn loop_from(&self) -> Option<usize> {
+        self.path.as_ref()?.loop_from
     }
 }
 

@@ -5,15 +5,17 @@
 //!
 //! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
 //! forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
-//! Inside, `http` is the transport, `routes` checks and dispatches requests, `content` is what both pages
-//! show, and `page`, `navigation`, `path_view` and `source` make up the timeline.
+//! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
+//! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
 
 mod actions;
 mod address;
 mod content;
 mod error;
+mod explained;
 mod host;
 mod http;
+mod labels;
 mod navigation;
 mod page;
 mod path_view;
@@ -22,7 +24,6 @@ mod released;
 mod reload;
 mod routes;
 mod serve;
-mod source;
 mod stateright;
 
 pub(crate) use address::links;

@@ -5,9 +5,13 @@
 
 use std::sync::Arc;
 
+use fencepost_search::Counterexample;
 use serde::Serialize;
 
+use super::address::fragment;
 use super::content::Content;
+use super::explained::Violation;
+use super::labels::Choice;
 use super::path_view::{PathView, Step};
 
 pub(super) struct Navigator {
@@ -21,6 +25,12 @@ pub(super) struct Response {
     drawing: String,
     /// The top of the drawing, with the lane names.
     lanes: String,
+    /// The drawing with a link on each row, and the code, as HTML.
+    figure: String,
+    code: String,
+    violations: Vec<Violation>,
+    /// Where the same schedule differs with a fix.
+    difference: Option<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -48,26 +58,31 @@ impl Navigator {
             path.push(action);
         }
         let at = positions.last()?;
-        let moves = (0..)
-            .zip(content.actions(at))
-            .filter_map(|(choice, action)| {
-                let (target, length) = (content.take(at, &action)?, action.events.len());
-                let (trace, what) = content.ending(&[&path[..], &[action]].concat())?;
-                let step = Step::new(
-                    content,
-                    what,
-                    &trace.steps[trace.steps.len() - length..],
-                    &target,
-                );
-                Some(Move { choice, step })
-            });
-        let trace = content.trace(choices, &path)?;
-        let diagram = content.diagram(&trace);
+        let actions = content.actions(at);
+        let tried = actions.iter().zip(content.choices(&path, &actions));
+        let moves = (0..).zip(tried).filter_map(|(choice, (action, tried))| {
+            let (target, Choice { trace, label }) = (content.take(at, action)?, tried?);
+            let steps = &trace.steps[trace.steps.len() - action.events.len()..];
+            let step = Step::new(content, label, steps, &target);
+            Some(Move { choice, step })
+        });
+        let explained = content.explain(choices, &path, at)?;
+        let address = fragment(&Counterexample {
+            choices: choices.to_vec(),
+            loop_from: None,
+        });
+        let repeats = explained.loop_from.map(|from| format!("&loop={from}"));
+        let link = |taken| format!("{address}?at={taken}{}", repeats.as_deref().unwrap_or(""));
+        let panels = explained.panels(&link);
         Some(Response {
-            account: PathView::of(content, &path, &positions, &trace, &diagram),
+            account: PathView::of(content, &path, &positions, panels.trace, panels.diagram),
             moves: moves.collect(),
-            drawing: diagram.svg,
-            lanes: diagram.header,
+            figure: panels.figure().html(),
+            code: panels.code(),
+            difference: (explained.comparison).map(|it| format!("{} {}", it.sentence, it.verdict)),
+            violations: explained.violations,
+            drawing: explained.diagram.svg,
+            lanes: explained.diagram.header,
         })
     }
 }

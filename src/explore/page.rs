@@ -1,21 +1,25 @@
-//! The timeline page's embedded HTML, CSS and JavaScript.
+//! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
 use super::content::Content;
 use super::http;
+use crate::report::html::panels;
 
 const INDEX: &str = include_str!("page/index.htm");
-const STYLE: &str = concat!(
+const STYLE: [&str; 3] = [
     include_str!("page/base.css"),
-    include_str!("page/diagram.css"),
-    include_str!("page/app.css")
-);
+    panels::STYLE,
+    include_str!("page/app.css"),
+];
 /// The parts share one global scope.
-const SCRIPT: &str = concat!(
+const SCRIPT: [&str; 5] = [
+    panels::SCRIPT,
     include_str!("page/address.js"),
     include_str!("page/server.js"),
     include_str!("page/view.js"),
     include_str!("page/app.js"),
-);
+];
+const PANEL_SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("stateright/page.mjs")];
+const PANEL_ROUTE: &str = "/panel.mjs";
 const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
 const RELOAD_ROUTE: &str = "/reload.mjs";
 const LISTING: &str = "{{listing}}";
@@ -37,19 +41,27 @@ pub(super) fn index(listing: &Content, has_stateright: bool) -> serde_json::Resu
 
 /// The content type and text of a style sheet or script.
 pub(super) fn file(path: &str) -> Option<(&'static str, String)> {
-    let (content_type, text) = match path {
-        "/app.css" => (http::CSS, STYLE),
-        "/app.js" => (http::JAVASCRIPT, SCRIPT),
-        RELOAD_ROUTE => (http::JAVASCRIPT, RELOAD_SCRIPT),
+    Some(match path {
+        "/app.css" => (http::CSS, STYLE.concat()),
+        "/app.js" => (http::JAVASCRIPT, SCRIPT.concat()),
+        PANEL_ROUTE => (http::JAVASCRIPT, PANEL_SCRIPT.concat()),
+        RELOAD_ROUTE => (http::JAVASCRIPT, RELOAD_SCRIPT.to_owned()),
         _ => return None,
-    };
-    Some((content_type, text.to_string()))
+    })
+}
+
+/// Makes stateright's page keep the drawing of the whole path, and mark the selected step in it.
+pub(super) fn with_panel_script(html: &str) -> String {
+    with_script(html, PANEL_ROUTE)
 }
 
 /// Makes a page, ours or stateright's, reload once the model is no longer this version.
 pub(super) fn with_reload_script(html: &str, version: &str) -> String {
-    let script =
-        format!("<script type=\"module\" src=\"{RELOAD_ROUTE}?version={version}\"></script>");
+    with_script(html, &format!("{RELOAD_ROUTE}?version={version}"))
+}
+
+fn with_script(html: &str, address: &str) -> String {
+    let script = format!("<script type=\"module\" src=\"{address}\"></script>");
     html.replacen("</head>", &format!("{script}\n</head>"), 1)
 }
 
@@ -67,7 +79,12 @@ mod tests {
 
     #[test]
     fn the_page_loads_nothing_from_elsewhere() {
-        for file in [INDEX, STYLE, SCRIPT, RELOAD_SCRIPT] {
+        for file in [INDEX, RELOAD_SCRIPT]
+            .iter()
+            .chain(&STYLE)
+            .chain(&SCRIPT)
+            .chain(&PANEL_SCRIPT)
+        {
             assert!(!file.contains("//fonts") && !file.contains("https:"));
         }
     }

@@ -66,6 +66,10 @@ impl Routes {
             _ if path == STATERIGHT_UI.trim_end_matches('/') => http::redirect(STATERIGHT_UI),
             _ => self.timeline(path),
         };
+        let response = match path {
+            STATERIGHT_UI => response.map(|html| page::with_panel_script(&html)),
+            _ => response,
+        };
         match (path, &self.reload) {
             ("/" | STATERIGHT_UI, Some(status)) => {
                 response.map(|html| page::with_reload_script(&html, &status.version))
@@ -79,11 +83,7 @@ impl Routes {
         let (page, name) = path
             .split_once(PATH_OF)
             .filter(|it| ["/", STATERIGHT_UI].contains(&it.0))?;
-        let finding = self
-            .content
-            .findings
-            .iter()
-            .find(|it| it.property == name)?;
+        let finding = self.content.entry(name)?;
         Some(format!("{page}{}", finding.address.as_ref()?))
     }
 

@@ -9,6 +9,8 @@ use super::{assumptions, explanation, finding, fix, harm, semantic_rules, verdic
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
 use crate::compare::Comparison;
 
+const HINT: &str = " (--verbose lists all assumptions)";
+
 pub(super) fn of_configuration(
     check: &CheckResult,
     invocation: &Invocation,
@@ -19,11 +21,7 @@ pub(super) fn of_configuration(
         return block;
     }
     block.warnings = warning::in_brief(std::slice::from_ref(check));
-    let hint = if verbose {
-        ""
-    } else {
-        " (--verbose lists all assumptions)"
-    };
+    let hint = if verbose { "" } else { HINT };
     block
         .scope
         .extend((!verbose && has_bounds(check)).then(|| covered(check) + "."));
@@ -77,6 +75,15 @@ pub(super) fn of_configuration(
         block
             .next
             .insert(0, invocation.recheck(&row.plan, row.id) + details);
+    }
+    block
+}
+
+/// The block for a page, which has all assumptions elsewhere and no options to refer to.
+pub(super) fn on_page(check: &CheckResult, invocation: &Invocation) -> Block {
+    let mut block = of_configuration(check, invocation, false);
+    for line in &mut block.scope {
+        *line = line.replace(HINT, "");
     }
     block
 }

@@ -33,7 +33,7 @@ fn one_request_returns_a_whole_path() {
     let server = Server::start("study-guide");
     let response = request(server.addr, "GET", "/way/0/1");
     assert!(response.starts_with("HTTP/1.1 200"), "{response}");
-    assert_eq!(response.matches("<title>Timeline").count(), 1, "{response}");
+    assert_eq!(response.matches("<title>Timeline").count(), 2, "{response}");
     for wrong in ["/way/99", "/way/x", "/ways", "/way/"] {
         let response = request(server.addr, "GET", wrong);
         assert!(response.starts_with("HTTP/1.1 404"), "{wrong}: {response}");
@@ -159,7 +159,7 @@ fn the_start_page_opens_in_a_browser() {
     }
     let opened = std::fs::read_to_string(url_file).unwrap();
     assert!(
-        opened.starts_with(&format!("http://{}/", server.addr)),
+        opened.starts_with(&format!("http://{}/stateright/#/steps/0", server.addr)),
         "{opened}"
     );
 }

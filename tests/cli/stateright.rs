@@ -38,7 +38,13 @@ pub(crate) fn path_of(link: &str) -> &str {
 fn run_to_completion(addr: SocketAddr) -> Value {
     let response = request(addr, "POST", "/.runtocompletion");
     assert!(response.starts_with("HTTP/1.1 200"), "{response}");
+    final_status(addr)
+}
+
+fn final_status(addr: SocketAddr) -> Value {
+    let begin = std::time::Instant::now();
     loop {
+        assert!(begin.elapsed() < crate::process::WATCHDOG);
         let status = get(addr, "/.status");
         if status["done"] == true {
             return status;
@@ -115,7 +121,7 @@ fn released_routes_answer() {
         ("/app.js", "text/javascript", "#/steps/0"),
         ("/way", "application/json", r#""moves":"#),
         ("/way/0", "application/json", r#""account":"#),
-        ("/.status", "application/json", r#""unique_state_count":1"#),
+        ("/.status", "application/json", r#""unique_state_count":"#),
         ("/.states", "application/json", r#""fingerprint":"#),
         ("/.states/0", "application/json", r#""actionIndex":0"#),
         ("/stateright/", "text/html", "Stateright Explorer"),
@@ -192,6 +198,83 @@ fn run_to_completion_finds_the_stale_overwrite_only_without_fencing() {
             assert!(action.contains("[violates stale-overwrite]"), "{action}");
         }
     }
+}
+
+fn entry_page(addr: SocketAddr) -> String {
+    get(addr, "/.states")[0]["svg"].as_str().unwrap().to_owned()
+}
+
+fn labels(addr: SocketAddr, path: &str) -> Vec<String> {
+    let steps = get(addr, &format!("/.states/{path}"));
+    let label = |it: &Value| it["action"].as_str().unwrap().to_owned();
+    steps.as_array().unwrap().iter().map(label).collect()
+}
+
+#[test]
+fn the_entry_page_has_the_verdicts_and_a_small_search_starts_by_itself() {
+    let (server, link) = browse("--fencing off --set lock.ttl=4");
+    let page = entry_page(server.addr);
+    let counterexample = format!("<a href=\"#/steps/{}\">", path_of(&link));
+    for wanted in ["<h2>study-guide", "FAILED", "(checked)", &counterexample] {
+        assert!(page.contains(wanted), "{wanted} in {page}");
+    }
+    assert!(discovery(&final_status(server.addr), "stale-overwrite").is_some());
+}
+
+/// stateright would say "Safety holds" where the check has no verdict.
+#[test]
+fn no_search_starts_after_a_check_that_was_cut_off() {
+    let server = explore_text(&lock_with("", ""), &["--max-states", "1"]);
+    let page = entry_page(server.addr);
+    assert!(page.contains("UNKNOWN") && page.contains("until you press"));
+    assert_eq!(get(server.addr, "/.status")["unique_state_count"], 1);
+}
+
+#[test]
+fn a_violation_on_another_branch_gets_its_cause() {
+    let (server, link) = browse("--fencing off --set lock.ttl=4");
+    // The counterexample with A and B exchanged.
+    let (mut known, mut own) = ("0".to_owned(), "0".to_owned());
+    for index in path_of(&link).split('/').skip(1) {
+        known = format!("{known}/{index}");
+        let exchanged = |c| match c {
+            'A' => 'B',
+            'B' => 'A',
+            c => c,
+        };
+        let label = last_step(server.addr, &known, "action");
+        let label = String::from_iter(label.chars().map(exchanged));
+        let choice = labels(server.addr, &own).iter().position(|it| *it == label);
+        own = format!("{own}/{}", choice.expect(&label));
+    }
+    assert_ne!(own, known);
+    let panel = last_step(server.addr, &own, "svg");
+    assert!(panel.contains("B pauses before write"), "{panel}");
+    let timeline = get(server.addr, &format!("/way{}", &own[1..]));
+    assert_eq!(timeline["violations"][0]["property"], "stale-overwrite");
+}
+
+#[test]
+fn no_two_choices_have_the_same_label_and_ticks_are_numbered() {
+    let mut command = command("redlock", "127.0.0.1:0");
+    command.args(["--variant", "no-validity-check"]);
+    command.args(["--property", "belief-overlap"]);
+    let mut server = Server::launch(command);
+    let link = server.printed_link("belief-overlap");
+    let (mut path, mut all) = (String::new(), Vec::new());
+    for index in path_of(&link).split('/') {
+        path += &format!("{index}/");
+        let labels = labels(server.addr, &path);
+        let distinct = std::collections::BTreeSet::from_iter(&labels);
+        assert_eq!(distinct.len(), labels.len(), "{labels:?}");
+        all.extend(labels);
+    }
+    let has = |start: &str, end: &str| {
+        all.iter()
+            .any(|it| it.starts_with(start) && it.contains(end))
+    };
+    assert!(has("[tick 2] a tick passes", ""), "{all:?}");
+    assert!(has("[tick ", "an answer reaches A (redis."), "{all:?}");
 }
 
 #[test]

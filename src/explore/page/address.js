@@ -1,5 +1,3 @@
-"use strict";
-
 // Addresses within the page: `#/steps/0/3/1?at=2&loop=1`.
 //
 // The numbers are the choices: the initial state, which is always 0, and then for each step its place

@@ -50,9 +50,9 @@ function show(route, whole, here) {
   showMoves(route, here.moves);
   showState(route, account);
   showJudgement(route, account, listing.findings);
-  showFindings(listing.findings, writeAddress(route.choices, route.choices.length, route.loop));
-  showSource(account.states[route.at]);
-  showDrawing(whole, account.states[route.at].place);
+  showFindings(whole, writeAddress(route.choices, route.choices.length, route.loop));
+  // The code of a counterexample has the marks of all its steps, and any other only those of the last.
+  showPanels({ figure: whole.figure, code: (whole.violations.length ? whole : here).code }, route.at);
   reveal(byId("verdicts"), document.querySelector("[data-shown]"));
   reveal(byId("steps"), byId("steps").querySelector("[aria-current]"));
   focused?.querySelector("[aria-current] a, #choices a")?.focus({ preventScroll: true });
@@ -69,7 +69,7 @@ function wrongAddress(...why) {
   document.title = "Wrong address · Fencepost";
   document.body.classList.add("lost");
   document.body.classList.remove("walking");
-  showFindings(listing.findings, null);
+  showFindings({ violations: [] }, null);
   showMessage(element("strong", {}, "This address leads nowhere. "), ...why, " Go ",
     element("a", { href: "#/steps/0" }, "to the beginning"), ".");
 }

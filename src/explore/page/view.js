@@ -19,12 +19,6 @@ const counted = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
 function showListing(listing) {
   byId("name").textContent = listing.name;
-  byId("source").style.display = listing.code.length ? "" : "none";
-  byId("code").replaceChildren(...listing.code.flatMap((block) => [
-    element("h3", {}, block.origin),
-    ...block.lines.map((line, index) =>
-      element("p", { "data-source": block.source, "data-line": block.first_line + index }, line.replace(/(\S) +#/, "$1  #"))),
-  ]));
   byId("world").textContent = listing.world;
   byId("findings").replaceChildren(...listing.findings.map(findingRow));
 }
@@ -39,15 +33,17 @@ function findingRow(finding) {
     element("td", {}, element("strong", { class: `verdict ${kind}` }, finding.verdict), link));
 }
 
-/** Marks the findings whose counterexample this is, and says why it is one. */
-function showFindings(findings, address) {
-  const shown = findings.filter((finding) => finding.address === address);
+/** Marks the findings whose counterexample this is, and says why the path is one. */
+function showFindings({ violations, difference }, address) {
   for (const row of byId("findings").children) {
     row.toggleAttribute("data-shown", row.dataset.address === address);
   }
-  byId("explanation").hidden = shown.every((finding) => !finding.explanation);
-  byId("reasons").replaceChildren(...shown.filter((finding) => finding.explanation).map((finding) =>
-    element("div", {}, element("h3", {}, finding.property), element("p", {}, finding.explanation))));
+  byId("explanation").hidden = violations.length === 0;
+  const reasons = violations.map(({ property, cause }) => element("div", {}, element("h3", {}, property), element("p", {}, cause)));
+  if (difference) {
+    reasons[0].append(element("p", {}, `${difference} `, element("a", { href: byId("stateright").href }, "Show both drawings")));
+  }
+  byId("reasons").replaceChildren(...reasons);
 }
 
 function showPath(route, account) {
@@ -185,61 +181,19 @@ function sameState(route, account) {
     ": whatever could happen there can happen here.")];
 }
 
-/** The drawing is SVG, so it is read as such: nothing in it runs, and broken markup is no drawing. */
-function showDrawing(path, place) {
-  const [drawing, lanes] = [path.drawing, path.lanes].map((svg) =>
-    document.importNode(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement, true));
-  const box = byId("drawing");
-  if (drawing.localName !== "svg") {
-    box.replaceChildren("There is no drawing.");
-    return;
-  }
-  const scrolled = place ? box.scrollTop : 0;
-  box.replaceChildren(element("div", { class: "diagram" }, drawing,
-    element("div", { class: "lanes", "aria-hidden": "true" }, lanes)));
-  box.scrollTop = scrolled;
-  if (place) {
-    const mark = document.createElementNS(drawing.namespaceURI, "rect");
-    const size = { x: 1, y: place[0], width: drawing.width.baseVal.value - 2, height: Math.max(1, place[1] - place[0]) };
-    for (const [key, value] of Object.entries({ class: "place", ...size })) {
-      mark.setAttribute(key, value);
+/**
+ * Shows the drawing and the code. The server has escaped the model's text in them.
+ * @param {{ figure: string, code: string }} panels
+ * @param {number} taken
+ */
+function showPanels({ figure, code }, taken) {
+  for (const [box, html] of [[byId("drawing"), figure], [byId("code"), code]]) {
+    // Setting the same markup again would scroll back to its top.
+    if (box.shown !== html) {
+      box.innerHTML = box.shown = html;
     }
-    drawing.append(mark);
-    reveal(box, mark, lanes.getBoundingClientRect().height + 40);
+    markStep(box, taken);
   }
-}
-
-/**
- * Marks the lines that a step ran, and scrolls to the one that stands for it.
- * @typedef {{ source: number, line: number }} SourceLine
- * @param {{ line: SourceLine | null, lines: SourceLine[] }} step
- */
-function showSource(step) {
-  const code = byId("code");
-  /** @param {SourceLine} place */
-  const find = (place) => code.querySelector(`[data-source="${place.source}"][data-line="${place.line}"]`);
-  code.querySelectorAll(".executed").forEach((line) => line.removeAttribute("class"));
-  step.lines.forEach((line) => find(line)?.classList.add("executed"));
-  const current = step.line && find(step.line);
-  current?.classList.add("executed", "current");
-  reveal(code, current, 90);
-}
-
-/**
- * Scrolls a box, and nothing else, until a part of it is in sight.
- * @param {Element} box
- * @param {Element | null | undefined} part
- * @param {number} margin The pixels to show above and below the part, if there is room.
- */
-function reveal(box, part, margin = 0) {
-  if (!part) {
-    return;
-  }
-  const { top, bottom } = part.getBoundingClientRect();
-  const start = box.getBoundingClientRect().top + box.clientTop;
-  const above = top - margin - start;
-  const below = bottom + margin - start - box.clientHeight;
-  box.scrollTop += Math.min(above, Math.max(0, below));
 }
 
 function showMessage(...children) {

@@ -1,5 +1,6 @@
 //! stateright's own Explorer, serving a Fencepost model on a loopback port.
 
+mod allowance;
 mod failure;
 mod model;
 mod server;

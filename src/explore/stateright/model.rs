@@ -7,6 +7,7 @@ use fencepost_search::memory::{self, MemoryGuard};
 use fencepost_semantics::property::PropertyId;
 use stateright::{Model, Path};
 
+use super::allowance::Allowance;
 use super::failure::Failure;
 use super::state::State;
 use super::view;
@@ -18,6 +19,7 @@ pub(super) struct Fencepost {
     /// Liveness is left out: stateright's `eventually` does not detect cycles.
     properties: Vec<Safety>,
     memory: MemoryGuard,
+    allowance: Allowance,
     failure: Failure,
 }
 
@@ -63,7 +65,7 @@ const CONDITIONS: &[Condition] = conditions!(
 pub(super) const MAX_PROPERTIES: usize = CONDITIONS.len();
 
 impl Fencepost {
-    pub(super) fn new(content: Arc<Content>, failure: Failure) -> Fencepost {
+    pub(super) fn new(content: Arc<Content>, allowance: Allowance, failure: Failure) -> Fencepost {
         let safety = content.safety_properties().map(|it| Safety {
             id: it.id,
             has_examples: it.has_examples(),
@@ -73,6 +75,7 @@ impl Fencepost {
             properties: safety.collect(),
             initial: State::initial(content),
             memory: MemoryGuard::default(),
+            allowance,
             failure,
         }
     }
@@ -107,8 +110,9 @@ impl Model for Fencepost {
         Some(self.failure.guard(|| state.successor(action.index)))
     }
 
-    /// Excludes nothing, but watches memory: stateright calls this for each state it generates.
+    /// Excludes nothing, but watches the search's size: stateright calls this for each state it generates.
     fn within_boundary(&self, _: &Arc<State>) -> bool {
+        self.allowance.spend(&self.failure);
         if self
             .memory
             .limit(|| memory::resident().unwrap_or(0) / 2)
@@ -139,7 +143,7 @@ impl Model for Fencepost {
         self.failure.guard(|| {
             let from = action.from.upgrade();
             let from = from.expect("stateright holds a state while it lists its actions");
-            view::label(&from.successor(action.index))
+            view::label(&from, action.index, &from.successor(action.index))
         })
     }
 
@@ -151,7 +155,7 @@ impl Model for Fencepost {
     }
 
     fn as_svg(&self, path: Path<Arc<State>, Action>) -> Option<String> {
-        Some(self.failure.guard(|| view::drawing(path.last_state())))
+        Some(self.failure.guard(|| view::panel(path.last_state())))
     }
 }
 
@@ -163,7 +167,11 @@ mod tests {
     #[test]
     fn an_action_does_not_keep_its_model_in_memory() {
         let content = Arc::new(content(""));
-        let model = Fencepost::new(Arc::clone(&content), Failure::default());
+        let model = Fencepost::new(
+            Arc::clone(&content),
+            Allowance::default(),
+            Failure::default(),
+        );
         let mut actions = Vec::new();
         model.actions(&model.initial, &mut actions);
         assert!(!model.format_action(&actions[0]).is_empty());

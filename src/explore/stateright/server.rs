@@ -10,6 +10,7 @@ use fencepost_search::Counterexample;
 use hyper::{Method, StatusCode};
 use stateright::Model as _;
 
+use super::allowance::Allowance;
 use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
 use crate::check::CheckResult;
@@ -22,11 +23,13 @@ use crate::explore::http::{self, Response};
 pub struct Stateright {
     pub(in crate::explore) content: Arc<Content>,
     addr: SocketAddr,
+    allowance: Allowance,
     failure: Failure,
 }
 
 impl Stateright {
-    /// Serves the result of one configuration on a free loopback port.
+    /// Serves the result of one configuration on a free loopback port. If the model is small and untimed, stateright's
+    /// search starts at once.
     ///
     /// Three limits come from stateright. Its threads run until the process exits or a
     /// [`Reloadable`](crate::explore::Reloadable) replaces it. Its port has no `Host` check. It prefers
@@ -48,6 +51,9 @@ impl Stateright {
         loop {
             server.health()?;
             match TcpStream::connect(addr) {
+                Ok(stream) if server.content.is_small => {
+                    return start_search(stream).map(|()| server);
+                }
                 Ok(_) => return Ok(server),
                 Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {
                     thread::sleep(Duration::from_millis(5));
@@ -68,11 +74,12 @@ impl Stateright {
     }
 
     fn spawn(content: Arc<Content>, addr: SocketAddr) -> io::Result<Stateright> {
-        let failure = Failure::default();
-        let model = Fencepost::new(Arc::clone(&content), failure.clone());
+        let (allowance, failure) = (Allowance::default(), Failure::default());
+        let model = Fencepost::new(Arc::clone(&content), allowance.clone(), failure.clone());
         let server = Stateright {
             content,
             addr,
+            allowance,
             failure: failure.clone(),
         };
         thread::Builder::new()
@@ -102,6 +109,9 @@ impl Stateright {
         path: &str,
         content_type: &'static str,
     ) -> Response {
+        if method == Method::POST {
+            self.allowance.lift();
+        }
         let fetched = http::fetch(self.addr, method, path).await;
         match self.health().map_err(Into::into).and(fetched) {
             Ok((StatusCode::OK, body)) => http::ok(content_type, body),
@@ -109,6 +119,12 @@ impl Stateright {
             Err(error) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
         }
     }
+}
+
+/// Reads the whole response, because stateright panics if it cannot send it.
+fn start_search(mut stream: TcpStream) -> io::Result<()> {
+    stream.write_all(b"POST /.runtocompletion HTTP/1.0\r\n\r\n")?;
+    io::read_to_string(stream).map(drop)
 }
 
 #[cfg(test)]

@@ -21,6 +21,8 @@ pub(super) struct State {
     /// The previous state, and the index of the action taken in it.
     parent: Option<(Arc<State>, usize)>,
     edges: OnceLock<Vec<Edge>>,
+    /// For each edge; `None` if it fails.
+    labels: OnceLock<Vec<Option<String>>>,
 }
 
 struct Edge {
@@ -38,6 +40,7 @@ impl State {
             error: None,
             parent: None,
             edges: OnceLock::new(),
+            labels: OnceLock::new(),
         })
     }
 
@@ -61,6 +64,21 @@ impl State {
         })
     }
 
+    pub(super) fn label(&self, index: usize) -> Option<&str> {
+        let labels = self.labels.get_or_init(|| {
+            let actions = Vec::from_iter(self.edges().iter().map(|it| it.action.clone()));
+            let choices = self.content.choices(&self.path(), &actions).into_iter();
+            choices
+                .map(|it| Some(it?.with_time(&self.content)))
+                .collect()
+        });
+        labels[index].as_deref()
+    }
+
+    pub(super) fn position(&self) -> &Position {
+        &self.at
+    }
+
     pub(super) fn successor(self: &Arc<State>, index: usize) -> Arc<State> {
         let edge = &self.edges()[index];
         let mut cached = edge.target.lock().unwrap_or_else(PoisonError::into_inner);
@@ -77,6 +95,7 @@ impl State {
             error,
             parent: Some((Arc::clone(self), index)),
             edges: OnceLock::new(),
+            labels: OnceLock::new(),
         });
         *cached = Arc::downgrade(&state);
         state

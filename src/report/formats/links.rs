@@ -30,16 +30,15 @@ pub(in crate::report) fn link_list(
     let addr = options.invocation.explorer;
     let mut text = format!(
         "Open {} in a browser. Ctrl-C ends it.\n",
-        explore::start(addr)
+        explore::stateright_start(addr)
     );
     let links = |text: &mut String, page: usize| {
         for (name, links) in paths {
             let _ = writeln!(text, "  {name:<16}  {}", links[page]);
         }
     };
-    links(&mut text, 0);
-    let start = explore::stateright_start(addr);
-    let _ = writeln!(text, "\nIn stateright's Explorer: {start}");
     links(&mut text, 1);
+    let _ = writeln!(text, "\nOn the timeline page: {}", explore::start(addr));
+    links(&mut text, 0);
     text
 }

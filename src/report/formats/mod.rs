@@ -9,6 +9,6 @@ pub mod links;
 pub(crate) mod markdown;
 #[doc(hidden)]
 pub mod schedules;
-mod summary;
+pub(in crate::report) mod summary;
 pub mod test_suite;
 pub mod text;

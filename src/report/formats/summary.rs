@@ -20,10 +20,26 @@ pub(crate) fn summary_in_detail(
     options: &ReportOptions,
     verbose: bool,
 ) -> String {
+    let gap = match checks.last() {
+        Some(last) if !last.plan.checks_expectations() => "\n",
+        _ => "",
+    };
+    let text = |block: Block| gap.to_owned() + &block.text(options.color, verbose);
+    block(checks, options, verbose)
+        .map(text)
+        .unwrap_or_default()
+}
+
+/// `None` for a single configuration.
+pub(in crate::report) fn block(
+    checks: &[CheckResult],
+    options: &ReportOptions,
+    verbose: bool,
+) -> Option<Block> {
     let (variants, others): (Vec<_>, Vec<_>) =
         checks.iter().partition(|it| it.plan.checks_expectations());
     if variants.is_empty() && others.len() < 2 {
-        return String::new();
+        return None;
     }
     let conclusion = checks
         .iter()
@@ -52,11 +68,7 @@ pub(crate) fn summary_in_detail(
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
-    let gap = match checks.last() {
-        Some(last) if !last.plan.checks_expectations() => "\n",
-        _ => "",
-    };
-    gap.to_owned() + &block.text(options.color, verbose)
+    Some(block)
 }
 
 fn of_configurations(checks: &[&CheckResult]) -> Option<String> {

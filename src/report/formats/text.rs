@@ -132,7 +132,7 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     text
 }
 
-pub(super) fn result_word(check: &CheckResult) -> &'static str {
+pub(in crate::report) fn result_word(check: &CheckResult) -> &'static str {
     match (check.conclusion(), check.plan.checks_expectations()) {
         _ if check.fails_by_warnings() => "FAILED BY WARNINGS",
         (Conclusion::Holds, true) => "as expected",

@@ -9,30 +9,37 @@ use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
 
+use super::figure::Steps;
 use super::moves::marks;
-use super::parts::{cell, table};
+use super::panels::{Panels, Tab};
+use super::parts::{cell, prose, table};
 use crate::check::Status;
+use crate::compare::Comparison;
 use crate::report::formats::text as report_text;
-use crate::report::{Invocation, Replayed, advice, finding};
+use crate::report::{Invocation, Replayed, advice, explanation, finding};
 
-/// Taller drawings do not fit on a sheet, and are printed as a text timeline instead.
-const TALLEST_ON_PAPER: f64 = 950.0;
-
+/// With `is_in_block`, the closing block above it has its cause.
 pub(super) fn section(
     case: &Replayed<'_>,
     id: &str,
-    diagram: &Diagram,
+    is_in_block: bool,
     invocation: &Invocation,
 ) -> String {
     let rounding = Rounding::of(&case.trace);
+    let [above, below] = match is_in_block {
+        true => [
+            String::new(),
+            story(case, &explanation::notes(case.row, &case.trace), invocation),
+        ],
+        false => [story(case, &case.explanation(), invocation), String::new()],
+    };
     [
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
-        explanation(case, invocation),
-        "<div class=\"execution\">\n".to_string(),
-        drawing(case, diagram),
-        rounding.apply(&steps(case)),
-        "</div>\n".to_string(),
+        above,
+        BAR.to_owned(),
+        execution(case, id, rounding.apply(&steps(case))),
+        below,
         rounding.apply(&writes(case)),
         rounding.apply(&leases(case)),
         "</section>\n".to_string(),
@@ -40,45 +47,61 @@ pub(super) fn section(
     .concat()
 }
 
+/// The script fills it with the selected step and the buttons.
+const BAR: &str = "<div class=\"bar\"><h3 class=\"now\" aria-live=\"polite\"></h3><nav aria-label=\"Steps\"></nav></div>\n";
+
 fn heading(case: &Replayed<'_>) -> String {
     format!(
-        "<h2>{}</h2>\n<p class=\"hint\">{}</p>\n",
+        "<h2>{} <small class=\"hint\">{}</small></h2>\n",
         markup(&capital(&finding::title(case.row, &case.trace))),
         markup(&case.check.plan.configuration_name()),
     )
 }
 
-fn explanation(case: &Replayed<'_>, invocation: &Invocation) -> String {
+fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> String {
     let meaning = report_text::meaning(case.row);
     let advice = advice::of_finding(case.row);
-    let advice = advice.map(|advice| format!("<p>{}</p>\n", markup(advice)));
+    let advice = advice.map(|advice| format!("<p>{}</p>\n", prose(advice)));
     let beyond =
         matches!(case.row.status, Status::Finding | Status::Note) || case.row.info().is_goal();
     let beyond = if beyond { " beyond" } else { "" };
     format!(
-        "<div class=\"story{beyond}\"><p><strong>{}.</strong></p>\n<p>{}</p>\n{}\
+        "<div class=\"story{beyond}\"><p><strong>{}.</strong> {}</p>\n{}\
          <p>Show it again: <code>{}</code></p></div>\n",
         markup(&capital(&meaning)),
-        markup(&case.explanation()),
+        prose(&explanation.replace('\n', " ")),
         advice.unwrap_or_default(),
         markup(&invocation.recheck(&case.row.plan, case.row.id)),
     )
 }
 
-fn drawing(case: &Replayed<'_>, diagram: &Diagram) -> String {
-    let tall = if diagram.height > TALLEST_ON_PAPER {
-        " tall"
-    } else {
-        ""
+/// A drawing that is too tall for a sheet is printed as a text timeline.
+fn execution(case: &Replayed<'_>, id: &str, steps: String) -> String {
+    let (trace, check) = (&case.trace, case.row.check());
+    let comparison = Comparison::of(case.check, case.row, trace);
+    let panels = Panels {
+        id,
+        trace,
+        diagram: &Diagram::of(trace, Some(check), &format!("-{id}")),
+        violated: Some(check),
+        sources: &case.row.model().sources,
+        steps: Steps {
+            ranges: &trace.episodes(),
+            link: &|taken| format!("#{id}/{taken}"),
+        },
+        comparison: comparison.as_ref(),
     };
-    let marked = CheckSet::from_iter([case.row.check()]).into();
-    let text = timeline::draw_marked(&case.trace, marked, timeline::Style::default());
-    format!(
-        "<div class=\"drawing{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\
-         <pre class=\"on-paper{tall}\">{}</pre>\n",
-        diagram.html(),
-        markup_lines(&text)
-    )
+    let mut html = panels.with(Some(Tab {
+        name: "walk",
+        title: "Steps and states".to_owned(),
+        html: steps,
+    }));
+    if panels.figure().is_tall() {
+        let marked = CheckSet::from_iter([check]).into();
+        let text = timeline::draw_marked(trace, marked, timeline::Style::default());
+        html += &format!("<pre class=\"on-paper\">{}</pre>\n", markup_lines(&text));
+    }
+    html
 }
 
 fn markup_lines(text: &str) -> String {
@@ -106,11 +129,9 @@ fn steps(case: &Replayed<'_>) -> String {
     let steps = case.trace.episodes().into_iter();
     let list: String = steps.map(step).collect();
     format!(
-        "<div class=\"walk\">\n<div class=\"here\">\n\
-         <div class=\"bar\"><h3 class=\"now\" aria-live=\"polite\">Step by step</h3><nav aria-label=\"Steps\"></nav></div>\n\
-         <div class=\"state\"></div>\n</div>\n\
+        "<div class=\"state scrolls\"></div>\n\
          <ol class=\"steps\" aria-label=\"Steps\">\n<li class=\"start\"><span class=\"what\">the beginning</span></li>\n\
-         {list}</ol>\n</div>\n"
+         {list}</ol>\n"
     )
 }
 

@@ -1,10 +1,15 @@
-//! The HTML report. `page` assembles it from the other modules.
+//! The HTML report, which `page` assembles. The Explorer's pages use its `overview` and `panels` too.
 
+mod block;
 mod case;
+mod code;
+pub(crate) mod figure;
 pub mod findings;
 mod moves;
+pub(crate) mod overview;
 pub(crate) mod page;
-mod parts;
+pub(crate) mod panels;
+pub(crate) mod parts;
 mod released;
 mod verdicts;
 

@@ -5,7 +5,6 @@ use std::ops::Range;
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
 use fencepost_trace::rounding::Rounding;
 use fencepost_trace::state_tables::StateTables;
-use fencepost_trace::svg::Diagram;
 use fencepost_trace::{capital, time};
 use serde::Serialize;
 
@@ -27,19 +26,17 @@ struct Move {
     title: String,
     /// Its source line, calls and changes, each with a label.
     details: Vec<(String, String)>,
-    /// The y range of the step in the drawing.
-    place: (f64, f64),
 }
 
 impl<'a> Moves<'a> {
-    pub(super) fn of(case: &Replayed<'_>, id: &'a str, diagram: &Diagram) -> Moves<'a> {
+    pub(super) fn of(case: &Replayed<'_>, id: &'a str) -> Moves<'a> {
         let (trace, episodes) = (&case.trace, case.trace.episodes());
         let violation = trace
             .violation(case.row.check())
             .unwrap_or(trace.steps.len());
         let (end, name) = (trace.steps.len(), case.row.name());
         let rounding = Rounding::of(trace);
-        let steps = episodes.iter().filter_map(|it| {
+        let steps = episodes.iter().map(|it| {
             let mut title = format!(
                 "{} of {end}, {}: {}{}",
                 capital(&numbered(it.clone())),
@@ -51,13 +48,11 @@ impl<'a> Moves<'a> {
                 let cycle = numbered(from..end);
                 title += &format!("; repeating {cycle} for ever violates {name}");
             }
-            let place = diagram.y_range(it.clone())?;
             let details = trace.details(it.end - 1, &case.row.model().sources).rows();
-            Some(Move {
+            Move {
                 title: rounding.apply(&title),
                 details,
-                place,
-            })
+            }
         });
         Moves {
             id,

@@ -1,4 +1,3 @@
-"use strict";
 // Shows one counterexample at a time and walks through its steps. The page can be read without this.
 // Text goes in as text, never as markup. The address says what is shown: #lost-update/7.
 
@@ -35,23 +34,14 @@ function prepare(one, index) {
     made.addEventListener("click", () => goTo(shown, step));
     what.replaceWith(made);
   });
-  section.querySelector(".drawing").addEventListener("click", (event) => clicked(one, section, event));
-}
-
-/** Goes to the first step that lies where the drawing was clicked. */
-function clicked(one, section, event) {
-  const svg = section.querySelector(".drawing svg");
-  const box = svg.getBoundingClientRect();
-  const y = (event.clientY - box.top) * svg.height.baseVal.value / box.height;
-  const step = one.steps.findIndex(({ place }) => place[0] <= y && y < place[1]);
-  if (step >= 0) {
-    goTo(shown, step + 1);
-  }
 }
 
 /** The links between counterexamples, if there are several. */
 function prepareOthers() {
   const others = document.getElementById("others");
+  if (!others) {
+    return;
+  }
   others.hidden = cases.length < 2;
   others.append(...cases.map((one) => element("a", { href: `#${one.id}` }, one.id)));
 }
@@ -62,13 +52,6 @@ function goTo(index, step) {
   // The address is replaced, so that going back leaves the page and does not walk all the way.
   location.replace(`#${cases[index].id}/${taken[index]}`);
   show();
-  // Beside the state, the drawing scrolls with the page.
-  const execution = sections[index].querySelector(".execution");
-  if (getComputedStyle(execution.querySelector(".walk")).position === "sticky") {
-    const { top, bottom } = (execution.querySelector(".place") ?? execution.querySelector(".lanes")).getBoundingClientRect();
-    const margin = execution.querySelector(".lanes").offsetHeight + 40;
-    scrollBy(0, Math.min(top - margin, Math.max(0, bottom + margin - innerHeight)));
-  }
 }
 
 const walk = (by) => goTo(shown, taken[shown] + by);
@@ -96,7 +79,7 @@ function showStep(section, one, step) {
   section.querySelectorAll(".steps li").forEach((entry, index) =>
     index === step ? entry.setAttribute("aria-current", "step") : entry.removeAttribute("aria-current"));
   reveal(section.querySelector(".steps"), section.querySelector(".steps [aria-current]"));
-  markDrawing(section.querySelector(".drawing"), one, step);
+  markStep(section, step);
 }
 
 function stateTables(state) {
@@ -113,36 +96,6 @@ function stateTable(caption, titles, rows) {
   const head = titles.map((title) => element("th", { scope: "col" }, title));
   return element("div", { class: "scroll" }, element("table", {}, element("caption", {}, caption),
     element("thead", {}, element("tr", {}, ...head)), element("tbody", {}, ...rows.map(row))));
-}
-
-/** Scrolls the list, and nothing else, until the entry is in sight. */
-function reveal(list, entry) {
-  const bottom = entry.offsetTop + entry.offsetHeight;
-  if (entry.offsetTop < list.scrollTop) {
-    list.scrollTop = entry.offsetTop;
-  } else if (bottom > list.scrollTop + list.clientHeight) {
-    list.scrollTop = bottom - list.clientHeight;
-  }
-}
-
-/** Marks the place of the step in the drawing. */
-function markDrawing(drawing, one, step) {
-  const svg = drawing.querySelector("svg");
-  let mark = svg.querySelector(".place");
-  if (step === 0) {
-    mark?.remove();
-    return;
-  }
-  if (!mark) {
-    mark = document.createElementNS(svg.namespaceURI, "rect");
-    mark.setAttribute("class", "place");
-    svg.append(mark);
-  }
-  const [top, bottom] = one.steps[step - 1].place;
-  const size = { x: 1, y: top, width: svg.width.baseVal.value - 2, height: Math.max(1, bottom - top) };
-  for (const [key, value] of Object.entries(size)) {
-    mark.setAttribute(key, value);
-  }
 }
 
 /** Shows what the address says, if it speaks of a counterexample. */
@@ -182,9 +135,10 @@ if (cases.length) {
   }
   addEventListener("hashchange", () => {
     if (followAddress() && !location.hash.includes("/")) {
-      sections[shown].scrollIntoView();
+      sections[shown].scrollIntoView({ block: "nearest" });
     }
   });
+  addEventListener("change", show);
   addEventListener("keydown", (event) => {
     const go = keys[event.key];
     if (go && !event.ctrlKey && !event.metaKey && !event.altKey) {

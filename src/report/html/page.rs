@@ -4,21 +4,20 @@
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
 use fencepost_trace::escape::{json_in_html, markup};
-use fencepost_trace::svg::Diagram;
 
 use super::moves::Moves;
-use super::{case, verdicts};
+use super::{case, overview, panels, verdicts};
 use crate::check::CheckResult;
 use crate::report::file_names::stems;
-use crate::report::{Invocation, Replayed};
+use crate::report::{Invocation, Replayed, finding};
 
 const TEMPLATE: &str = include_str!("page.html");
-const STYLE: &str = concat!(
+const STYLE: [&str; 3] = [
     include_str!("../../explore/page/base.css"),
-    include_str!("../../explore/page/diagram.css"),
-    include_str!("page.css")
-);
-const SCRIPT: &str = include_str!("page.js");
+    panels::STYLE,
+    include_str!("page.css"),
+];
+const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 
 /// Renders the HTML report.
 ///
@@ -26,20 +25,25 @@ const SCRIPT: &str = include_str!("page.js");
 /// If JSON serialisation fails.
 pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(checks);
-    let sections: String = checks
-        .iter()
-        .zip(&ids)
-        .map(|(check, ids)| verdicts::section(check, ids))
-        .collect();
+    let sections = checks.iter().zip(&ids).enumerate();
+    let sections = sections.map(|(index, (check, ids))| verdicts::section(index, check, ids));
+    let mut opening = overview::closing(checks, invocation);
+    opening += &match checks {
+        [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
+        _ => overview::configurations(checks, &ids),
+    };
+    let in_block = match checks {
+        [check] if !check.plan.checks_expectations() => finding::first_drawn(check),
+        _ => None,
+    };
     let mut cases = String::new();
     let mut moves = Vec::new();
     for (check, ids) in checks.iter().zip(&ids) {
         for row in check.rows_by_weight() {
             if let Some(case) = Replayed::of(check, row) {
-                let id = &ids[&row.id];
-                let diagram = Diagram::of(&case.trace, Some(row.check()), &format!("-{id}"));
-                cases += &case::section(&case, id, &diagram, invocation);
-                moves.push(Moves::of(&case, id, &diagram));
+                let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
+                cases += &case::section(&case, id, is_in_block, invocation);
+                moves.push(Moves::of(&case, id));
             }
         }
     }
@@ -48,12 +52,13 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
         TEMPLATE,
         &[
             ("title", &title(checks)),
-            ("style", STYLE),
-            ("worlds", &sections),
+            ("style", &STYLE.concat()),
+            ("opening", &opening),
+            ("worlds", &String::from_iter(sections)),
             ("cases", &cases),
             ("time", &time_glossary(checks)),
             ("moves", &moves),
-            ("script", SCRIPT),
+            ("script", &SCRIPT.concat()),
             ("version", env!("CARGO_PKG_VERSION")),
         ],
     ))
@@ -116,7 +121,7 @@ mod tests {
     fn inserted_text_is_not_expanded() {
         assert_eq!(
             TEMPLATE.matches("{{").count(),
-            10,
+            11,
             "title and version stand in two places"
         );
         let page = fill(TEMPLATE, &[("title", "{{style}}"), ("style", "x")]);
@@ -125,7 +130,7 @@ mod tests {
 
     #[test]
     fn the_page_loads_nothing_from_elsewhere() {
-        for part in [TEMPLATE, STYLE, SCRIPT] {
+        for part in [TEMPLATE, &STYLE.concat(), &SCRIPT.concat()] {
             assert!(!part.contains("http:") && !part.contains("https:") && !part.contains("url("));
         }
         assert!(TEMPLATE.contains("default-src 'none'"));

@@ -10,24 +10,41 @@ use crate::report::file_names::Stems;
 use crate::report::formats::text;
 
 /// Takes the anchor of each row's counterexample from `ids`.
-pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
-    let rows: Vec<_> = check.rows().map(|row| line(row, &ids[&row.id])).collect();
-    let error = check
-        .empty_check()
-        .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
+pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems) -> String {
     format!(
-        "<section class=\"world\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
-         <p class=\"hint\">{}. Assumptions: {}.</p>{}{}{}</section>\n",
+        "<section class=\"world\" id=\"{}\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}</section>\n",
+        anchor(index),
         markup(&check.plan.configuration_name()),
         markup(&text::result(check)),
         markup(&check.plan.summary),
         markup(&check.plan.model.line()),
+        of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
+        never_taken(check),
+    )
+}
+
+/// The id of a configuration's section. No property has a full stop in its name.
+pub(super) fn anchor(index: usize) -> String {
+    format!("verdicts.{}", index + 1)
+}
+
+/// The verdicts, with their bounds, assumptions and warnings. `link` gives the address of a property's counterexample.
+pub(super) fn of_check(
+    check: &CheckResult,
+    link: &dyn Fn(&PropertyResult) -> Option<String>,
+) -> String {
+    let link = |row: &PropertyResult| row.verdict.counterexample().and_then(|_| link(row));
+    let rows = Vec::from_iter(check.rows().map(|row| line(row, link(row))));
+    let error = check
+        .empty_check()
+        .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
+    format!(
+        "{}<p class=\"hint\">{}. Assumptions: {}.</p>{}{}",
         table("", &["Property", "Verdict", "Meaning"], &rows),
         markup(&text::covered(check)),
         markup(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
         remarks(check),
-        never_taken(check),
     )
 }
 
@@ -56,12 +73,12 @@ fn never_taken(check: &CheckResult) -> String {
     )
 }
 
-fn line(row: &PropertyResult, id: &str) -> String {
+fn line(row: &PropertyResult, link: Option<String>) -> String {
     let word = row.word();
     let kind = word.split(' ').next().unwrap_or_default();
     let strong = format!("<strong class=\"verdict {kind}\">{word}</strong>");
-    let verdict = match row.verdict.counterexample() {
-        Some(_) => format!("<a href=\"#{id}\">{strong} <small>show</small></a>"),
+    let verdict = match link {
+        Some(link) => format!("<a href=\"{link}\">{strong} <small>show</small></a>"),
         None => strong,
     };
     format!(

@@ -82,10 +82,18 @@ impl Chrome {
         self.text(&format!("!!({condition})")) == "true"
     }
 
-    /// Waits until the condition holds.
+    /// Waits until the condition holds. It cannot be evaluated while the page reloads.
     pub(crate) fn wait_for(&self, condition: &str) {
         let begin = Instant::now();
-        while !self.holds(condition) {
+        let holds = || {
+            let expression = json!({ "expression": format!("!!({condition})") });
+            let response = self
+                .tools
+                .borrow_mut()
+                .try_call("Runtime.evaluate", expression);
+            response.is_ok_and(|it| it["result"]["value"] == true)
+        };
+        while !holds() {
             let page = || self.text("document.body.innerText");
             let is_hung = begin.elapsed() > crate::process::WATCHDOG;
             assert!(!is_hung, "{condition}: {}", page());
@@ -104,6 +112,46 @@ impl Chrome {
     /// Clicks the first element of a selector.
     pub(crate) fn click(&self, selector: &str) {
         self.text(&format!("document.querySelector('{selector}').click()"));
+    }
+
+    /// Whether the middle of an element is within the window, and within each box that scrolls around it.
+    pub(crate) fn is_on_screen(&self, element: &str) -> bool {
+        self.holds(&format!(
+            "(it => {{ const box = it.getBoundingClientRect(), y = box.y + box.height / 2;\
+             for (let around = it; around; around = around.parentElement) {{\
+               const {{ top, bottom }} = around.getBoundingClientRect();\
+               if (around.matches('.scrolls') && !(top < y && y < bottom)) return false;\
+             }}\
+             return it.checkVisibility() && y > 0 && y < innerHeight; }})({element})"
+        ))
+    }
+
+    /// Clicks the middle of an element with the mouse, so it must be on the screen and uncovered.
+    pub(crate) fn click_on(&self, element: &str) {
+        assert!(self.is_on_screen(element), "{element}");
+        let [x, y] = [("x", "width"), ("y", "height")].map(|(start, size)| {
+            let middle =
+                format!("(it => it.{start} + it.{size} / 2)({element}.getClientRects()[0])");
+            self.text(&middle).parse::<f64>().unwrap()
+        });
+        for kind in ["mousePressed", "mouseReleased"] {
+            let click = json!({ "type": kind, "x": x, "y": y, "button": "left", "clickCount": 1 });
+            self.call("Input.dispatchMouseEvent", click);
+        }
+    }
+
+    /// Clicks a link, and reads the file of this name that it saves.
+    pub(crate) fn download(&self, element: &str, name: &str) -> String {
+        let directory = tempfile::tempdir().unwrap();
+        let behaviour = json!({ "behavior": "allow", "downloadPath": directory.path() });
+        self.call("Page.setDownloadBehavior", behaviour);
+        self.click_on(element);
+        let (file, begin) = (directory.path().join(name), Instant::now());
+        while !file.metadata().is_ok_and(|it| it.len() > 0) {
+            assert!(begin.elapsed() < crate::process::WATCHDOG, "no {name}");
+            std::thread::sleep(Duration::from_millis(20));
+        }
+        std::fs::read_to_string(file).unwrap()
     }
 
     /// Gives the page this size in pixels.

@@ -5,6 +5,7 @@
 mod chrome;
 mod devtools;
 mod diagram;
+mod fix;
 mod geometry;
 mod reload;
 mod report;

@@ -55,6 +55,49 @@ fn the_page_explains_the_violation_and_lists_the_writes() {
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 
+/// The report that the command writes for these arguments.
+fn of_command(arguments: &[&str]) -> (NamedTempFile, String) {
+    let output = crate::process::fencepost(&[&["check", "--format", "html"], arguments].concat());
+    written(".html", &crate::process::stdout(&output))
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn the_first_screen_has_the_closing_block_and_both_drawings() {
+    let (_file, address) = of_command(&["--fencing", "off"]);
+    let chrome = Chrome::start();
+    chrome.resize(1440, 900);
+    chrome.open(&address);
+    chrome.picture("report-fix");
+    let block = chrome.text("document.querySelector('main > :first-child').innerText");
+    for wanted in ["FAILED", "Cause", "--fencing reads (checked)", "refused"] {
+        assert!(block.contains(wanted), "{wanted} in {block}");
+    }
+    for part in [".own .pointer", ".compared .pointer", ".difference"] {
+        let part = format!("document.querySelector('.shown {part}')");
+        assert!(chrome.is_on_screen(&part), "{part}");
+    }
+    let save = "document.querySelector('.shown .compared .save')";
+    let saved = chrome.download(save, "stale-overwrite.compared.svg");
+    assert!(saved.contains("refused"), "{saved}");
+    chrome.print("report-fix-print");
+    assert_eq!(chrome.console_messages(), Vec::<String>::new());
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn several_variants_open_with_an_overview() {
+    let (_file, address) = of_command(&["no-expiry"]);
+    let chrome = Chrome::start();
+    chrome.resize(1440, 900);
+    chrome.open(&address);
+    chrome.picture("report-overview");
+    let link = "document.querySelector('.overview [href=\"#no-expiry-lease-stale-overwrite\"]')";
+    chrome.click_on(link);
+    chrome.wait_for("document.querySelector('.shown').id === 'no-expiry-lease-stale-overwrite'");
+    assert!(chrome.is_on_screen("document.querySelector('.shown .own .lanes')"));
+}
+
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn keys_buttons_and_clicks_select_steps() {
@@ -81,11 +124,8 @@ fn keys_buttons_and_clicks_select_steps() {
     }
     chrome.click(".shown .bar button");
     at("Step 19");
-    chrome.text(
-        "(() => { const row = document.querySelector('.shown [data-row=\"1\"]'); \
-         row.dispatchEvent(new MouseEvent('click', \
-         { bubbles: true, clientY: row.getBoundingClientRect().y + 2 })) })()",
-    );
+    chrome.click(".shown .own [data-step=\"3\"]");
+    chrome.wait_for("document.querySelector('.shown .own [data-current][data-step=\"3\"]')");
     at("Step 3 of 20, tick 1: A reads");
     chrome.click(".shown .steps li:nth-child(2) button");
     at("Step 1 of 20, tick 0: A acquires: 5 of 5, token 1");
@@ -93,7 +133,7 @@ fn keys_buttons_and_clicks_select_steps() {
     let changed =
         chrome.text("[...document.querySelectorAll('.shown .changed')].map(td => td.textContent)");
     assert_eq!(changed, "held by A until 10,1,next: read,1,token 1");
-    assert!(chrome.holds("document.querySelector('.shown svg .place')"));
+    assert!(chrome.holds("document.querySelector('.shown .marked [data-current]')"));
     assert!(
         chrome.holds("location.hash.endsWith('-stale-overwrite/1')"),
         "the address says where"
@@ -152,6 +192,8 @@ fn the_page_supports_small_screens_and_dark_mode() {
         );
         chrome.text("document.querySelector('.shown').scrollIntoView()");
         chrome.picture(name);
+        chrome.click(".shown label[for$=walk]");
+        assert!(!chrome.holds(overflows), "{name}");
         chrome.text("document.querySelector('.shown .walk').scrollIntoView()");
         chrome.picture(&format!("{name}-steps"));
     }
@@ -175,8 +217,8 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
         let script = script.replace("PART", &format!("'{part}'"));
         chrome.holds(&script.replace("WHOLE", &format!("'{whole}'")))
     };
-    let place = "document.querySelector('.shown svg .place').getBoundingClientRect()";
-    assert!(chrome.holds(&format!("{place}.top > 0 && {place}.bottom < innerHeight")));
+    chrome.click(".shown label[for$=walk]");
+    assert!(inside(".shown .own [data-current]", ".shown .own .drawing"));
     assert!(inside(".shown .steps [aria-current]", ".shown .steps"));
     assert!(chrome.holds("document.querySelector('.state').innerText.includes('All 51 servers')"));
     for _ in 0..20 {

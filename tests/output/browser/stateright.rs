@@ -19,7 +19,7 @@ fn a_printed_link_steps_to_the_violation() {
     let chrome = Chrome::start();
     chrome.visit(&link, DRAWING);
     assert_eq!(chrome.text("document.title"), "Stateright Explorer");
-    assert!(chrome.holds(&format!("{DRAWING}.getBoundingClientRect().top < 200")));
+    assert!(chrome.holds(&format!("{DRAWING}.getBoundingClientRect().top < 250")));
     chrome.picture("stateright-counterexample");
 
     // Start over, and take each action of the link from "Next Action Choices".
@@ -34,7 +34,6 @@ fn a_printed_link_steps_to_the_violation() {
     }
     assert!(chrome.text(SELECTED).contains("[violates stale-overwrite]"));
 
-    chrome.click("button");
     chrome.wait_for(
         "document.body.innerText.includes('Counterexample found: Always stale-overwrite')",
     );
@@ -50,7 +49,7 @@ fn the_two_pages_link_to_the_same_step_of_a_lasso() {
     chrome.picture("stateright-lasso");
     let path = chrome.text("app.selectedStep().path");
 
-    let timeline = chrome.text("document.querySelector('.main-flex-right a').href");
+    let timeline = chrome.text("document.querySelector('.main-flex-right .timeline').href");
     chrome.visit(&timeline, "document.querySelector('#steps .repeats')");
     chrome.press("k");
     chrome.wait_for("!document.querySelector('#forth').disabled");
@@ -84,7 +83,7 @@ fn markup_in_a_model_stays_text() {
     chrome.visit(&link, DRAWING);
     assert_eq!(chrome.text("typeof hacked"), "undefined");
     assert!(!chrome.holds("document.querySelector('main img, main script, [onmouseover]')"));
-    for part in [".path-list", "svg", ".font-small"] {
+    for part in [".path-list", "svg", ".cause", ".font-small"] {
         let text = chrome.text(&format!("document.querySelector('{part}').textContent"));
         assert!(text.contains("</script><script>"), "{part}: {text}");
     }

@@ -1,0 +1,70 @@
+//! Describes the actions of a state so that no two read the same.
+
+use fencepost_trace::details::StepDetails;
+use fencepost_trace::{Trace, time};
+
+use super::content::Content;
+use super::position::Action;
+
+/// An action that has been tried at the end of a path.
+pub(super) struct Choice {
+    /// A replay that ends with its steps.
+    pub trace: Trace,
+    pub label: String,
+}
+
+impl Choice {
+    /// The label after the time at which the action ends.
+    pub(super) fn with_time(&self, content: &Content) -> String {
+        let time = time::instant(self.trace.program(), self.trace.last_tick());
+        format!("[{}] {}", content.rounding.apply(&time), self.label)
+    }
+}
+
+/// What can tell two actions apart, in the order in which it is tried.
+const DIFFERENCES: [fn(&StepDetails) -> Vec<String>; 3] = [
+    |it| it.calls.iter().map(ToString::to_string).collect(),
+    |it| it.changes.iter().map(ToString::to_string).collect(),
+    |it| it.lines.iter().map(|it| it.text.clone()).collect(),
+];
+
+impl Content {
+    /// One entry for each of the actions after the path; `None` for a model error.
+    pub(super) fn choices(&self, path: &[Action], actions: &[Action]) -> Vec<Option<Choice>> {
+        let choice = |action: &Action| {
+            let (trace, label) = self.ending(&[path, std::slice::from_ref(action)].concat())?;
+            let label = self.rounding.apply(&label);
+            Some(Choice { trace, label })
+        };
+        let mut choices = Vec::from_iter(actions.iter().map(choice));
+        let mut all = Vec::from_iter(choices.iter_mut().flatten());
+        for difference in DIFFERENCES {
+            qualify(&mut all, |group| {
+                let details = |it: &Trace| self.details(it, 0..it.steps.len());
+                let facts = Vec::from_iter(group.iter().map(|it| difference(&details(&it.trace))));
+                let is_own = |fact: &&String| facts.iter().any(|it| !it.contains(fact));
+                let own = |it: &Vec<String>| Vec::from_iter(it.iter().filter(is_own).cloned());
+                facts.iter().map(|it| own(it).join("; ")).collect()
+            });
+        }
+        qualify(&mut all, |group| {
+            let number = |it| format!("{it} of {}", group.len());
+            (1..=group.len()).map(number).collect()
+        });
+        choices
+    }
+}
+
+/// Appends what `remarks` says about each member of a group with one label.
+fn qualify(all: &mut [&mut Choice], remarks: impl Fn(&[&mut Choice]) -> Vec<String>) {
+    all.sort_by(|one, other| one.label.cmp(&other.label));
+    let groups = all.chunk_by_mut(|one, next| one.label == next.label);
+    for group in groups.filter(|it| it.len() > 1) {
+        let remarks = remarks(group);
+        for (choice, remark) in group.iter_mut().zip(remarks) {
+            if !remark.is_empty() {
+                choice.label += &format!(" ({remark})");
+            }
+        }
+    }
+}

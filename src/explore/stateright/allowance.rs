@@ -1,0 +1,57 @@
+//! Limits a search that starts by itself, because the check's count of states only estimates its size.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use super::failure::Failure;
+
+/// The states that stateright may generate before the user has asked for its search.
+const STATES: usize = 200_000;
+
+/// Clones share it.
+#[derive(Clone, Debug)]
+pub(super) struct Allowance(Arc<AtomicUsize>);
+
+impl Default for Allowance {
+    fn default() -> Allowance {
+        Allowance(Arc::new(AtomicUsize::new(STATES)))
+    }
+}
+
+impl Allowance {
+    /// Counts a state. If none is left, blocks until the limit is lifted or the server stops.
+    pub(super) fn spend(&self, failure: &Failure) {
+        let take = |left: usize| left.checked_sub(1);
+        let spend = || {
+            self.0
+                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, take)
+        };
+        while spend().is_err() {
+            failure.guard(|| std::thread::sleep(Duration::from_millis(50)));
+        }
+    }
+
+    pub(super) fn lift(&self) {
+        self.0.store(usize::MAX, Ordering::Relaxed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_goes_beyond_the_limit_only_once_it_is_lifted() {
+        let (allowance, stopped) = (Allowance::default(), Failure::default());
+        stopped.stop();
+        let spend = || std::panic::catch_unwind(|| allowance.spend(&stopped));
+        assert!((0..STATES).all(|_| spend().is_ok()));
+        assert!(
+            spend().is_err(),
+            "it waits, and so finds the server stopped"
+        );
+        allowance.lift();
+        assert!(spend().is_ok());
+    }
+}

@@ -1,0 +1,54 @@
+//! A model's code for a page, with numbered links to the steps that ran its marked lines.
+
+use std::fmt::Write as _;
+
+use fencepost_trace::code_listing::{CodeBlock, CodeLine, CodeListing};
+use fencepost_trace::escape::markup;
+
+use super::figure::Steps;
+use super::parts::prose;
+
+/// Beside marked code, a block without marks is folded.
+pub(crate) fn html(listing: &CodeListing, steps: &Steps<'_>) -> String {
+    let is_marked = |block: &CodeBlock| block.lines.iter().any(|it| !it.marks.is_empty());
+    let has_marks = listing.blocks.iter().any(is_marked);
+    let mut html = String::from("<div class=\"code scrolls\" tabindex=\"0\">");
+    for block in &listing.blocks {
+        let _ = write!(
+            html,
+            "<details{}><summary>{} <small>{}</small></summary>{}</details>",
+            if has_marks && !is_marked(block) {
+                ""
+            } else {
+                " open"
+            },
+            markup(&block.title),
+            prose(&block.file),
+            String::from_iter(block.lines.iter().map(|it| line(it, steps)))
+        );
+    }
+    html + "</div>"
+}
+
+fn line(line: &CodeLine, steps: &Steps<'_>) -> String {
+    let (number, text) = (line.number, markup(&line.text));
+    if line.marks.is_empty() {
+        return format!("<p data-line=\"{number}\">{text}</p>");
+    }
+    let marks = line.marks.iter().map(|mark| {
+        let what = match &mark.effects[..] {
+            [] => mark.who.clone(),
+            effects => format!("{}: {}", mark.who, effects.join("; ")),
+        };
+        format!(
+            "<a {}><b>{}</b> {}</a>",
+            steps.attributes(mark.position),
+            mark.order,
+            markup(&what)
+        )
+    });
+    format!(
+        "<div class=\"marked\"><p data-line=\"{number}\">{text}</p>{}</div>",
+        String::from_iter(marks)
+    )
+}

@@ -1,0 +1,71 @@
+//! What a page opens with: the closing block, and the verdicts of one configuration or a table of several.
+
+use fencepost_trace::escape::markup;
+
+use super::parts::{cell, table};
+use super::{block, verdicts};
+use crate::check::{CheckResult, PropertyResult};
+use crate::report::file_names::Stems;
+use crate::report::formats::{summary, text};
+use crate::report::{Invocation, ReportOptions, closing};
+
+/// The closing block of these checks.
+pub(super) fn closing(checks: &[CheckResult], invocation: &Invocation) -> String {
+    let several = summary::block(checks, &ReportOptions::plain(invocation.clone()), true);
+    let block = several.or_else(|| Some(closing::on_page(checks.first()?, invocation)));
+    block.map(|it| block::html(&it)).unwrap_or_default()
+}
+
+/// The Explorer's entry page. `link` gives the address of a property's counterexample.
+pub(crate) fn of_check(
+    check: &CheckResult,
+    link: &dyn Fn(&PropertyResult) -> Option<String>,
+) -> String {
+    // Only the commands of a block depend on it, and a page shows none.
+    let invocation = Invocation {
+        program: "fencepost".to_owned(),
+        explorer: ([127, 0, 0, 1], 0).into(),
+    };
+    format!(
+        "<h2>{}</h2><p>{}</p>{}{}",
+        markup(&check.plan.configuration_name()),
+        markup(&check.plan.summary),
+        block::html(&closing::on_page(check, &invocation)),
+        verdicts::of_check(check, link)
+    )
+}
+
+/// A row for each configuration, with links to its verdicts and its counterexamples.
+pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
+    let row = |(index, (check, ids)): (usize, (&CheckResult, &Stems))| {
+        let found = check.rows_by_weight();
+        let found = found.filter(|it| it.verdict.counterexample().is_some());
+        let links = found.map(|it| {
+            let kind = it.word();
+            format!(
+                "<a class=\"verdict {kind}\" href=\"#{}\">{}</a>",
+                ids[&it.id],
+                it.name()
+            )
+        });
+        format!(
+            "<tr><th scope=\"row\"><a href=\"#{}\">{}</a></th>{}<td>{}</td>{}</tr>",
+            verdicts::anchor(index),
+            markup(&check.plan.configuration_name()),
+            cell(text::result_word(check), ""),
+            Vec::from_iter(links).join(", "),
+            cell(check.plan.variant_summary.as_deref().unwrap_or(""), "hint"),
+        )
+    };
+    let rows = Vec::from_iter(checks.iter().zip(ids).enumerate().map(row));
+    let titles = [
+        "Configuration",
+        "Result",
+        "Counterexamples and examples",
+        "",
+    ];
+    format!(
+        "<section class=\"overview\">{}</section>\n",
+        table("", &titles, &rows)
+    )
+}

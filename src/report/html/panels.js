@@ -1,0 +1,61 @@
+"use strict";
+// What every page does with the markup of `panels.rs`: marks the selected step, and saves a drawing.
+
+/**
+ * Scrolls a box, and nothing else, until a part of it is in sight.
+ * @param {Element} box
+ * @param {Element | null | undefined} part
+ * @param {number} margin The pixels to show above and below the part, if there is room.
+ */
+function reveal(box, part, margin = 0) {
+  if (!part) {
+    return;
+  }
+  const { top, bottom } = part.getBoundingClientRect();
+  const start = box.getBoundingClientRect().top + box.clientTop;
+  const above = top - margin - start;
+  const below = bottom + margin - start - box.clientHeight;
+  box.scrollTop += Math.min(above, Math.max(0, below));
+}
+
+/**
+ * Scrolls each drawing and listing to the selected step, or else to what it points at.
+ * @param {ParentNode} root
+ */
+function revealStep(root) {
+  for (const box of root.querySelectorAll(".scrolls")) {
+    const header = box.querySelector(".lanes")?.clientHeight ?? 30;
+    const part = box.querySelector("[data-current]") ?? (box.scrollTop ? null : box.querySelector(".pointer, .marked"));
+    reveal(box, part, header + 40);
+  }
+}
+
+/**
+ * Marks the row and the code of a step.
+ * @param {ParentNode} root
+ * @param {number} taken The number of the step, from 1.
+ */
+// oxlint-disable-next-line no-unused-vars -- The script of each page calls it.
+function markStep(root, taken) {
+  for (const link of root.querySelectorAll("a[data-step]")) {
+    const last = Number(link.getAttribute("data-step"));
+    link.toggleAttribute("data-current", Number(link.getAttribute("data-from") ?? last) <= taken && taken <= last);
+  }
+  revealStep(root);
+}
+
+// A hidden panel cannot scroll, so that is made up for when it is chosen.
+document.addEventListener("change", ({ target }) => {
+  const tabs = target instanceof Element && target.closest(".tabs");
+  if (tabs) {
+    revealStep(tabs);
+  }
+});
+
+document.addEventListener("click", ({ target }) => {
+  const svg = target instanceof Element && target.matches("a.save") && target.closest(".tools")?.previousElementSibling?.querySelector("svg");
+  if (svg) {
+    const file = new Blob([new XMLSerializer().serializeToString(svg)], { type: "image/svg+xml" });
+    target.setAttribute("href", URL.createObjectURL(file));
+  }
+});
