@@ -35,6 +35,39 @@ fn a_handler_at_work_fails_and_only_warns_in_an_older_file() {
 }
 
 #[test]
+fn a_request_for_another_lock_is_work_and_only_warns_in_an_older_file() {
+    for name in [
+        "work-in-a-handler-that-takes-another-lock",
+        "work-on-another-lock-after-an-inner-section",
+    ] {
+        let text = model(&format!("soundness/{name}"));
+        assert_check(&text, 1, &["FAILED belief-overlap"]);
+        assert_check(
+            &in_format(5, &text),
+            0,
+            &["belief-overlap unknown", "warning: "],
+        );
+    }
+}
+
+#[test]
+fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
+    let text =
+        model("cli/models/remote-job").replace("work: under", "work: under\n      lock.release");
+    let warning = warning_at(&text, "work: under", "this `under` begins no work");
+    assert_check(&text, 0, &[&warning, "belief-overlap unknown"]);
+    let only_releases = text.replace(
+        "      wait 1..9\ndone: drop\n",
+        "      drop\ndone: wait 1\n",
+    );
+    shows(
+        &check_text(&only_releases, &["--deny-warnings"]),
+        0,
+        &["belief-overlap proved"],
+    );
+}
+
+#[test]
 fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
     let text = model("soundness/work-without-end");
     assert_check(

@@ -60,7 +60,7 @@ impl Program {
     }
 
     /// The lines of a routine and of the operations that it calls, directly or not.
-    fn lines_from(&self, code: CodeId) -> impl Iterator<Item = &Instruction> {
+    pub(super) fn lines_from(&self, code: CodeId) -> impl Iterator<Item = &Instruction> {
         let codes = self.with_callees([code].into()).into_iter();
         codes.flat_map(|it| &self.codes[usize::from(it)].lines)
     }

@@ -37,7 +37,7 @@ impl Program {
             let change = all[usize::from(pc)]?;
             let resumes = change == Change::Ends
                 && !is_handler
-                && self.is_inner_section(code, &all, pc.into(), lock);
+                && self.is_inner_section(id, &all, pc.into(), lock);
             Some((pc, if resumes { Change::Resumes } else { change }))
         })
     }
@@ -46,11 +46,12 @@ impl Program {
     /// asking for a hold of its own is a contender instead, even if a holder has started it.
     fn is_inner_section(
         &self,
-        code: &Code,
+        id: CodeId,
         changes: &[Option<Change>],
         drop: usize,
         lock: LockId,
     ) -> bool {
+        let code = self.code(id);
         let (lines, depths) = (&code.lines, code.open_sections(lock));
         let ends_outer = |at| depths[at] == 0 && code.statement_has(at, &Instruction::Drop(lock));
         let after = reach_from(lines, successors(lines, drop), &ends_outer);
@@ -60,52 +61,68 @@ impl Program {
                 && depths[at] == 0
                 && reach_from(lines, vec![at], &ends_outer)[drop]
         };
-        let works = |at| self.can_be_work(&lines[at]) || self.begins_step_of_work(lines, at);
+        let works = |at| self.can_be_work(id, at, lock) || self.begins_step_of_work(id, at, lock);
         !ends_outer(drop)
             && !after.clone().any(repeats)
             && after.any(|at| ends_outer(at) || works(at))
     }
 
     /// Whether a line is a label whose step neither is about a lock nor just stops the thread.
-    fn begins_step_of_work(&self, lines: &[Instruction], at: usize) -> bool {
+    fn begins_step_of_work(&self, id: CodeId, at: usize, lock: LockId) -> bool {
+        let lines = &self.code(id).lines;
         lines[at] == Instruction::Step && lines.get(at + 1) != Some(&Instruction::Stop) && {
             let step = reach_from(lines, successors(lines, at), &|it| lines[it].ends_step());
-            let is_about_lock =
-                |it| matches!(it, &Instruction::Drop(_)) || self.is_lock_request(it);
-            !(lines.iter().zip(step)).any(|(it, is_in_step)| is_in_step && is_about_lock(it))
+            let is_about_lock = |it| {
+                matches!(lines[it], Instruction::Drop(_)) || self.is_lock_request(id, it, lock)
+            };
+            !(0..lines.len()).any(|it| step[it] && is_about_lock(it))
         }
     }
 
-    /// Whether an `under` only names the grant that is then dropped, released or renewed.
+    /// Whether an `under` only names the grant that is then dropped, released or renewed. What a `background`
+    /// thread does after that request is declared to be no work.
     pub(super) fn only_manages_lock(&self, id: CodeId, under: usize, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
         let drops = |at| self.code(id).statement_has(at, &Instruction::Drop(lock));
-        let manages = |at: usize| drops(at) || self.is_lock_request(&lines[at]);
-        let is_handler = self.is_handler(id);
-        let ends = |at| if is_handler { drops(at) } else { manages(at) };
+        let manages = |at: usize| drops(at) || self.is_lock_request(id, at, lock);
+        let ends = |at| drops(at) || self.is_background(id) && manages(at);
         let reached = reach_from(lines, vec![under], &ends);
         let mut reached = (0..lines.len()).filter(|at| reached[*at]);
         reached.clone().any(manages)
-            && !reached.any(|at| lines[at].ends_step() || self.can_be_work(&lines[at]))
+            && !reached.any(|at| lines[at].ends_step() || self.can_be_work(id, at, lock))
     }
 
-    /// Whether a line is a request that can grant or clear a lock, and writes no guarded data.
-    fn is_lock_request(&self, line: &Instruction) -> bool {
-        line.request().is_some_and(|it| {
-            let code = self.callee(it).code;
-            !(self.granted_by(code).is_empty() && self.cleared_by(code).is_empty())
-                && self.guards_of_writes(code).is_empty()
+    /// Whether a line is a request that manages a lock, rather than work under it. Its operation has no `effect` or
+    /// `serve`, and writes no guarded data. It can grant or clear that lock or another that the routine is `under`, or
+    /// clear one that the routine drops.
+    fn is_lock_request(&self, id: CodeId, at: usize, lock: LockId) -> bool {
+        let code = self.code(id);
+        code.lines[at].request().is_some_and(|request| {
+            let operation = self.callee(request).code;
+            let (granted, cleared) = (self.granted_by(operation), self.cleared_by(operation));
+            let is_own = |it: &LockId| {
+                *it == lock || (0..code.lines.len()).any(|at| self.is_under(id, at, *it))
+            };
+            let is_dropped = |it: &LockId| code.has(Instruction::Drop(*it));
+            let is_external =
+                |it: &Instruction| matches!(it, Instruction::Serve(_) | Instruction::Effect { .. });
+            (granted.union(&cleared).any(is_own) || cleared.iter().any(is_dropped))
+                && self.guards_of_writes(operation).is_empty()
+                && !self.lines_from(operation).any(is_external)
         })
     }
 
-    /// Whether a line waits, or does something that others can see, apart from requests about locks.
-    fn can_be_work(&self, line: &Instruction) -> bool {
+    /// Whether a line waits, or does something that others can see, apart from managing the lock.
+    fn can_be_work(&self, id: CodeId, at: usize, lock: LockId) -> bool {
+        let line = &self.code(id).lines[at];
         match line {
             Instruction::Serve(_) | Instruction::Effect { .. } | Instruction::StartThread(_) => {
                 true
             }
             Instruction::NextTick => false,
-            _ => (line.can_wait() || line.request().is_some()) && !self.is_lock_request(line),
+            _ => {
+                (line.can_wait() || line.request().is_some()) && !self.is_lock_request(id, at, lock)
+            }
         }
     }
 }

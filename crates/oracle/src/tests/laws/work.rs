@@ -37,6 +37,8 @@ fn the_oracle_and_the_compiler_agree_on_random_work() {
 fn the_oracle_and_the_compiler_agree_on_handlers_inner_sections_and_endless_work() {
     let names = [
         "work-in-a-handler",
+        "work-in-a-handler-that-takes-another-lock",
+        "work-on-another-lock-after-an-inner-section",
         "work-started-by-a-handler",
         "work-after-an-inner-section",
         "work-by-under-around-an-inner-section",
