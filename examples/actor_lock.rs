@@ -2,7 +2,8 @@
 //!
 //! Lock servers grant leases and count them. A client holds the lock once a majority has granted,
 //! and the highest count is its fencing token. It then reads a value from the resource, appends
-//! its name, writes the value back and releases the lock.
+//! its name, writes the value back and releases the lock. A pauser stops each client
+//! at any reply, and resumes it once its leases have expired.
 //!
 //! ```sh
 //! cargo run --example actor_lock -- check --fencing off    # a stale write corrupts the value
@@ -12,15 +13,22 @@
 //! cargo run --example actor_lock -- explore --fencing off
 //! ```
 //!
-//! There is no clock. A lease can expire at any step, and a client is paused for as long as the
-//! checker holds back a message to or from it. So the model covers every lease length and every
-//! pause, but says nothing about particular durations, or about liveness. It is small on purpose:
-//! three servers and one attempt each already give 340,000 states.
+//! | | This example | Fencepost's default model, `study-guide` |
+//! |---|---|---|
+//! | Time | None: a lease expires only in a pause | Ticks: a lease lasts ten |
+//! | Pauses | One per client, which outlasts earlier leases | Any number, of any length |
+//! | Messages | Any delay, in order between two actors | No delay |
+//! | Servers | One, or `--servers`; votes can split | Five, which all answer alike |
+//! | Rounds | Two attempts per client, or `--attempts` | Any number |
+//! | Properties | Three, all about safety | More, including liveness |
+//!
+//! So a proof here assumes that a lease outlasts the delays of a client that is not paused. The
+//! bounds are small on purpose: three servers and one attempt already give over a million states.
 
 #![allow(clippy::print_stdout, reason = "prints no user text")]
 
 use std::net::{Ipv4Addr, TcpListener};
-use std::{borrow::Cow, collections::BTreeMap, ops::Range, process::ExitCode};
+use std::{borrow::Cow, collections::BTreeSet, mem::take, process::ExitCode};
 
 use clap::{Args, Parser, ValueEnum, value_parser};
 use stateright::actor::{Actor, ActorModel, ActorModelAction, Envelope, Id, Network, Out};
@@ -34,14 +42,17 @@ enum Msg {
     Granted(Token),
     Refused,
     Release,
-    /// Sent by a server to itself with each grant. A stateright timer would be invisible to the
-    /// history, and states that differ only in whose timer is set share a fingerprint in 0.31.
-    Expire(Token),
     Read(Token),
     Value(String),
     Write(Token, String),
     Written(Token, String),
     Rejected,
+    // A pause. These stand for the passing of time, not for network traffic. A stateright timer
+    // could fire without a pause, and different timer sets can share a fingerprint in 0.31.
+    Pause,
+    /// Ends a paused client's leases. It visits each server in turn, and then the pauser.
+    Expire(Id),
+    Resume,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -70,13 +81,26 @@ struct Config {
     grant_while_held: bool,
 }
 
-// Actors are numbered in the order in which `model` adds them.
+// The actors' numbers: the clients, the resource, the servers, and last the pauser.
 const CLIENTS: [char; 2] = ['A', 'B'];
 const RESOURCE: usize = CLIENTS.len();
 
 impl Config {
     fn server_ids(&self) -> Vec<Id> {
         Id::vec_from(RESOURCE + 1..=RESOURCE + usize::from(self.servers))
+    }
+
+    fn pauser(&self) -> Id {
+        Id::from(RESOURCE + usize::from(self.servers) + 1)
+    }
+
+    fn name(&self, id: Id) -> String {
+        match usize::from(id) {
+            client @ ..RESOURCE => CLIENTS[client].to_string(),
+            RESOURCE => "resource".to_string(),
+            _ if id == self.pauser() => "pauser".to_string(),
+            server => format!("server {}", server - RESOURCE),
+        }
     }
 }
 
@@ -93,12 +117,13 @@ impl Server {
                 self.holder = Some(src);
                 self.token += 1;
                 o.send(src, Msg::Granted(self.token));
-                o.send(id, Msg::Expire(self.token));
             }
             Msg::Acquire => o.send(src, Msg::Refused),
-            Msg::Release if self.holder == Some(src) => self.holder = None,
-            Msg::Expire(token) if token == self.token => self.holder = None,
-            Msg::Release | Msg::Expire(_) => {} // That lease has already ended.
+            Msg::Release => self.holder = self.holder.filter(|it| *it != src),
+            Msg::Expire(client) => {
+                self.holder = self.holder.filter(|it| *it != client);
+                o.send(Id::from(usize::from(id) + 1), msg);
+            }
             _ => unreachable!("a server received {msg:?}"),
         }
     }
@@ -110,6 +135,8 @@ struct Client {
     replies: u8,
     grants: u8,
     token: Token,
+    paused: bool,
+    unread: Vec<Msg>,
 }
 
 impl Client {
@@ -123,6 +150,20 @@ impl Client {
 
     fn on_msg(&mut self, config: &Config, id: Id, msg: Msg, o: &mut Out<Node>) {
         match msg {
+            Msg::Pause => self.paused = true,
+            Msg::Resume => {
+                self.paused = false;
+                for msg in take(&mut self.unread) {
+                    self.on_msg(config, id, msg, o);
+                }
+            }
+            // Time passes only once a reply waits, so a pause never overtakes a read or a write.
+            _ if self.paused => {
+                if self.unread.is_empty() {
+                    o.send(config.server_ids()[0], Msg::Expire(id));
+                }
+                self.unread.push(msg);
+            }
             Msg::Granted(token) => {
                 self.grants += 1;
                 self.token = self.token.max(token);
@@ -189,6 +230,7 @@ enum State {
     Client(Client),
     Resource(Resource),
     Server(Server),
+    Pauser,
 }
 
 impl Actor for Node {
@@ -206,6 +248,11 @@ impl Actor for Node {
                 State::Client(client)
             }
             RESOURCE => State::Resource(Resource::default()),
+            // The checker delivers each `Pause` at every possible step, including the very last.
+            _ if id == self.1.pauser() => {
+                o.broadcast(&Id::vec_from(0..RESOURCE), &Msg::Pause);
+                State::Pauser
+            }
             _ => State::Server(Server::default()),
         }
     }
@@ -215,27 +262,23 @@ impl Actor for Node {
             State::Client(client) => client.on_msg(&self.1, id, msg, o),
             State::Resource(resource) => o.send(src, resource.reply(self.1.fencing, msg)),
             State::Server(server) => server.on_msg(&self.1, id, src, msg, o),
+            State::Pauser => match msg {
+                Msg::Expire(client) => o.send(client, Msg::Resume),
+                _ => unreachable!("the pauser received {msg:?}"),
+            },
         }
     }
 
     fn name(&self) -> String {
-        name(self.0)
-    }
-}
-
-fn name(id: Id) -> String {
-    match usize::from(id) {
-        client @ ..RESOURCE => CLIENTS[client].to_string(),
-        RESOURCE => "resource".to_string(),
-        server => format!("server {}", server - RESOURCE),
+        self.1.name(self.0)
     }
 }
 
 /// What an observer of the messages writes down. The properties audit this, not the actors.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct History {
-    /// Each server's leases: a client and a half-open interval, with tokens as the clock.
-    leases: BTreeMap<Id, Vec<(Id, Range<Token>)>>,
+    /// The server and the client of each lease that has not ended.
+    leases: BTreeSet<(Id, Id)>,
     /// The writes that the resource accepted.
     writes: Vec<(Token, String)>,
 }
@@ -244,10 +287,7 @@ impl History {
     fn on_send(_: &Config, history: &Self, sent: Envelope<&Msg>) -> Option<Self> {
         let mut next = history.clone();
         match sent.msg {
-            Msg::Granted(token) => {
-                let leases = next.leases.entry(sent.src).or_default();
-                leases.push((sent.dst, *token..Token::MAX));
-            }
+            Msg::Granted(_) => next.leases.extend([(sent.src, sent.dst)]),
             Msg::Written(token, value) => next.writes.push((*token, value.clone())),
             _ => return None,
         }
@@ -255,21 +295,18 @@ impl History {
     }
 
     fn on_receive(_: &Config, history: &Self, received: Envelope<&Msg>) -> Option<Self> {
-        let (_, latest) = history.leases.get(&received.dst)?.last()?;
+        let client = match received.msg {
+            Msg::Release => received.src,
+            Msg::Expire(client) => *client,
+            _ => return None,
+        };
         let mut next = history.clone();
-        for (client, lease) in next.leases.get_mut(&received.dst)? {
-            let is_released = *received.msg == Msg::Release && received.src == *client;
-            if is_released || *received.msg == Msg::Expire(lease.start) {
-                lease.end = lease.end.min(latest.start + 1);
-            }
-        }
-        Some(next)
+        next.leases.remove(&(received.dst, client)).then_some(next)
     }
 
-    /// Each lease ended before its server granted the next.
+    /// No server has two leases at once.
     fn leases_are_disjoint(&self) -> bool {
-        let mut servers = self.leases.values();
-        servers.all(|leases| leases.is_sorted_by(|(_, a), (_, b)| a.end <= b.start))
+        self.leases.iter().is_sorted_by(|(a, _), (b, _)| a < b)
     }
 
     /// No older grant's write landed on top of a newer grant's. A grant writes at most once, so
@@ -288,7 +325,7 @@ impl History {
 type LockModel = ActorModel<Node, Config, History>;
 
 fn model(config: Config) -> LockModel {
-    let ids = 0..=RESOURCE + usize::from(config.servers);
+    let ids = 0..=usize::from(config.pauser());
     ActorModel::new(config, History::default())
         .actors(ids.map(|id| Node(id.into(), config)))
         .init_network(Network::new_ordered([]))
@@ -304,7 +341,7 @@ fn model(config: Config) -> LockModel {
 }
 
 /// A search gives up after this many transitions, rather than exhaust the memory.
-const MAX_TRANSITIONS: usize = 3_000_000;
+const MAX_TRANSITIONS: usize = 6_000_000;
 
 /// stateright finds a shortest counterexample only with one thread and one property, and reports a
 /// panic in the model only through `join`.
@@ -315,18 +352,11 @@ fn search(config: Config, property: &str, limit: usize) -> impl Checker<LockMode
     checker.spawn_bfs().join()
 }
 
-fn describe(action: ActorModelAction<Msg, (), ()>) -> String {
-    let ActorModelAction::Deliver { src, dst, msg } = action else {
-        unreachable!("every step delivers a message");
-    };
-    format!("{:>8} -> {:8}  {msg:?}", name(src), name(dst))
-}
-
 /// The report, and the exit code.
 fn check(config: Config, limit: usize) -> (String, u8) {
     let (servers, attempts, mut code) = (config.servers, config.attempts, 0);
     let mut text = format!("Bounds: 2 clients, attempts = {attempts}, servers = {servers}.\n");
-    text += "Pauses and delays have any length. Nothing crashes and no message is lost.\n";
+    text += "Leases expire only in a pause, one per client. No crash, and no lost message.\n";
     for property in model(config).properties.iter().map(|it| it.name) {
         let checker = search(config, property, limit);
         let states = checker.unique_state_count();
@@ -334,7 +364,11 @@ fn check(config: Config, limit: usize) -> (String, u8) {
             code = 1;
             text += &format!("\n{property}: violated, if messages arrive in this order\n");
             for (step, action) in (1..).zip(path.into_actions()) {
-                text += &format!("{step:4}  {}\n", describe(action));
+                let ActorModelAction::Deliver { src, dst, msg } = action else {
+                    unreachable!("every step delivers a message");
+                };
+                let (src, dst) = (config.name(src), config.name(dst));
+                text += &format!("{step:4}  {src:>8} -> {dst:8}  {msg:?}\n");
             }
         } else if checker.state_count() < limit {
             text += &format!("\n{property}: proved within bounds ({states} states)\n");

@@ -15,6 +15,10 @@ fn config(options: &str) -> Config {
     }
 }
 
+fn is_pause(action: &ActorModelAction<Msg, (), ()>) -> bool {
+    matches!(action, ActorModelAction::Deliver { msg, .. } if *msg == Msg::Pause)
+}
+
 /// Requires that the actor model and the catalogue's model both violate exactly `violated`, and
 /// that each proof of the actor model visits `states` states.
 fn assert_agrees(model: &str, bounds: &str, fencing: &str, violated: &[Property], states: usize) {
@@ -31,7 +35,8 @@ fn assert_agrees(model: &str, bounds: &str, fencing: &str, violated: &[Property]
         let search = search(config, property.name(), MAX_TRANSITIONS);
         if violated.contains(&property) {
             report.assert_violated(property);
-            search.assert_any_discovery(property.name());
+            let steps = search.assert_any_discovery(property.name()).into_actions();
+            assert!(steps.iter().any(is_pause), "{steps:?}");
         } else {
             report.assert_holds(property);
             search.assert_no_discovery(property.name());
@@ -48,25 +53,47 @@ fn without_fencing_a_stale_write_is_accepted() {
         "",
         "off",
         &[StaleOverwrite, LostUpdate],
-        12_403,
+        25_820,
     );
 }
 
 #[test]
+fn without_a_pause_no_fencing_is_needed() {
+    let model = model(config("--fencing off"));
+    let (mut visited, mut stack) = (HashSet::new(), model.init_states());
+    while let Some(state) = stack.pop() {
+        for property in &model.properties {
+            assert!((property.condition)(&model, &state), "{state:?}");
+        }
+        if visited.insert(state.clone()) {
+            let steps = model.next_steps(&state).into_iter();
+            stack.extend(steps.filter(|it| !is_pause(&it.0)).map(|it| it.1));
+        }
+    }
+    assert!(visited.iter().any(|it| it.history.writes.len() == 4));
+}
+
+#[test]
 fn fenced_writes_can_still_lose_an_update() {
-    assert_agrees("study-guide", "", "on", &[LostUpdate], 8_255);
+    assert_agrees("study-guide", "", "on", &[LostUpdate], 21_188);
 }
 
 #[test]
 fn fenced_reads_and_writes_are_safe_with_one_server() {
-    assert_agrees("study-guide", "", "reads", &[], 5_915);
+    assert_agrees("study-guide", "", "reads", &[], 18_154);
 }
 
 #[test]
 #[ignore = "exhaustive"]
 fn tokens_from_three_independent_counters_do_not_fence() {
     let (bounds, violated) = ("--servers 3 --attempts 1", [StaleOverwrite, LostUpdate]);
-    assert_agrees("independent-counters", bounds, "reads", &violated, 341_039);
+    assert_agrees(
+        "independent-counters",
+        bounds,
+        "reads",
+        &violated,
+        1_555_982,
+    );
 }
 
 #[test]
@@ -107,14 +134,17 @@ stale-overwrite: violated, if messages arrive in this order
    1         A -> server 1  Acquire
    2  server 1 -> A         Granted(1)
    3         A -> resource  Read(1)
-   4  resource -> A         Value("")
-   5  server 1 -> server 1  Expire(1)
-   6         B -> server 1  Acquire
-   7  server 1 -> B         Granted(2)
-   8         B -> resource  Read(2)
-   9  resource -> B         Value("")
-  10         B -> resource  Write(2, "B")
-  11         A -> resource  Write(1, "A")
+   4    pauser -> A         Pause
+   5  resource -> A         Value("")
+   6         A -> server 1  Expire(Id(0))
+   7         B -> server 1  Acquire
+   8  server 1 -> B         Granted(2)
+   9         B -> resource  Read(2)
+  10  resource -> B         Value("")
+  11         B -> resource  Write(2, "B")
+  12  server 1 -> pauser    Expire(Id(0))
+  13    pauser -> A         Resume
+  14         A -> resource  Write(1, "A")
 
 "#;
     assert!(report.starts_with("Bounds: 2 clients, attempts = 1, servers = 1."));
