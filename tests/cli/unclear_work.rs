@@ -41,7 +41,7 @@ fn a_request_for_another_lock_is_work_and_only_warns_in_an_older_file() {
         "work-on-another-lock-after-an-inner-section",
     ] {
         let text = model(&format!("soundness/{name}"));
-        assert_check(&text, 1, &["FAILED belief-overlap"]);
+        assert_check(&text, 1, &["belief-overlap violated"]);
         assert_check(
             &in_format(5, &text),
             0,
