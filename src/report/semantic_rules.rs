@@ -5,6 +5,7 @@ use fencepost_language::program::{
     ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
 };
 use fencepost_loader::Model;
+use fencepost_loader::origin::line_number;
 use fencepost_semantics::property::Property;
 use indexmap::{IndexMap, IndexSet};
 
@@ -92,12 +93,14 @@ fn marks(model: &Model) -> IndexSet<String> {
             .join(" or ")
         };
         let code = &program.codes[usize::from(*code)];
-        let (line, _) =
-            model.sources[usize::from(code.source)].line_and_column(&code.spans[usize::from(*pc)]);
+        let line = line_number(
+            &model.sources[usize::from(code.source)],
+            &code.spans[usize::from(*pc)],
+        );
         lines
             .entry(Vec::from_iter(named.map(name)).join(" and "))
             .or_default()
-            .insert(line.to_string());
+            .insert(line);
     }
     let phrase = |(locks, lines): (String, IndexSet<String>)| {
         let locks = if locks.is_empty() { "its lock" } else { &locks };
@@ -113,7 +116,7 @@ fn unassigned_locals(model: &Model) -> IndexSet<String> {
     let reads = model.program.unassigned_reads().into_iter().map(|read| {
         let code = &model.program.codes[usize::from(read.code)];
         let source = &model.sources[usize::from(code.source)];
-        let (line, _) = source.line_and_column(&code.spans[usize::from(read.pc)]);
+        let line = line_number(source, &code.spans[usize::from(read.pc)]);
         let value = match &read.local.ty {
             Type::Choice { words, .. } => format!("`{}`", words[0]),
             _ => "the lowest value that any line assigns".to_string(),
@@ -212,7 +215,7 @@ pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
         let code = &program.codes[usize::from(id)];
         for pc in program.atomic_time_tests(id) {
             let source = &model.sources[usize::from(code.source)];
-            let (line, _) = source.line_and_column(&code.spans[usize::from(pc)]);
+            let line = line_number(source, &code.spans[usize::from(pc)]);
             let label = (0..pc)
                 .rev()
                 .filter(|it| code.lines[usize::from(*it)] == Instruction::Step)

@@ -4,6 +4,7 @@ use fencepost_language::analysis::work::workers;
 use fencepost_language::program::work::{Change, Unclear};
 use fencepost_language::program::{CodeId, Instruction, LockId, Program};
 use fencepost_loader::Model;
+use fencepost_loader::origin::line_number;
 use fencepost_loader::threads::Declaration;
 use indexmap::IndexSet;
 
@@ -61,7 +62,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
         }
         let code = &program.codes[usize::from(code)];
         let source = &model.sources[usize::from(code.source)];
-        let (line, _) = source.line_and_column(&code.spans[usize::from(pc)]);
+        let line = line_number(source, &code.spans[usize::from(pc)]);
         format!("the `under` at line {line} begins no work")
     })
 }

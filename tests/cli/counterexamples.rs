@@ -150,7 +150,7 @@ fn verbose_lists_the_code_and_data_of_each_step() {
     let (text, _) = counterexample(&[&MISMATCH[..], &["--verbose"]].concat());
     for line in [
         "  line 17: if owner is caller and session is s\n  call: lock.release(s = 1): yes\n",
-        "  changes: lock.owner = worker (no end)\n",
+        "  changes: lock.owner: nobody → worker (no end)\n",
     ] {
         assert!(text.contains(line), "{text}");
     }

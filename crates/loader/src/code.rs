@@ -48,6 +48,11 @@ impl Source {
         }
     }
 
+    /// Whether it has a file of its own.
+    pub(super) fn is_whole(&self) -> bool {
+        self.span.len() == self.text.content.len()
+    }
+
     /// The same code in a text that has additional lines before it, and none after it.
     pub(super) fn moved_to(&self, text: &Arc<SourceText>) -> Source {
         let added = text.content.len() - self.text.content.len();

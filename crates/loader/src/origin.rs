@@ -1,9 +1,13 @@
 //! Where a text comes from: a file on disk, the catalogue, or the expansion of a short form.
 
+use fencepost_language::syntax::ast::Span;
+
 use crate::code::Source;
 
 /// The suffix of a catalogue model's origin.
 pub const BUILT_IN: &str = " (built in)";
+
+const IN_FULL: &str = " (in full)";
 
 /// The file path of an origin; for a catalogue model, its path in the repository.
 pub fn path_of(origin: &str) -> &str {
@@ -16,7 +20,13 @@ pub(super) fn is_built_in(origin: &str) -> bool {
 
 /// The origin of a short form's expansion.
 pub(super) fn in_full(origin: &str) -> String {
-    format!("{origin} (in full)")
+    format!("{origin}{IN_FULL}")
+}
+
+/// Whether a source is part of the expansion of a short form.
+#[must_use]
+pub fn is_expansion(source: &Source) -> bool {
+    source.origin().ends_with(IN_FULL)
 }
 
 /// Where a user finds the lines of a source: the path of a file, or "the output of `fencepost models redlock`".
@@ -25,5 +35,15 @@ pub fn file_to_open(source: &Source) -> String {
     match &source.command {
         Some(command) => format!("the output of `{command}`"),
         None => source.origin().to_string(),
+    }
+}
+
+/// What follows the word "line" in a report: "12" in the model file, and otherwise "12 of store.lock".
+#[must_use]
+pub fn line_number(source: &Source, span: &Span) -> String {
+    let (line, _) = source.line_and_column(span);
+    match source.is_whole() || is_expansion(source) {
+        true => format!("{line} of {}", file_to_open(source)),
+        false => line.to_string(),
     }
 }

@@ -39,9 +39,10 @@ pub(crate) fn worded(
             remark.span.0..remark.span.1,
         );
         let (line, column) = source.line_and_column(&span);
-        let text = quoted(source.code().get(span).unwrap_or_default());
+        let text = quoted(source.code().get(span.clone()).unwrap_or_default());
         match remark.kind {
             RemarkKind::Rounded(to) => {
+                let line = crate::origin::line_number(source, &span);
                 let to = to.map_or("the nanosecond".to_string(), duration::format);
                 let phrase = format!("{text} (line {line}) is rounded to {to}");
                 if !rounded.contains(&phrase) {

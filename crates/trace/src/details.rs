@@ -107,7 +107,7 @@ impl Trace {
         StepDetails {
             line: self.main_line(position, sources),
             lines,
-            calls: self.call_details(position),
+            calls: self.call_details(position, &calls::of_step(self, position)),
             changes: self.changed_variables(position),
         }
     }
@@ -171,7 +171,8 @@ impl Trace {
         source_line(sources, code.source, &code.spans[usize::from(pc)])
     }
 
-    pub(crate) fn call_details(&self, position: usize) -> Vec<CallDetails> {
+    /// Describes some of a step's calls.
+    pub(crate) fn call_details(&self, position: usize, calls: &[Call]) -> Vec<CallDetails> {
         let (program, before) = (self.program(), self.before(position));
         let of_call = |call: &Call| {
             let (service, callee) = (
@@ -206,7 +207,7 @@ impl Trace {
             };
             (details, (service.servers > 1).then_some(call.server))
         };
-        let calls = grouped(calls::of_step(self, position).iter().map(of_call));
+        let calls = grouped(calls.iter().map(of_call));
         let with_servers = |(call, servers): (_, Vec<_>)| CallDetails {
             servers: phrase::numbers(&servers.into_iter().flatten().collect::<Vec<_>>()),
             ..call

@@ -1,46 +1,31 @@
 //! Says what one line did in one step.
 
-use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
-    Base, Call, CodeId, DataId, DataPlace, Expr, Instruction, Pc, ServerId, ServiceId,
+    Call, CodeId, DataId, DataPlace, Instruction, Pc, ServerId, ServiceId, Snapshot,
 };
-use fencepost_loader::Source;
-use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
-use fencepost_semantics::interpreter::{Event, Observation, Value};
+use fencepost_semantics::interpreter::journal::Entry;
+use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use super::execution::{Executed, Execution, LineId};
-use crate::details::Binding;
+use super::values::Effect;
+use crate::calls::{self, Stage};
 use crate::narrate::grouped;
-use crate::phrase::{self, plain};
-use crate::{Trace, calls, changes, time, variables};
-
-/// A text, and the server that it is about.
-type Effect = (String, Option<(ServiceId, ServerId)>);
+use crate::{changes, phrase, time, variables};
 
 /// Equal effects on several servers are joined: "refused on servers 1, 2".
-pub(super) fn of(
-    trace: &Trace,
-    execution: &Execution,
-    line: LineId,
-    sources: &[Source],
-) -> Vec<String> {
-    let step = Step {
-        trace,
-        execution,
-        sources,
-    };
+pub(super) fn of(execution: &Execution<'_>, line: LineId) -> Vec<String> {
     let mut effects = Vec::new();
     if execution.header == Some(line) {
-        effects.extend(step.guard());
+        effects.extend(execution.guard());
     }
     for it in execution.instructions.iter().filter(|it| it.line == line) {
-        effects.extend(step.instruction(it));
-        effects.extend(step.stores(it.at));
+        effects.extend(execution.instruction(it));
+        effects.extend(execution.stores(it.at));
     }
     let join = |(text, servers): (String, Vec<Option<(ServiceId, ServerId)>>)| {
         let is_one_of_several = |it: &_| {
             let (service, _): (ServiceId, ServerId) = *it;
-            trace.program().services[usize::from(service)].servers > 1
+            execution.trace.program().services[usize::from(service)].servers > 1
         };
         let servers = servers.into_iter().flatten().filter(is_one_of_several);
         let mut servers: Vec<_> = servers.map(|it| it.1).collect();
@@ -55,17 +40,11 @@ pub(super) fn of(
     grouped(effects.into_iter()).into_iter().map(join).collect()
 }
 
-struct Step<'a> {
-    trace: &'a Trace,
-    execution: &'a Execution,
-    sources: &'a [Source],
-}
-
-impl Step<'_> {
+impl Execution<'_> {
     fn instruction(&self, it: &Executed) -> Vec<Effect> {
-        let (trace, position) = (self.trace, self.execution.position);
+        let (trace, position) = (self.trace, self.position);
         let (program, step) = (trace.program(), &trace.steps[position]);
-        let values = |expr| self.values(it.at.0, expr, it.server).into_iter();
+        let values = |expr| self.values(it.at.0, expr, Some(it)).into_iter();
         let only = |text: &str| vec![(text.to_string(), None)];
         match it.instruction(program) {
             Instruction::Branch(condition, _) => {
@@ -80,7 +59,8 @@ impl Step<'_> {
             }
             // After a test on the same line, the test says it.
             Instruction::Refuse if !self.line_has(it, is_branch) => only("refused"),
-            Instruction::Return(results) => results.iter().flat_map(values).collect(),
+            Instruction::Return(results) if !results.is_empty() => self.results(it.at.0),
+            Instruction::Serve(Snapshot::Copy(copy)) => values(copy).collect(),
             Instruction::WaitUntil(condition) if it.is_first => values(condition).collect(),
             Instruction::WaitUntil(_) | Instruction::Await { .. } if it.next.is_none() => {
                 only("blocks")
@@ -147,7 +127,7 @@ impl Step<'_> {
     /// The values that enable a rule or declared fault.
     fn guard(&self) -> Vec<Effect> {
         let services = &self.trace.program().services;
-        let (code, condition) = match self.trace.steps[self.execution.position].event {
+        let (code, condition) = match self.trace.steps[self.position].event {
             Event::Serve { service, act, .. } => {
                 let it = &services[usize::from(service)].acts[usize::from(act)];
                 (it.code, Some(&it.condition))
@@ -161,187 +141,68 @@ impl Step<'_> {
         condition.map_or(Vec::new(), |it| self.values(code, it, None))
     }
 
-    /// The variables of an expression as "name = value", of one server if it is given. The journal does not say which
-    /// instruction reads, so a location is left out if the step reads different values from it.
-    fn values(
-        &self,
-        code: CodeId,
-        expr: &Expr,
-        server: Option<(ServiceId, ServerId)>,
-    ) -> Vec<Effect> {
-        let (program, journal) = (self.trace.program(), &self.execution.journal);
-        let mut effects = Vec::new();
-        for place in expr.places() {
-            let loads = journal
-                .iter()
-                .enumerate()
-                .filter_map(|(index, entry)| match entry {
-                    Entry::Load(it) if self.is_in(it, code, place.base) => Some((it, index)),
-                    _ => None,
-                });
-            for (location, indices) in grouped(loads) {
-                let own = server_of(location);
-                if !variables::is_declared(changes::declaration(program, location))
-                    || own.is_some() && server.is_some_and(|it| Some(it) != own)
-                    || location.path.len() != place.path.len()
-                {
-                    continue;
-                }
-                let mut values: Vec<_> = indices
-                    .iter()
-                    .map(|it| self.loaded(location, *it))
-                    .collect();
-                values.dedup();
-                if let [Some(value)] = &values[..] {
-                    let effect = (
-                        format!("{} = {value}", changes::part(program, location).0),
-                        own,
-                    );
-                    effects.extend(Some(effect).filter(|it| !effects.contains(it)));
-                }
-            }
-        }
-        effects
-    }
-
-    /// Whether a location is in the variable that a routine calls `base`.
-    fn is_in(&self, location: &Location, code: CodeId, base: Base) -> bool {
-        let program = self.trace.program();
-        let runs = |service: ServiceId| {
-            let it = &program.services[usize::from(service)];
-            it.operations.iter().any(|it| it.code == code)
-                || it.acts.iter().any(|it| it.code == code)
-                || it.faults.iter().any(|it| it.code == code)
-                || it.on_restart == Some(code)
-        };
-        let variable = match (location.scope, base) {
-            (Scope::State(VariableOwner::Server(service, _)), Base::Server(it))
-            | (Scope::State(VariableOwner::Service(service)), Base::Shared(it))
-                if runs(service) =>
-            {
-                it
-            }
-            (Scope::State(VariableOwner::Client(_)), Base::Client(it))
-            | (Scope::State(VariableOwner::Node(_)), Base::Node(it)) => it,
-            (Scope::Thread(thread), Base::Local(it))
-                if program.threads[usize::from(thread)].code == code =>
-            {
-                it
-            }
-            (Scope::Routine(own), Base::Local(it)) if own == code => it,
-            _ => return false,
-        };
-        variable == location.variable
-    }
-
-    /// The value that the journal's entry at `index` reads, if that is known.
-    fn loaded(&self, location: &Location, index: usize) -> Option<String> {
-        let (trace, position) = (self.trace, self.execution.position);
-        let (program, before) = (trace.program(), trace.before(position));
-        let mut earlier = self.execution.journal[..index].iter().rev();
-        let stored = earlier.find_map(|entry| match entry {
-            Entry::Store {
-                location: it, new, ..
-            } if it.overlaps(location) => Some((it, new)),
-            _ => None,
+    /// What an operation returns.
+    fn results(&self, code: CodeId) -> Vec<Effect> {
+        let (program, before) = (self.trace.program(), self.trace.before(self.position));
+        let mut calls = calls::of_step(self.trace, self.position);
+        calls.retain(|it| {
+            it.callee(program).code == code && it.stage == Stage::Executed(Response::Yes)
         });
-        match (stored, location.scope) {
-            (Some((it, new)), _) => (it == location).then(|| self.describe(location, new)),
-            (None, Scope::Routine(code)) => {
-                let calls = calls::of_step(trace, position);
-                let calls = calls.iter().filter(|it| it.callee(program).code == code);
-                let mut values: Vec<_> = calls
-                    .map(|it| it.arguments.get(usize::from(location.variable)))
-                    .collect();
-                values.dedup();
-                match values[..] {
-                    [Some(value)] if location.path.is_empty() => {
-                        Some(self.describe(location, value))
-                    }
-                    _ => None,
-                }
-            }
-            (None, _) => Some(changes::binding(trace, before, location)?.1),
-        }
-    }
-
-    fn describe(&self, location: &Location, value: &Value) -> String {
-        let (_, ty) = changes::part(self.trace.program(), location);
-        let before = self.trace.before(self.execution.position);
-        variables::describe(self.trace, before, ty, value, 0)
-    }
-
-    /// What an instruction assigns, with the first old and the last new value of each location.
-    fn stores(&self, instruction: (CodeId, Pc)) -> Vec<Effect> {
-        let (program, journal) = (self.trace.program(), &self.execution.journal);
-        let stores = journal
-            .iter()
-            .enumerate()
-            .filter_map(|(index, entry)| match entry {
-                Entry::Store {
-                    location,
-                    old,
-                    new,
-                    at,
-                } if *at == Some(instruction) => Some((location, (index, old, new))),
-                _ => None,
-            });
-        let mut effects = Vec::new();
-        for (location, values) in grouped(stores) {
-            if !variables::is_declared(changes::declaration(program, location)) {
-                continue;
-            }
-            let ((first, old, _), (_, _, new)) = (values[0], values[values.len() - 1]);
-            let writes =
-                |it: &Entry| matches!(it, Entry::Store { location: it, .. } if it == location);
-            let is_known = match location.scope {
-                // Another server may have written its own local.
-                Scope::Routine(_) => false,
-                _ => {
-                    journal[..first].iter().any(writes)
-                        || !changes::is_forgotten(
-                            program,
-                            self.trace.before(self.execution.position),
-                            location,
-                        )
-                }
-            };
-            let change = Binding {
-                name: changes::part(program, location).0,
-                old: is_known.then(|| self.describe(location, old)),
-                value: self.describe(location, new),
-            };
-            effects.push((change.to_string(), server_of(location)));
-        }
-        effects
+        let effect = |call: &calls::Call| {
+            let results = call.callee(program).answers.iter().zip(&call.results);
+            let results =
+                results.map(|(ty, it)| variables::describe(self.trace, before, ty, it, 0));
+            let text = format!("returns {}", results.collect::<Vec<_>>().join(", "));
+            (text, Some((call.service, call.server)))
+        };
+        calls.iter().map(effect).collect()
     }
 
     /// The requests of a call with their outcomes, or else the answer that the step takes.
     fn call(&self, it: &Executed, call: &Call) -> Vec<Effect> {
+        if self.takes_answer(it) {
+            return Vec::from_iter(self.answer(it.at).map(|it| (it, None)));
+        }
         let program = self.trace.program();
-        let service = &program.services[usize::from(call.service)];
-        let name = plain(&format!("{}.{}", service.name, program.callee(call).name));
-        let mut requests = self.trace.call_details(self.execution.position);
-        let takes_answer = it.is_first && self.takes_answer(it.at);
-        requests.retain(|it| it.operation == name && !takes_answer);
-        let answer = self.execution.journal.iter().find_map(|entry| match entry {
-            Entry::Store {
-                location, new, at, ..
-            } if takes_answer
-                && *at == Some(it.at)
-                && !variables::is_declared(changes::declaration(program, location)) =>
-            {
-                Some(format!("{name}: result {}", self.describe(location, new)))
-            }
-            _ => None,
+        let callee = (call.service, call.operation);
+        let mut requests = calls::of_step(self.trace, self.position);
+        requests.retain(|it| (it.service, it.operation) == callee);
+        // Several lines can call one operation. Each call asks its servers in ascending order.
+        let runs = requests.chunk_by(|one, next| !next.is_new || one.server < next.server);
+        let runs: Vec<_> = runs.collect();
+        let callers = self.instructions.iter().filter(|it| {
+            let request = it.instruction(program).request();
+            request.is_some_and(|it| (it.service, it.operation) == callee) && !self.takes_answer(it)
         });
-        let texts = requests.iter().map(ToString::to_string).chain(answer);
-        texts.map(|it| (it, None)).collect()
+        let callers: Vec<_> = callers.collect();
+        let own = match callers.iter().position(|other| std::ptr::eq(*other, it)) {
+            Some(index) if runs.len() == callers.len() => runs[index],
+            _ => &requests,
+        };
+        let details = self.trace.call_details(self.position, own);
+        details.iter().map(|it| (it.to_string(), None)).collect()
     }
 
-    /// Whether the thread's previous step has ended in this call.
-    fn takes_answer(&self, call: (CodeId, Pc)) -> bool {
-        let (trace, position) = (self.trace, self.execution.position);
+    /// The result of a call that the code tests without assigning it.
+    fn answer(&self, call: (CodeId, Pc)) -> Option<String> {
+        self.journal.iter().find_map(|entry| match entry {
+            Entry::Store {
+                location, new, at, ..
+            } if *at == Some(call) => {
+                let variable = changes::declaration(self.trace.program(), location);
+                let text = format!("the result is {}", self.describe(location, new));
+                (!variables::is_declared(variable)).then_some(text)
+            }
+            _ => None,
+        })
+    }
+
+    /// Whether the step begins at a call in which the thread's previous step has ended.
+    fn takes_answer(&self, it: &Executed) -> bool {
+        let (trace, position, call) = (self.trace, self.position, it.at);
+        if !it.is_first {
+            return false;
+        }
         let Event::Act { thread, .. } = trace.steps[position].event else {
             return false;
         };
@@ -354,7 +215,7 @@ impl Step<'_> {
 
     /// The reads or writes of a protected value.
     fn accesses(&self, place: &DataPlace, is_write: bool) -> Vec<Effect> {
-        let (trace, position) = (self.trace, self.execution.position);
+        let (trace, position) = (self.trace, self.position);
         let (program, step) = (trace.program(), &trace.steps[position]);
         let first = &program.data[usize::from(place.first)];
         let servers = match place.of_each_server {
@@ -384,26 +245,22 @@ impl Step<'_> {
 
     /// How long it takes until the thread goes on, if it does.
     fn wait(&self) -> Option<Effect> {
-        let (trace, position) = (self.trace, self.execution.position);
+        let (trace, position) = (self.trace, self.position);
         let Event::Act { thread, .. } = trace.steps[position].event else {
             return None;
         };
         let mut later = trace.steps[position + 1..].iter();
         let next = later
             .find(|it| it.thread() == Some(thread) || variables::is_stopped(&it.after, thread));
-        let next = next.filter(|it| it.thread() == Some(thread))?;
+        let Some(next) = next else {
+            let is_past = position + 1 < trace.steps.len() && trace.loop_from.is_none();
+            return is_past.then(|| ("has not gone on by the last step".to_string(), None));
+        };
         let length = time::duration(trace.program(), next.tick - trace.steps[position].tick);
-        Some((format!("goes on after {length}"), None))
+        (next.thread() == Some(thread)).then(|| (format!("goes on after {length}"), None))
     }
 }
 
 fn is_branch(instruction: &Instruction) -> bool {
     matches!(instruction, Instruction::Branch(..))
-}
-
-fn server_of(location: &Location) -> Option<(ServiceId, ServerId)> {
-    match location.scope {
-        Scope::State(VariableOwner::Server(service, server)) => Some((service, server)),
-        _ => None,
-    }
 }

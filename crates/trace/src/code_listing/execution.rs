@@ -1,11 +1,12 @@
 //! The instructions of one step, each with its source line, and the step's reads and writes.
 
+use std::ops::Range;
+
 use fencepost_language::program::{CodeId, Instruction, Pc, Program, ServerId, ServiceId};
 use fencepost_loader::Source;
 use fencepost_semantics::interpreter::journal::Entry;
 
 use crate::Trace;
-use crate::details::source_line;
 
 /// A line of code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,9 +24,10 @@ impl LineId {
             .spans
             .get(usize::from(at.1))
             .filter(|it| !it.is_empty())?;
+        let text = sources.get(usize::from(code.source))?.code();
         Some(LineId {
             source: code.source,
-            index: source_line(sources, code.source, span)?.line_in_code - 1,
+            index: text.get(..span.start)?.matches('\n').count(),
         })
     }
 }
@@ -40,6 +42,8 @@ pub(super) struct Executed {
     pub is_first: bool,
     /// For a branch in a service's code, who evaluates it.
     pub server: Option<(ServiceId, ServerId)>,
+    /// The part of the journal that has its reads. Only a service's branches leave an entry that narrows it.
+    pub reads: Range<usize>,
 }
 
 impl Executed {
@@ -48,7 +52,9 @@ impl Executed {
     }
 }
 
-pub(super) struct Execution {
+pub(super) struct Execution<'a> {
+    pub trace: &'a Trace,
+    pub sources: &'a [Source],
     pub position: usize,
     /// The first line of the rule or declared fault that the step runs.
     pub header: Option<LineId>,
@@ -57,27 +63,36 @@ pub(super) struct Execution {
     pub journal: Vec<Entry>,
 }
 
-impl Execution {
-    pub(super) fn of(trace: &Trace, position: usize, sources: &[Source]) -> Execution {
+impl<'a> Execution<'a> {
+    pub(super) fn of(trace: &'a Trace, position: usize, sources: &'a [Source]) -> Execution<'a> {
         let (program, lines) = (trace.program(), &trace.steps[position].lines);
         let journal = trace.journal(position);
-        let branches = journal.iter().filter_map(|it| match *it {
-            Entry::Branch(service, server, code) => Some((code, (service, server))),
-            _ => None,
-        });
+        let branches = journal
+            .iter()
+            .enumerate()
+            .filter_map(|(end, it)| match *it {
+                Entry::Branch(service, server, code) => {
+                    let other = journal[..end]
+                        .iter()
+                        .rposition(|it| !matches!(it, Entry::Load(_)));
+                    Some((code, (service, server), other.map_or(0, |it| it + 1)..end))
+                }
+                _ => None,
+            });
         let (mut branches, mut instructions) = (branches.peekable(), Vec::new());
         for (index, &at) in lines.iter().enumerate() {
             let instruction = program.codes[usize::from(at.0)]
                 .lines
                 .get(usize::from(at.1));
             let is_branch = matches!(instruction, Some(Instruction::Branch(..)));
-            let server = branches.next_if(|it| is_branch && it.0 == at.0);
+            let branch = branches.next_if(|it| is_branch && it.0 == at.0);
             instructions.extend(LineId::of(program, at, sources).map(|line| Executed {
                 at,
                 line,
                 next: lines.get(index + 1).copied(),
                 is_first: index == 0,
-                server: server.map(|it| it.1),
+                server: branch.as_ref().map(|it| it.1),
+                reads: branch.map_or(0..journal.len(), |it| it.2),
             }));
         }
         let header = trace.header(position, sources).map(|it| LineId {
@@ -85,6 +100,8 @@ impl Execution {
             index: it.line_in_code - 1,
         });
         Execution {
+            trace,
+            sources,
             position,
             header,
             instructions,

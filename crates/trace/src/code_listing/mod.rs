@@ -1,12 +1,14 @@
 //! A model's code, with marks on the lines on which a violation depends.
 //!
-//! `execution` relates the lines of a step to its reads and writes, `relevance` selects among them, `effects` says
-//! what each did, and `blocks` has the text. All texts are printable, but not escaped for markup.
+//! `execution` relates the lines of a step to its reads and writes, `relevance` selects among them, `effects` and
+//! `values` say what each did, and `blocks` has the text.
+//! All texts are printable, but not escaped for markup.
 
 mod blocks;
 mod effects;
 mod execution;
 mod relevance;
+mod values;
 
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::Machine;
@@ -67,8 +69,8 @@ pub struct Mark {
 }
 
 /// A step and its marked lines, in the order of their execution.
-struct MarkedStep {
-    execution: Execution,
+struct MarkedStep<'a> {
+    execution: Execution<'a>,
     lines: Vec<LineId>,
     /// The number of similar steps before it that get no marks.
     folded: usize,
@@ -86,7 +88,7 @@ impl CodeListing {
         };
         let steps = positions.into_iter().filter_map(|position| {
             let execution = Execution::of(trace, position, sources);
-            let lines = relevance::lines(trace, &execution, slice.as_ref());
+            let lines = relevance::lines(&execution, slice.as_ref());
             (!lines.is_empty()).then_some(MarkedStep {
                 execution,
                 lines,
@@ -102,7 +104,7 @@ impl CodeListing {
         for (order, step) in (1..).zip(&steps) {
             let position = step.execution.position;
             for (index, line) in step.lines.iter().enumerate() {
-                let mut effects = effects::of(trace, &step.execution, *line, sources);
+                let mut effects = effects::of(&step.execution, *line);
                 if index == 0 {
                     effects.extend(history(trace, step));
                 }
@@ -125,7 +127,11 @@ impl CodeListing {
 
 /// Of the steps in which someone takes the same way through the code, such as heartbeats, keeps the first, the last,
 /// and those that violate, fail or gain a lock.
-fn fold(trace: &Trace, slice: &Slice, steps: impl Iterator<Item = MarkedStep>) -> Vec<MarkedStep> {
+fn fold<'a>(
+    trace: &Trace,
+    slice: &Slice,
+    steps: impl Iterator<Item = MarkedStep<'a>>,
+) -> Vec<MarkedStep<'a>> {
     let classes = grouped(steps.map(|it| {
         let position = it.execution.position;
         ((who(trace, position), &trace.steps[position].lines), it)
@@ -151,7 +157,7 @@ fn fold(trace: &Trace, slice: &Slice, steps: impl Iterator<Item = MarkedStep>) -
 }
 
 /// What precedes a step and has no mark of its own.
-fn history(trace: &Trace, step: &MarkedStep) -> impl Iterator<Item = String> {
+fn history(trace: &Trace, step: &MarkedStep<'_>) -> impl Iterator<Item = String> {
     let (program, position) = (trace.program(), step.execution.position);
     let follows_pause = matches!(trace.steps[position].event, Event::Act { thread, .. } if {
         let acts = |it: &Event| matches!(it, Event::Act { thread: it, .. } if *it == thread);

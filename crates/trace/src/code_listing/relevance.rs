@@ -9,19 +9,19 @@ use crate::Trace;
 use crate::slice::Slice;
 
 /// The lines in the order of their execution. Without a slice, these are all that do something.
-pub(super) fn lines(trace: &Trace, execution: &Execution, slice: Option<&Slice>) -> Vec<LineId> {
+pub(super) fn lines(execution: &Execution<'_>, slice: Option<&Slice>) -> Vec<LineId> {
     let mut lines = Vec::from_iter(execution.header);
     for it in &execution.instructions {
-        if !lines.contains(&it.line) && matters(trace, execution, it, slice) {
+        if !lines.contains(&it.line) && matters(execution, it, slice) {
             lines.push(it.line);
         }
     }
     lines
 }
 
-fn matters(trace: &Trace, execution: &Execution, it: &Executed, slice: Option<&Slice>) -> bool {
+fn matters(execution: &Execution<'_>, it: &Executed, slice: Option<&Slice>) -> bool {
     use Instruction as I;
-    let position = execution.position;
+    let (trace, position) = (execution.trace, execution.position);
     match (it.instruction(trace.program()), slice) {
         (I::Step | I::Jump(_) | I::NextTick | I::End, _) => false,
         (I::Wait { .. } | I::WaitAny, None) => it.next.is_none(),
@@ -42,17 +42,26 @@ fn matters(trace: &Trace, execution: &Execution, it: &Executed, slice: Option<&S
             I::Set(..) | I::Raise(_) | I::StartTimer(..) | I::Push(..) | I::Remove(..),
             Some(slice),
         ) => is_read_later(execution, it, slice),
-        (I::StartThread(number) | I::StopThread(number), Some(slice)) => {
-            let program = trace.program();
-            let client = trace.steps[position].client(program);
-            let thread = client.map(|it| program.clients[usize::from(it)].threads.start + number);
-            slice
-                .steps
-                .iter()
-                .any(|it| trace.steps[*it].thread() == thread)
+        (I::StartThread(number), Some(slice)) => {
+            has_step(execution, *number, slice.steps.range(position..))
+        }
+        (I::StopThread(number), Some(slice)) => {
+            has_step(execution, *number, slice.steps.range(..position))
         }
         _ => true,
     }
+}
+
+/// Whether one of `steps` is taken by the thread with this number in the executing client.
+fn has_step<'a>(
+    execution: &Execution<'_>,
+    number: u8,
+    mut steps: impl Iterator<Item = &'a usize>,
+) -> bool {
+    let (trace, program) = (execution.trace, execution.trace.program());
+    let client = trace.steps[execution.position].client(program);
+    let thread = client.map(|it| program.clients[usize::from(it)].threads.start + number);
+    steps.any(|it| trace.steps[*it].thread() == thread)
 }
 
 fn is_last_of_thread(trace: &Trace, position: usize) -> bool {
@@ -62,7 +71,7 @@ fn is_last_of_thread(trace: &Trace, position: usize) -> bool {
 }
 
 /// Whether the rest of the step or of the slice reads what an assignment stores.
-fn is_read_later(execution: &Execution, it: &Executed, slice: &Slice) -> bool {
+fn is_read_later(execution: &Execution<'_>, it: &Executed, slice: &Slice) -> bool {
     let journal = &execution.journal;
     journal.iter().enumerate().any(|(index, entry)| {
         let Entry::Store { location, at, .. } = entry else {

@@ -1,7 +1,9 @@
 //! Compares rendered text with the observations: every fault and witness is shown, and no event is invented.
 
+use std::sync::Arc;
+
 use fencepost_language::program::Program;
-use fencepost_loader::ModelFile;
+use fencepost_loader::{ModelFile, Source};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::Property;
@@ -155,8 +157,12 @@ fn assert_observed(trace: &Trace, cause: &str) {
     }
 }
 
-/// A random path through each of some catalogue variants and generated models.
 pub(super) fn random_traces() -> impl Iterator<Item = Trace> {
+    random_paths().map(|it| it.0)
+}
+
+/// A random path through each of some catalogue variants and generated models, with the model's sources.
+pub(super) fn random_paths() -> impl Iterator<Item = (Trace, Arc<[Source]>)> {
     let known = sample(catalogue::entries()).flat_map(|(name, _)| {
         let file = ModelFile::parse(name, catalogue::text(name)).unwrap();
         let variants = sample(&file.variants);
@@ -190,7 +196,7 @@ pub(super) fn random_traces() -> impl Iterator<Item = Trace> {
             node = next;
             path.push(event.clone());
         }
-        Trace::replay(&product, &path, None).unwrap()
+        (Trace::replay(&product, &path, None).unwrap(), model.sources)
     })
 }
 

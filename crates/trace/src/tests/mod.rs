@@ -2,6 +2,7 @@
 
 mod accuracy;
 mod clocks;
+mod code_listing;
 mod details;
 mod explanations;
 mod json;
