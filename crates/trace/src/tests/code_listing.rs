@@ -59,7 +59,7 @@ fn marks(listing: &CodeListing, code: &str) -> Vec<String> {
         .collect()
 }
 
-/// Each model has a reported bug. The mark is that of its faulty step.
+/// Each model has a reported bug. The mark is on a line that its fix changes, or in the same section.
 macro_rules! faulty_steps {
     ($($test:ident: $file:literal, $property:ident, $code:literal, $mark:literal, $marked:literal;)*) => {$(
         #[test]
@@ -81,7 +81,7 @@ faulty_steps! {
         "leader = leader for ttl", "A: leader stays C (15 s left)", 11;
     a_late_vote: "late-transfer", StaleRead,
         "refuse unless seen is index", "target: not refused: seen = 0, index = 0", 28;
-    a_test_during_a_reset: "latch-reset", BeliefOverlap,
+    a_reset_beside_a_holder: "latch-reset", BeliefOverlap,
         "if zk.am-first", "A.events: zk.am-first: yes", 15;
     a_heartbeat_that_revives: "epoch-not-raised", StaleRead,
         "refuse unless valid[caller]", "A.heart: not refused: valid[A] = yes", 20;
