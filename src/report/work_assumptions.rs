@@ -2,7 +2,7 @@
 
 use fencepost_language::analysis::work::workers;
 use fencepost_language::program::work::{Change, Unclear};
-use fencepost_language::program::{CodeId, Instruction, LockId, Program};
+use fencepost_language::program::{ClientKind, CodeId, Instruction, LockId, Program};
 use fencepost_loader::Model;
 use fencepost_loader::origin::line_number;
 use fencepost_loader::threads::Declaration;
@@ -18,6 +18,10 @@ pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
     phrases.extend(unclear(model));
     phrases.extend(own_sections(program));
     let rules = [
+        (
+            has_managing_handler(program),
+            "a handler's request that manages the lock does no other work",
+        ),
         (
             has_timed_hold(program),
             "work ends with the timer of its `hold while`",
@@ -85,6 +89,18 @@ fn own_sections(program: &Program) -> impl Iterator<Item = String> {
                 thread.name
             )
         })
+    })
+}
+
+/// Whether a handler makes a request, and has an `under` that begins no work.
+fn has_managing_handler(program: &Program) -> bool {
+    let annotations = program.annotations();
+    annotations.under.iter().any(|site @ &(code, ..)| {
+        let mut handlers = program.kinds.iter().flat_map(ClientKind::other_codes);
+        let mut lines = program.codes[usize::from(code)].lines.iter();
+        handlers.any(|it| it == code)
+            && !annotations.work.changes.contains_key(site)
+            && lines.any(|it| it.request().is_some())
     })
 }
 

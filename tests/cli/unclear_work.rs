@@ -186,6 +186,9 @@ fn the_scope_says_where_work_is_assumed_to_end() {
         0,
         &["after its `want`, the thread `keeper` works only from `hold` to `drop`"],
     );
+    let handler = model("soundness/work-not-in-a-handler-that-releases-two-locks");
+    let assumption = "a handler's request that manages the lock does no other work";
+    assert_check(&handler, 0, &[assumption]);
     let timed = model("soundness/work-job-outlasts-timer-fixed");
     assert_check(&timed, 0, &["work ends with the timer of its `hold while`"]);
     let semaphore = model("soundness/work-plain-job-fixed");
