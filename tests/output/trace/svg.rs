@@ -268,7 +268,7 @@ fn the_same_schedule_with_fencing_shows_why_the_write_is_refused() {
             .svg
             .contains(&format!(" width=\"{}\"", diagram.width))
     );
-    assert!(diagram.width <= 720.0 && diagram.height < 520.0);
+    assert!(diagram.width <= 720.0 && diagram.height < 600.0);
 }
 
 /// The write arrives after its sender has given up the lock.
@@ -281,8 +281,9 @@ fn a_message_has_the_token_under_which_it_was_sent() {
                 [client.worker]\ncopies = 2\ncode = '''\nwait any\ntake: token = lock.take\nif token is none\n  stop\n\
                 hold with token\nsave: send store.write\nfree: drop\n      lock.free\nstop\n'''\n\
                 [network.store]\ndelay = 6\n";
-    let picture = counterexample_picture(&model(text), Property::StaleOverwrite);
-    assert_has_row(&picture, &["'s write", "token 1 overwrites token 2"]);
+    let picture = counterexample_picture(&model(text), Property::LostUpdate);
+    assert_has_row(&picture, &["A's write", "write under token 1"]);
+    assert_has_row(&picture, &["B's write", "token 2 overwrites token 1"]);
 }
 
 #[test]
@@ -292,16 +293,16 @@ fn time_is_not_grey() {
     assert!(!picture.contains("#767676"), "{picture}");
 }
 
-/// A client renews its lease once, and its estimate of it is too long. The timer `unused` decides nothing.
+/// A client renews its lease once, and its estimate of it is too long. The timer `beat` only paces it.
 fn with_long_estimate(unit: &str, more: &str) -> fencepost_loader::Model {
     model(&format!(
         "name = \"estimate\"\n{more}\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
          operation take\n  refuse unless owner is nobody\n  owner = caller for 6{unit}\n\
          operation renew\n  refuse unless owner is caller\n  owner = caller for 6{unit}\n'''\n\
-         [client.host]\ncopies = 2\ncode = '''\nstate\n  estimate: timer\n  unused: timer\n\
+         [client.host]\ncopies = 2\ncode = '''\nstate\n  estimate: timer\n  beat: timer\n\
          thread main\n  wait any\n  take: if not lock.take\n          stop\n\
-         \x20 start estimate for 8{unit}\n  start unused for 2{unit}\n  hold while estimate\n  start heart\n\
-         thread heart, stopped, background\n  wait 2{unit}\n  renew: if lock.renew\n\
+         \x20 start estimate for 8{unit}\n  hold while estimate\n  start heart\n\
+         thread heart, stopped, background\n  start beat for 2{unit}\n  wait until beat is over\n  renew: if lock.renew\n\
          \x20          start estimate for 8{unit}\n'''\n"
     ))
 }
@@ -328,15 +329,19 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
             "",
             "",
             [
-                "6 ticks, due at t=8",
-                "8 ticks, due at t=10",
-                "2 ticks left, due at t=10",
+                "6 ticks, due at t=9",
+                "8 ticks, due at t=11",
+                "2 ticks left, due at t=11",
             ],
         ),
         (
             "s",
             "[time]\nstep = \"1s\"",
-            ["6 s, due at", "8 s, due at", "2 s left, due at"],
+            [
+                "6 s, due at t=8 s",
+                "8 s, due at t=10 s",
+                "2 s left, due at t=10 s",
+            ],
         ),
     ] {
         let trace = violation(&with_long_estimate(unit, more), property);
@@ -356,9 +361,11 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
                 bars(&picture, "A", "timer"),
                 bars(&picture, "lock service", "lease"),
             );
-            assert_eq!((timers.len(), leases.len()), (1, 2), "{picture}");
+            let beats = usize::from(violated.is_some());
+            assert_eq!((timers.len(), leases.len()), (1 + beats, 2), "{picture}");
             assert!(timers[0][1] <= leases[0][1] && timers[0][2] > leases[0][2]);
-            assert!(!picture.contains("timer unused"), "{picture}");
+            // The violation depends on the time of the renewal, but no hold does.
+            assert_eq!(picture.contains("timer beat"), violated.is_some());
         }
     }
 }

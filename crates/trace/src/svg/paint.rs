@@ -270,7 +270,7 @@ impl Canvas {
     pub(super) fn text(&mut self, at: Point, subject: &str, rest: &str, style: TextStyle) {
         let (colour, weight) = match style {
             TextStyle::Violation => (Colour::VIOLATION, " font-weight=\"bold\""),
-            TextStyle::Note => (Colour::FAINT, " font-weight=\"bold\""),
+            TextStyle::Note => (Colour::TEXT, " font-weight=\"bold\""),
             TextStyle::Idle => (Colour::FAINT, ""),
             _ => (Colour::TEXT, ""),
         };
