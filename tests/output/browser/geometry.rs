@@ -188,10 +188,14 @@ fn a_long_timed_counterexample_with_messages_fits() {
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn threads_and_timers_fit() {
-    in_each_page("etcd-mutex", "belief-overlap", |chrome, _| {
-        assert_contains(&texts(chrome, ".lanes text"), "worker|keep-alive|watch");
-        assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=timer]')"));
-    });
+    in_each_page(
+        "etcd-mutex --variant cut-off",
+        "belief-overlap",
+        |chrome, _| {
+            assert_contains(&texts(chrome, ".lanes text"), "worker|keep-alive|watch");
+            assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=timer]')"));
+        },
+    );
 }
 
 #[test]
