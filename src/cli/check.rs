@@ -145,7 +145,7 @@ impl Check {
         for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
             let start = checks.len();
             checks.extend(session.check(model)?);
-            let wanted = outputs.wanted_fixes(model.len() == plans.len());
+            let wanted = outputs.wanted_fixes(model.len() == plans.len(), destinations.has_page());
             session.advise(&mut checks[start..], wanted);
             if let Some(other) = compared.take() {
                 session.compare(&mut checks[start], other)?;

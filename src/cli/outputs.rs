@@ -165,20 +165,14 @@ impl Outputs {
         self.on_stdout(Format::Human)
     }
 
-    /// The fixes that these reports print. Of a check of all variants, the text has them if it is about one model.
-    pub(super) fn wanted_fixes(&self, is_one_model: bool) -> WantedFixes {
+    /// The fixes that these reports print, and an HTML page besides if `with_page`. Of a check of all variants, only
+    /// the page has them, and the text if it is about one model.
+    pub(super) fn wanted_fixes(&self, is_one_model: bool, with_page: bool) -> WantedFixes {
         let has = |format| self.0.iter().any(|it| it.format == format);
+        let has_page = with_page || has(Format::Html);
         WantedFixes {
-            of_configuration: [
-                Format::Human,
-                Format::Junit,
-                Format::Github,
-                Format::Markdown,
-                Format::Html,
-            ]
-            .into_iter()
-            .any(has),
-            of_variants: has(Format::Human) && is_one_model || has(Format::Html),
+            of_configuration: has_page || !self.0.is_empty(),
+            of_variants: has_page || has(Format::Human) && is_one_model,
         }
     }
 

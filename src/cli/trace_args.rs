@@ -153,6 +153,11 @@ impl TraceArgs {
 }
 
 impl Destinations {
+    /// Whether an HTML page is among them.
+    pub(super) fn has_page(&self) -> bool {
+        self.report.is_some() || matches!(self.trace, Some((Format::HTML, _)))
+    }
+
     pub(super) fn take_standard_output(&self) -> bool {
         matches!(self.trace, Some((_, Target::StandardOutput)))
     }

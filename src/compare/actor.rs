@@ -9,6 +9,7 @@ use fencepost_semantics::interpreter::{DeliveryStage, Event, State};
 pub(super) struct Actor {
     /// The client whose code runs, or whose message travels.
     pub client: Option<String>,
+    pub is_thread: bool,
     name: String,
 }
 
@@ -24,6 +25,7 @@ impl Actor {
         Actor {
             client: client.map(|it| program.clients[usize::from(it)].name.clone()),
             name: name(program, state, event),
+            is_thread: matches!(event, Event::Act { .. }),
         }
     }
 }

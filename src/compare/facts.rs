@@ -1,10 +1,10 @@
 //! [`Fact`]: the outcome of a step, in terms that two configurations of a model share.
 
-use fencepost_language::program::ClientId;
 use fencepost_language::program::clocks::Rate;
-use fencepost_semantics::interpreter::{Observation, Response};
-use fencepost_trace::Trace;
+use fencepost_language::program::{ClientId, Program};
+use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
 use fencepost_trace::requests::{self, Progress};
+use fencepost_trace::{Frame, Trace};
 
 /// One part of an outcome. Arguments, tokens and variables are none, because a fix changes them without any effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,6 +42,7 @@ pub(super) enum Outcome {
     Unanswered,
     Blocked,
     Lost,
+    /// The value read, the client that releases a lease, or the setting of a clock.
     Value(String),
 }
 
@@ -51,19 +52,42 @@ impl Fact {
         self.outcome != Outcome::Refused
             && !matches!(
                 self.topic,
-                Topic::TimerTest | Topic::Call(..) | Topic::Detail(_)
+                Topic::Quorum | Topic::TimerTest | Topic::Call(..) | Topic::Detail(_)
             )
     }
 
-    /// Whether it can explain why a client does less.
-    pub(super) fn is_setback(&self) -> bool {
+    pub(super) fn is_refusal(&self) -> bool {
         matches!(self.outcome, Outcome::Refused | Outcome::Unanswered)
-            || matches!(self.topic, Topic::HoldEnd | Topic::LeaseEnd)
     }
 
-    fn has_topic_of(&self, other: &Fact) -> bool {
+    pub(super) fn is_ending(&self) -> bool {
+        matches!(self.topic, Topic::HoldEnd | Topic::LeaseEnd)
+    }
+
+    /// Whether a client that does it in addition does more than prepare its next step.
+    pub(super) fn is_major(&self) -> bool {
+        let is_deed = matches!(self.topic, Topic::Quorum | Topic::Write | Topic::Effect(_));
+        self.is_ending() || is_deed && !self.is_refusal()
+    }
+
+    pub(super) fn has_topic_of(&self, other: &Fact) -> bool {
         (&self.client, &self.topic) == (&other.client, &other.topic)
     }
+}
+
+/// The facts by which a step is recognised: its essential ones, or all if it has none.
+pub(super) fn needed(facts: &[Fact]) -> Vec<Fact> {
+    let essential = Vec::from_iter(facts.iter().filter(|it| it.is_essential()).cloned());
+    match essential.is_empty() {
+        true => facts.to_vec(),
+        false => essential,
+    }
+}
+
+/// Whether enough servers record a client as the holder of a lock.
+pub(super) fn has_quorum(program: &Program, now: &Frame, lock: usize, client: ClientId) -> bool {
+    let fields = now.holders[lock].iter().filter(|it| **it == Some(client));
+    fields.count() >= usize::from(program.locks[lock].quorum)
 }
 
 /// The expected facts that are not among the actual ones.
@@ -72,7 +96,7 @@ pub(super) fn missing(expected: &[Fact], actual: &[Fact]) -> Vec<Fact> {
     missing.cloned().collect()
 }
 
-/// Whether something that was expected has another result.
+/// Whether something that was expected has another outcome.
 pub(super) fn contradict(expected: &[Fact], actual: &[Fact]) -> bool {
     let new = missing(actual, expected);
     let lacking = missing(expected, actual);
@@ -105,14 +129,19 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
     observed
         .filter_map(|it| of_observation(trace, position, it, has_refusal))
         .for_each(&mut add);
-    for grant in &step.began {
-        add((Some(grant.client), Topic::Quorum, Outcome::Done));
-    }
-    let beliefs = trace.before(position).believes.iter();
-    for (client, (before, after)) in (0..).zip(beliefs.zip(&step.after.believes)) {
-        for (_, holds) in before.iter().zip(after).filter(|it| it.0 != it.1) {
-            let topic = if *holds { Topic::Hold } else { Topic::HoldEnd };
-            add((Some(client), topic, Outcome::Done));
+    let (before, after) = (trace.before(position), &step.after);
+    for client in (0..).take(program.clients.len()) {
+        for lock in 0..program.locks.len() {
+            if has_quorum(program, after, lock, client)
+                && !has_quorum(program, before, lock, client)
+            {
+                add((Some(client), Topic::Quorum, Outcome::Done));
+            }
+            match [before, after].map(|it| it.believes[usize::from(client)][lock]) {
+                [false, true] => add((Some(client), Topic::Hold, Outcome::Done)),
+                [true, false] => add((Some(client), Topic::HoldEnd, Outcome::Done)),
+                _ => {}
+            }
         }
     }
     facts
@@ -163,6 +192,14 @@ fn of_observation(
     Some(match *seen {
         Seen::Granted { client, .. } | Seen::Joined { client, .. } => {
             (Some(client), Topic::Lease, Outcome::Done)
+        }
+        Seen::Cleared {
+            client,
+            by: ClearedBy::Client(by),
+            ..
+        } => {
+            let by = program.clients[usize::from(by)].name.clone();
+            (Some(client), Topic::LeaseEnd, Outcome::Value(by))
         }
         Seen::Cleared { client, .. } | Seen::Expired { client, .. } => {
             (Some(client), Topic::LeaseEnd, Outcome::Done)

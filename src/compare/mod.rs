@@ -1,23 +1,29 @@
 //! Replays a counterexample's schedule with the checked fix, or in the variant of `--compare`, and says where its
 //! outcome first differs. A replay is one execution: only a search proves anything.
 //!
-//! `actor` and `facts` describe a step in terms that both configurations share, `run` executes the other one,
-//! `replay` follows the schedule, and `wording` states the difference.
+//! `actor` and `facts` describe a step in terms that both configurations share, and `run` executes the other one.
+//! `replay` follows the `schedule` there, with a `detour` for further steps and a `surplus` of further facts.
+//! `wording` states the `difference`.
 
 mod actor;
+mod detour;
+mod difference;
 mod facts;
+mod narration;
 mod other;
 mod replay;
 mod run;
+mod schedule;
+mod surplus;
 mod wording;
 
 use fencepost_loader::Model;
-use fencepost_semantics::property::CheckId;
+use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 
 use crate::check::{CheckResult, PropertyResult};
+use difference::Kind;
 use other::Other;
-use replay::Kind;
 
 /// One schedule in two configurations. All texts are plain.
 #[derive(Clone, Debug)]
@@ -47,22 +53,28 @@ impl Comparison {
         row: &PropertyResult,
         trace: &Trace,
     ) -> Option<Comparison> {
-        let other = Other::of(check, row)?;
-        let (model, product) = other.prepared(row, trace.program());
+        Some(Comparison::with(Other::of(check, row)?, row.id, trace))
+    }
+
+    fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {
+        let (model, product) = other.prepared(id, trace.program());
         let replayed = replay::replay(trace, &product);
         let key = product.asked.checks().iter().next();
-        let was_violated = violates(trace, row.check());
+        let was_violated = violates(trace, CheckId::of(trace.program(), id));
         let is_violated = key.is_some_and(|it| violates(&replayed.trace, it));
-        let addition = replayed.addition.filter(|_| !is_violated);
-        let difference = replayed.difference.or(addition);
-        let (name, violated) = (row.name(), row.info().word("violated"));
+        let has_changed = was_violated && key.is_some() && !is_violated;
+        let minor = replayed.minor_difference.filter(|_| has_changed);
+        let difference = replayed.difference.or(minor);
+        let name = id.name();
+        let violated = PropertyInfo::new(trace.program(), id).word("violated");
         let has_loop = trace.loop_from.is_some();
         let clause = match &difference {
             Some(it) => wording::clause(trace, &replayed.trace, it),
-            None if has_loop && !replayed.is_complete => {
+            None if !replayed.is_complete => {
                 "no outcome differs within the replay's limit".to_owned()
             }
-            None => "no step has another outcome".to_owned(),
+            None if has_changed => "the schedule runs to its end".to_owned(),
+            None => "the schedule runs to its end with the same outcomes".to_owned(),
         };
         let link = if difference.is_some() { "but" } else { "and" };
         let ending = match difference.as_ref().map(|it| &it.kind) {
@@ -71,20 +83,20 @@ impl Comparison {
             }
             _ if is_violated && was_violated => format!(", {link} {name} is still {violated}"),
             _ if is_violated => format!(", and {name} is {violated}"),
+            _ if !has_changed => String::new(),
             Some(Kind::Exhausted) => String::new(),
-            _ if key.is_none() => String::new(),
             Some(Kind::Impossible) if has_loop => ", so the loop cannot repeat".to_owned(),
             Some(_) if has_loop => ", and the loop does not repeat as before".to_owned(),
+            Some(_) => String::new(),
             None if has_loop && replayed.trace.loop_from.is_none() => {
                 ", but the loop does not return to its first state".to_owned()
             }
-            None if has_loop && was_violated => {
-                format!(", and the loop repeats, but {name} is no longer {violated}")
+            None if has_loop => {
+                format!(" and its loop repeats, but {name} is no longer {violated}")
             }
-            None if was_violated => format!(", but {name} is no longer {violated}"),
-            _ => String::new(),
+            None => format!(", but {name} is no longer {violated}"),
         };
-        Some(Comparison {
+        Comparison {
             sentence: format!("Replayed with `{}`, {clause}{ending}.", other.options),
             original_step: difference.as_ref().map(|it| it.original),
             step: difference.and_then(|it| it.kind.position()),
@@ -93,7 +105,7 @@ impl Comparison {
             verdict: other.verdict,
             trace: replayed.trace,
             model,
-        })
+        }
     }
 }
 

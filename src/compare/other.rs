@@ -12,7 +12,7 @@ use fencepost_semantics::property::{CheckSet, PropertyId};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Query};
 
 pub(super) struct Other<'a> {
-    plan: &'a CheckPlan,
+    pub plan: &'a CheckPlan,
     pub options: String,
     pub is_fix: bool,
     pub verdict: String,
@@ -42,12 +42,12 @@ impl<'a> Other<'a> {
     }
 
     /// The model with as many clients and as much room for messages as `original`, and its product with the monitor of the
-    /// row's property, if that applies.
-    pub(super) fn prepared(&self, row: &PropertyResult, original: &Program) -> (Model, Product) {
+    /// property, if that applies.
+    pub(super) fn prepared(&self, id: PropertyId, original: &Program) -> (Model, Product) {
         let mut model = self.plan.model_for(original.clients.len());
         let mut checks = CheckSet::default();
-        if model.why_inapplicable(row.id).is_none()
-            && let Some(query) = Query::all(&model, &[row.id]).pop()
+        if model.why_inapplicable(id).is_none()
+            && let Some(query) = Query::all(&model, &[id]).pop()
         {
             (checks, model) = (query.checks(), query.model);
         }

@@ -2,39 +2,48 @@
 
 use std::cell::Cell;
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
 use fencepost_semantics::interpreter::{DeliveryStage, Event, Product, ProductState, State};
-use fencepost_trace::{Step, Trace, describe_event};
+use fencepost_trace::{Frame, Step, Trace};
 
 use super::actor::Actor;
 use super::facts::{self, Fact};
+use super::narration::narration;
 
-/// The steps that a replay may try, beyond those that it needs to follow the schedule once.
-const SPARE_TRIES: usize = 5_000;
+/// The steps that a replay may try.
+const MAX_TRIES: usize = 30_000;
 
 /// The choices of one event that it tries.
 const MAX_CHOICES: usize = 256;
 
-/// A step with all that is compared.
+/// A step with all that is compared. It knows only the state before it, so its cost does not grow with the trace.
 #[derive(Clone, Debug)]
 pub(super) struct Move {
     pub step: Step,
     pub actor: Actor,
     pub facts: Vec<Fact>,
-    summary: String,
+    pub summary: String,
 }
 
 impl Move {
-    pub(super) fn of(trace: &Trace, position: usize) -> Move {
-        let (step, before) = (&trace.steps[position], trace.before(position));
-        Move {
-            step: step.clone(),
-            actor: Actor::of(trace.program(), &before.node.state, &step.event),
-            facts: facts::of_step(trace, position),
-            summary: describe_event(trace, position),
-        }
+    /// `None` after a model error.
+    pub(super) fn new(product: &Product, before: &Frame, event: &Event) -> Option<Move> {
+        let start = Trace {
+            model: product.clone(),
+            initial: before.clone(),
+            steps: Vec::new(),
+            loop_from: None,
+            leases: Vec::new(),
+        };
+        let mut trace = start.branch(0, std::slice::from_ref(event)).ok()?;
+        Some(Move {
+            actor: Actor::of(trace.program(), &before.node.state, event),
+            facts: facts::of_step(&trace, 0),
+            summary: narration(&trace, 0),
+            step: trace.steps.pop()?,
+        })
     }
 
     /// The smaller, the more it is like `model`.
@@ -51,16 +60,16 @@ impl Move {
 }
 
 pub(super) struct Run {
-    /// Without its leases.
+    /// Without its times and leases.
     pub trace: Trace,
     tries_left: Cell<usize>,
 }
 
 impl Run {
-    pub(super) fn new(product: &Product, length: usize) -> Run {
+    pub(super) fn new(product: &Product) -> Run {
         Run {
             trace: Trace::beginning(product),
-            tries_left: Cell::new(SPARE_TRIES + 4 * length),
+            tries_left: Cell::new(MAX_TRIES),
         }
     }
 
@@ -99,8 +108,7 @@ impl Run {
     /// `None` after a model error, and when the limit is reached.
     pub(super) fn try_event(&self, event: &Event) -> Option<Move> {
         self.tries_left.set(self.tries_left.get().checked_sub(1)?);
-        let branch = self.trace.branch(self.len(), std::slice::from_ref(event));
-        Some(Move::of(&branch.ok()?, 0))
+        Move::new(&self.trace.model, self.trace.before(self.len()), event)
     }
 
     /// The step of this actor that is most like `model`. Without a model, one with the fewest faults.
@@ -125,6 +133,20 @@ impl Run {
         }
         let key = |it: &Move| (model.map(|model| it.distance(model)), it.step.faults);
         moves.into_iter().min_by_key(key)
+    }
+
+    /// Whether a thread goes on as soon as its step or its call allows.
+    pub(super) fn is_busy(&self, thread: ThreadId) -> bool {
+        use Instruction::{Await, Wait, WaitAny, WaitUntil};
+        let (program, state) = (self.program(), self.state());
+        let it = &state.threads[usize::from(thread)];
+        let line = program.thread_code(thread).lines.get(usize::from(it.pc));
+        it.running
+            && state.pause_of(program, thread).is_none()
+            && !matches!(
+                line,
+                Some(Wait { .. } | WaitAny | WaitUntil(_) | Await { .. })
+            )
     }
 
     /// The event that lets as much of this time pass as can pass now.

@@ -1,110 +1,153 @@
 //! Words a [`Difference`] as a clause, from the narration of its steps.
 
 use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
-use fencepost_semantics::interpreter::{Event, Observation, Response};
+use fencepost_semantics::interpreter::{Event, Response};
+use fencepost_trace::Trace;
 use fencepost_trace::requests::{self, Progress, Request, hindrance};
 use fencepost_trace::time::instant;
-use fencepost_trace::{Trace, describe_event};
 
 use super::actor::{Actor, thread_name};
+use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, Topic};
-use super::replay::{Difference, Kind};
+use super::narration::narration;
+use crate::schedule::without_outcome;
 
 pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) -> String {
     let at = difference.original;
-    let time = |position: usize| instant(replay.program(), replay.time_before(position + 1));
-    let end = instant(replay.program(), replay.last_tick());
-    let before = narration(original, at);
-    match difference.kind {
-        Kind::Changed(position) | Kind::Added(position) => {
-            let (time, after) = (time(position), narration(replay, position));
-            let expected = facts::of_step(original, at);
-            refusal(replay, position, &expected, &time).unwrap_or_else(|| match difference.kind {
-                Kind::Changed(_) => format!("\"{before}\" becomes \"{after}\" at {time}"),
-                _ => format!("there is a new step at {time}: \"{after}\""),
-            })
-        }
-        Kind::Omitted(position, ref fact) => {
-            let (client, time) = (fact.client.as_deref().unwrap_or_default(), time(position));
-            match fact.topic {
-                Topic::LeaseEnd => lasting_lease(replay, position + 1, client),
-                Topic::HoldEnd if is_holder(replay, position + 1, client) => {
-                    Some(format!("{client} still acts as holder at {time}"))
-                }
-                _ => None,
+    let (before, expected) = (narration(original, at), facts::of_step(original, at));
+    let length = difference
+        .kind
+        .position()
+        .map_or(replay.steps.len(), |it| it + 1);
+    let time = instant(replay.program(), replay.time_before(length));
+    match &difference.kind {
+        Kind::Changed(position) => {
+            let (after, actual) = (
+                narration(replay, *position),
+                facts::of_step(replay, *position),
+            );
+            match refusal(replay, *position, &expected, &time) {
+                Some(refusal) => refusal,
+                None if after == before => implied(&expected, &actual, &before, &time),
+                None => format!("\"{before}\" becomes \"{after}\" at {time}"),
             }
-            .unwrap_or_else(|| format!("\"{before}\" does not happen at {time}"))
         }
+        Kind::Added(position) => match (
+            refusal(replay, *position, &[], &time),
+            narration(replay, *position),
+        ) {
+            (Some(refusal), _) => refusal,
+            (_, step) if step.contains([':', ';']) => {
+                format!("there is a new step at {time}: \"{step}\"")
+            }
+            (_, step) => format!("{step} at {time}"),
+        },
+        Kind::Omitted(_, fact) => lasting(replay, length, fact).map_or_else(
+            || format!("\"{before}\" does not happen at {time}"),
+            |it| format!("{it} at {time}"),
+        ),
         Kind::Impossible => {
-            let why = obstacle(original, at, replay);
-            format!("\"{before}\" cannot happen at {end}: {why}")
+            let step = without_outcome(&original.steps[at].event, &before);
+            let lease = expected.iter().filter(|it| it.topic == Topic::LeaseEnd);
+            let lease = lease.filter(|_| original.steps[at].client(original.program()).is_none());
+            let why = lease.filter_map(|it| lasting(replay, length, it)).next();
+            let why = why.unwrap_or_else(|| obstacle(original, at, replay));
+            format!("\"{step}\" cannot happen at {time}: {why}")
         }
         Kind::Exhausted => {
-            format!("no outcome differs up to {end}, where the replay reaches its limit")
+            format!("no outcome differs up to {time}, where the replay reaches its limit")
         }
     }
 }
 
-/// The summary of a step, without the passing of time if more happens, and with the value that it reads.
-fn narration(trace: &Trace, position: usize) -> String {
-    let (step, summary) = (&trace.steps[position], describe_event(trace, position));
-    let read = step.seen.iter().find_map(|it| match it {
-        Observation::Read(_, data) => Some(trace.show(trace.value_before(position, *data))),
-        _ => None,
+/// The difference between two steps with the same narration, in which acquiring implies `hold` and releasing `drop`.
+fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String {
+    let new = facts::missing(actual, expected)
+        .into_iter()
+        .map(|it| (it, true));
+    let lacking = facts::missing(expected, actual)
+        .into_iter()
+        .map(|it| (it, false));
+    let change = new.chain(lacking).find_map(|(fact, happens)| {
+        let verb = match (fact.topic, happens) {
+            (Topic::Hold, true) => "also begins to act",
+            (Topic::Hold, false) => "does not begin to act",
+            (Topic::HoldEnd, true) => "also stops acting",
+            (Topic::HoldEnd, false) => "does not stop acting",
+            _ => return None,
+        };
+        Some(format!("{} {verb} as holder", fact.client?))
     });
-    match (summary.split_once("; "), read) {
-        (Some((_, rest)), _) if step.event.duration() > 0 => rest.to_owned(),
-        (_, Some(value)) if !summary.contains(&value) => {
-            summary.replacen(" reads", &format!(" reads {value}"), 1)
-        }
-        _ => summary,
-    }
+    let change = change.unwrap_or("the outcome differs".to_owned());
+    format!("{change} in \"{step}\" at {time}")
 }
 
-/// "A's write at tick 12 is refused: token 1 < bar 2", if the step has a new refusal at every server that it asks.
+/// "A's write at tick 12 is refused (token 1 < bar 2)", if the step has a new refusal at every server that it asks.
 fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Option<String> {
     let is_refused = |it: &Request| it.progress == Progress::Executed(Response::No);
-    let requests = requests::of_step(trace, position);
+    let (program, requests) = (trace.program(), requests::of_step(trace, position));
     let first = requests.iter().find(|it| is_refused(it))?;
-    let same = Vec::from_iter(requests.iter().filter(|it| it.operation == first.operation));
-    let topic = Topic::Call(first.operation.clone(), first.server.clone());
+    let operation = &first.operation;
+    let same = Vec::from_iter(requests.iter().filter(|it| it.operation == *operation));
+    let topic = Topic::Call(operation.clone(), first.server.clone());
     let was_refused = expected
         .iter()
-        .any(|it| it.topic == topic && it.is_setback());
+        .any(|it| it.topic == topic && it.is_refusal());
     if was_refused || !same.iter().all(|it| is_refused(it)) {
         return None;
     }
-    let client = &trace.program().clients[usize::from(first.client)].name;
-    let is_one_of_several =
-        same.len() == 1 && first.server.ends_with(|it: char| it.is_ascii_digit());
-    let server = is_one_of_several.then(|| format!(" by {}", first.server));
+    let is_write = |all: &[Fact]| all.iter().any(|it| it.topic == Topic::Write);
+    let what = match operation.as_str() {
+        "read" | "write" => operation.clone(),
+        _ if is_write(expected) && is_write(&facts::of_step(trace, position)) => {
+            format!("write (`{operation}`)")
+        }
+        _ => format!("`{operation}`"),
+    };
+    let is_numbered = first
+        .server
+        .rsplit(' ')
+        .next()
+        .is_some_and(|it| it.parse::<u16>().is_ok());
+    let server = (same.len() == 1 && is_numbered).then(|| format!(" by {}", first.server));
+    let name = |client: u8| &program.clients[usize::from(client)].name;
+    let holder = || {
+        let holds = |it: &u8| facts::has_quorum(program, trace.before(position), 0, *it);
+        let mut clients = (0..).take(program.clients.len());
+        let holder =
+            clients.find(|it| program.locks.len() == 1 && *it != first.client && holds(it))?;
+        Some(format!(" while {} holds the lock", name(holder)))
+    };
     let reason = first.reason.as_ref().map(|it| format!(" ({it})"));
     Some(format!(
-        "{client}'s `{}` at {time} is refused{}{}",
-        first.operation,
+        "{}'s {what} at {time} is refused{}{}",
+        name(first.client),
         server.unwrap_or_default(),
-        reason.unwrap_or_default()
+        reason.or_else(holder).unwrap_or_default()
     ))
+}
+
+/// "A's lease has not ended", if that holds before this position although the schedule has this `ending`.
+fn lasting(trace: &Trace, position: usize, ending: &Fact) -> Option<String> {
+    let (name, now) = (ending.client.as_ref()?, trace.before(position));
+    let client = client_named(trace, name)?;
+    match ending.topic {
+        Topic::LeaseEnd if now.holders.iter().flatten().any(|it| *it == Some(client)) => {
+            Some(match trace.program().locks.len() {
+                1 => format!("{name}'s lease has not ended"),
+                _ => format!("a lease of {name} has not ended"),
+            })
+        }
+        Topic::HoldEnd if now.believes[usize::from(client)].contains(&true) => {
+            Some(format!("{name} still acts as holder"))
+        }
+        _ => None,
+    }
 }
 
 fn client_named(trace: &Trace, name: &str) -> Option<u8> {
     let mut clients = (0..).zip(&trace.program().clients);
     clients.find(|it| it.1.name == name).map(|it| it.0)
-}
-
-fn is_holder(trace: &Trace, position: usize, name: &str) -> bool {
-    let believes = &trace.before(position).believes;
-    client_named(trace, name).is_some_and(|it| believes[usize::from(it)].contains(&true))
-}
-
-/// "A's lease has not ended at tick 10", if a server records it before this position.
-fn lasting_lease(trace: &Trace, position: usize, name: &str) -> Option<String> {
-    let client = client_named(trace, name)?;
-    let mut holders = trace.before(position).holders.iter().flatten();
-    let time = instant(trace.program(), trace.time_before(position));
-    holders
-        .any(|it| *it == Some(client))
-        .then(|| format!("{name}'s lease has not ended at {time}"))
 }
 
 /// Why the step at this position of the schedule cannot follow the replay.
@@ -131,13 +174,12 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
             _ => "the timer does not end then",
         },
         _ if step.event.duration() > 0 => "the model lets no time pass",
-        (Event::Act { thread, .. }, _) => {
+        (Event::Act { thread, .. } | Event::Proceed { thread, .. }, _) => {
             return of_thread(*thread).unwrap_or("another step must come first".to_owned());
         }
         (Event::Deliver { .. } | Event::Arrive { .. } | Event::Handle { .. }, _) => {
             "no such message can arrive then"
         }
-        (Event::Proceed { .. }, _) => "no such call can go on then",
         (Event::Serve { .. }, _) => "no such rule is enabled then",
         (Event::Resume(_) | Event::Recover { .. } | Event::Heal, _) => "no such fault can end then",
         (Event::Begin { .. }, _) => "the configuration has no such choice",

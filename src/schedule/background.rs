@@ -162,7 +162,8 @@ impl Executor<'_> {
     }
 }
 
-pub(super) fn without_outcome(event: &Event, description: &str) -> String {
+/// The part of an event's description that names it.
+pub(crate) fn without_outcome(event: &Event, description: &str) -> String {
     let parts = match event {
         // These descriptions start with "actor: ".
         Event::Serve { .. } | Event::Fault { .. } | Event::Handle { .. } => 2,

@@ -26,6 +26,7 @@ mod time;
 mod timed;
 mod timeline_steps;
 
+pub(crate) use background::without_outcome;
 pub use execute::execute;
 pub use execution::Execution;
 pub use file::ScheduleFile;

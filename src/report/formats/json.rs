@@ -7,8 +7,9 @@ use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
 use crate::check::{
-    CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status, Warning,
+    CheckResult, CheckedFix, Conclusion, Criterion, PropertyResult, RuntimeError, Status, Warning,
 };
+use crate::compare::Comparison;
 use crate::explore;
 use crate::report::assumptions::Assumptions;
 use crate::report::{Invocation, Replayed, clients, coverage, warning};
@@ -71,6 +72,31 @@ struct RunView<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<serde_json::Value>,
     properties: Vec<PropertyView<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fix: Option<FixView<'a>>,
+}
+
+#[derive(Serialize)]
+struct FixView<'a> {
+    options: String,
+    hypothetical: bool,
+    proves: Vec<&'static str>,
+    bounds: &'a [String],
+    worse: Vec<&'static str>,
+    not_fixed: Vec<&'static str>,
+    no_longer_checked: Vec<&'static str>,
+}
+
+#[derive(Serialize)]
+struct ComparisonView {
+    options: String,
+    is_fix: bool,
+    sentence: String,
+    verdict: String,
+    original_step: Option<usize>,
+    step: Option<usize>,
+    loop_from: Option<usize>,
+    steps: Vec<StepWithTime>,
 }
 
 #[derive(Serialize)]
@@ -120,6 +146,8 @@ struct CounterexampleView<'a> {
     leases: Vec<LeaseView>,
     command: String,
     explorer: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    comparison: Option<ComparisonView>,
 }
 
 fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
@@ -158,7 +186,41 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .rows()
             .map(|row| property_view(check, row, invocation))
             .collect(),
+        fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
     }
+}
+
+/// A check of all variants has advice only if another report asks for it, which must not change this one.
+fn advice<T>(check: &CheckResult, view: impl FnOnce() -> Option<T>) -> Option<T> {
+    (!check.plan.checks_expectations()).then(view)?
+}
+
+fn fix_view(fix: &CheckedFix) -> FixView<'_> {
+    let names = |properties: &[PropertyId]| properties.iter().map(|it| it.name()).collect();
+    let effect = &fix.effect;
+    FixView {
+        options: fix.candidate.arguments(),
+        hypothetical: fix.candidate.is_hypothetical,
+        proves: names(&effect.proved),
+        bounds: &effect.bounds,
+        worse: effect.worse.iter().map(|it| it.0.name()).collect(),
+        not_fixed: names(&effect.remaining),
+        no_longer_checked: names(&effect.lapsed),
+    }
+}
+
+fn comparison_view(case: &Replayed) -> Option<ComparisonView> {
+    let comparison = Comparison::of(case.check, case.row, &case.trace)?;
+    Some(ComparisonView {
+        options: comparison.options,
+        is_fix: comparison.is_fix,
+        sentence: comparison.sentence,
+        verdict: comparison.verdict,
+        original_step: comparison.original_step,
+        step: comparison.step,
+        loop_from: comparison.trace.loop_from,
+        steps: view::steps_with_times(&comparison.trace),
+    })
 }
 
 fn warning_view(it: Warning<'_>) -> serde_json::Value {
@@ -255,5 +317,6 @@ fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> Coun
         leases: view::leases(&case.trace),
         command: invocation.recheck(&case.row.plan, case.row.id),
         explorer,
+        comparison: advice(case.check, || comparison_view(case)),
     }
 }

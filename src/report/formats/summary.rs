@@ -57,7 +57,10 @@ pub(in crate::report) fn block(
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
     block.cause = checks.iter().filter_map(problem).collect();
     block.warnings = warning::in_brief(checks);
-    block.fix = fixes(&variants);
+    // With several models, only an HTML report has asked for fixes.
+    if is_one_model {
+        block.fix = fixes(&variants);
+    }
     if !verbose && !variants.is_empty() {
         block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
     }

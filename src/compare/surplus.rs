@@ -1,0 +1,94 @@
+//! [`Surplus`]: the facts of a replay that its schedule has not asked for yet.
+//!
+//! Such a fact may just come early, or be harmless. It counts as a difference only if it explains a missing one.
+
+use super::difference::Difference;
+use super::facts::{self, Fact, Topic};
+use super::run::Move;
+
+struct Entry {
+    fact: Fact,
+    /// The client whose step had it.
+    by: Option<String>,
+    source: Difference,
+}
+
+#[derive(Default)]
+pub(super) struct Surplus(Vec<Entry>);
+
+impl Surplus {
+    pub(super) fn add(&mut self, step: &Move, expected: &[Fact], source: &Difference) {
+        for fact in facts::missing(&step.facts, expected) {
+            // A client that acts as holder again has only lost some time.
+            let lapse = self.0.iter().rposition(|it| {
+                (&fact.topic, &it.fact.topic) == (&Topic::Hold, &Topic::HoldEnd)
+                    && it.fact.client == fact.client
+            });
+            match lapse {
+                Some(index) => drop(self.0.remove(index)),
+                None => self.0.push(Entry {
+                    fact,
+                    by: step.actor.client.clone(),
+                    source: source.clone(),
+                }),
+            }
+        }
+    }
+
+    pub(super) fn has_all(&self, facts: &[Fact]) -> bool {
+        facts
+            .iter()
+            .all(|fact| self.0.iter().any(|it| it.fact == *fact))
+    }
+
+    /// Removes these facts, and returns those that it lacks.
+    pub(super) fn settle(&mut self, facts: &[Fact]) -> Vec<Fact> {
+        let mut lacking = Vec::new();
+        for fact in facts {
+            match self.0.iter().rposition(|it| it.fact == *fact) {
+                Some(index) => drop(self.0.remove(index)),
+                None => lacking.push(fact.clone()),
+            }
+        }
+        lacking
+    }
+
+    /// The first step with such a fact.
+    pub(super) fn first(&self, is_meant: impl Fn(&Fact) -> bool) -> Option<Difference> {
+        let entry = self.0.iter().find(|it| is_meant(&it.fact))?;
+        Some(entry.source.clone())
+    }
+
+    /// The step in which the client of a wanted step has stopped acting as holder.
+    pub(super) fn lost_hold(&self, wanted: &Move) -> Option<Difference> {
+        self.first(|it| it.topic == Topic::HoldEnd && it.client == wanted.actor.client)
+    }
+
+    /// The earlier step that has led away from the facts that a wanted step lacks. If the step itself has a refusal among
+    /// its `actual` facts, only a lost hold explains it better.
+    pub(super) fn cause(
+        &self,
+        wanted: &Move,
+        lacking: &[Fact],
+        actual: &[Fact],
+    ) -> Option<Difference> {
+        let is_involved = |client: &Option<String>| {
+            client.is_some()
+                && (wanted.actor.client == *client || lacking.iter().any(|it| it.client == *client))
+        };
+        let first = |is_meant: fn(&Fact) -> bool| {
+            let mut related = self
+                .0
+                .iter()
+                .filter(|it| is_involved(&it.fact.client) || is_involved(&it.by));
+            Some(related.find(|it| is_meant(&it.fact))?.source.clone())
+        };
+        let speaks_for_itself = facts::missing(actual, &wanted.facts)
+            .iter()
+            .any(Fact::is_refusal);
+        self.lost_hold(wanted).or_else(|| match speaks_for_itself {
+            true => None,
+            false => first(Fact::is_major).or_else(|| first(Fact::is_refusal)),
+        })
+    }
+}
