@@ -17,6 +17,9 @@ use crate::compare::Comparison;
 use crate::report::html::figure::Steps;
 use crate::report::html::panels::Panels;
 
+/// Two drawings of this width stay legible beside stateright's lists.
+const WIDTH: f64 = 600.0;
+
 pub(super) struct Explained<'a> {
     content: &'a Content,
     /// A replay in the search of the first violation, which has the variables that its property reads.
@@ -77,7 +80,7 @@ impl Content {
         };
         Some(Explained {
             content: self,
-            diagram: Diagram::of(&trace, violations.first().map(|it| it.check), ""),
+            diagram: Diagram::with_width(&trace, violations.first().map(|it| it.check), "", WIDTH),
             trace,
             violations,
             loop_from: known.first().and_then(|it| it.loop_from()),

@@ -93,8 +93,9 @@ impl Panels<'_> {
 
     fn compared(&self, comparison: &Comparison) -> Tab {
         let name = format!("{}.compared", self.id);
+        let (id, width) = (format!("-{name}"), self.diagram.width);
         let figure = Figure {
-            diagram: &Diagram::of(&comparison.trace, None, &format!("-{name}")),
+            diagram: &Diagram::with_width(&comparison.trace, None, &id, width),
             name: &name,
             steps: None,
             pointer: comparison.step.map(|it| (it, pointer_label(comparison))),

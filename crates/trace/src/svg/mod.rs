@@ -28,6 +28,9 @@ use fencepost_semantics::property::CheckId;
 use super::Trace;
 use scene::Scene;
 
+/// The usual width of a diagram, in pixels.
+const WIDTH: f64 = 720.0;
+
 /// A sequence diagram, for a page that keeps its lane names in view and marks its steps.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -48,7 +51,13 @@ impl Diagram {
     /// are grey. `id` must be unique among the diagrams on a page.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, id: &str) -> Diagram {
-        let scene = Scene::new(trace, violated);
+        Diagram::with_width(trace, violated, id, WIDTH)
+    }
+
+    /// Like [`Diagram::of`], with its text wrapped to fit this width in pixels, as far as the lanes allow.
+    #[must_use]
+    pub fn with_width(trace: &Trace, violated: Option<CheckId>, id: &str, width: f64) -> Diagram {
+        let scene = Scene::new(trace, violated, width);
         Diagram {
             svg: scene.paint(id),
             header: scene.lanes.header(scene.width),
@@ -94,13 +103,13 @@ pub struct Picture {
 /// Renders the trace's steps, messages, leases, pauses and violations.
 #[must_use]
 pub fn draw(trace: &Trace) -> String {
-    Scene::new(trace, None).paint("")
+    Scene::new(trace, None, WIDTH).paint("")
 }
 
 /// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
 #[must_use]
 pub fn picture(trace: &Trace, id: &str) -> Picture {
-    let scene = Scene::new(trace, None);
+    let scene = Scene::new(trace, None, WIDTH);
     Picture {
         svg: scene.paint(id),
         width: scene.width,

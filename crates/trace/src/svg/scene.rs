@@ -15,8 +15,6 @@ use super::paint::{
 use super::rows::{Additions, Label, Layout, Moment, Rows};
 use crate::{Trace, time};
 
-/// The width of a diagram, unless its lanes leave less than [`MIN_COLUMNS`] for the text.
-const WIDTH: f64 = 720.0;
 const MIN_COLUMNS: usize = 34;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
@@ -35,7 +33,8 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    pub(super) fn new(trace: &'a Trace, violated: Option<CheckId>) -> Scene<'a> {
+    /// It is wider than `width` if its lanes leave less than [`MIN_COLUMNS`] for the text.
+    pub(super) fn new(trace: &'a Trace, violated: Option<CheckId>, width: f64) -> Scene<'a> {
         let rows = Rows::of(trace, violated);
         let figures = Figures::of(&rows);
         let times = (0..rows.all.len()).filter_map(|it| rows.time_label(it));
@@ -46,9 +45,9 @@ impl<'a> Scene<'a> {
             MARGIN + times.fold(4.0 * CHARACTER, f64::max),
         );
         let needed = |columns| lanes.right + length(columns) * CHARACTER + 2.0 * MARGIN;
-        let fitting = (MIN_COLUMNS..).take_while(|it| needed(*it) <= WIDTH);
+        let fitting = (MIN_COLUMNS..).take_while(|it| needed(*it) <= width);
         let columns = fitting.last().unwrap_or(MIN_COLUMNS);
-        let width = needed(columns).max(WIDTH).ceil();
+        let width = needed(columns).max(width).ceil();
         let spans = lanes.all.iter().flat_map(|it| &it.spans);
         let labels: BTreeSet<_> = spans.flat_map(|it| &it.labels).collect();
         let labels: Vec<_> = labels.into_iter().cloned().collect();
