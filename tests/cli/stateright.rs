@@ -77,9 +77,10 @@ fn both_pages_show_user_properties() {
         action.ends_with("[violates assertions] [violates exclusive] [reaches full]"),
         "{action}"
     );
+    assert!(last_step(addr, path, "svg").contains("pool.used = 2"));
     let state = last_step(addr, path, "outcome");
     assert!(
-        state.contains("pool.used = 2") && !state.contains("grant-overlap"),
+        state.contains("pool.used: 1 → 2") && !state.contains("grant-overlap"),
         "{state}"
     );
 
