@@ -53,6 +53,8 @@ pub struct CheckPlan {
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
     /// The file, if its variants may supply candidates for a fix.
     pub(crate) file: Option<Arc<ModelFile>>,
+    /// The variant of `--compare`, which suggested commands repeat.
+    pub(crate) compare: Option<String>,
     /// How the built-in properties are decided.
     pub(super) method: Method,
 }

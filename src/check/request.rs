@@ -197,6 +197,7 @@ impl<'a> Request<'a> {
             denies_warnings: false,
             any_clients: None,
             file: None,
+            compare: None,
             method: Method::Ordinary,
             model,
             properties,

@@ -280,6 +280,7 @@ impl Check {
             }
             for mut plan in plan(file, &named)? {
                 plan.denies_warnings = self.deny_warnings;
+                plan.compare.clone_from(&self.compare);
                 plans.push(Arc::new(self.accepting(plan)?));
             }
         }

@@ -168,6 +168,7 @@ impl Explore {
         let compared = self.compare.as_ref().map(|it| own.compared(&file, it));
         let compared = compared.transpose().map_err(plan_error)?;
         own.file = Some(Arc::new(file));
+        own.compare.clone_from(&self.compare);
         Ok(Plans { own, compared })
     }
 

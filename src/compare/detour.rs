@@ -44,6 +44,14 @@ pub(super) fn search(run: &mut Run, schedule: &Schedule, at: usize, surplus: &Su
         if (is_contradicted || is_refused) && !has_called {
             refusal.get_or_insert(moves.len());
         }
+        // A client that held the lock without acquiring it, and now acquires it, has another outcome.
+        let has = |all: &[Fact], topic| all.iter().any(|it| it.topic == topic);
+        if has(&new, Topic::Quorum)
+            && has(&needed, Topic::Hold)
+            && !has(&wanted.facts, Topic::Lease)
+        {
+            break;
+        }
         needed = facts::missing(&needed, &next.facts);
         arrives = !is_contradicted && surplus.has_all(&needed);
         has_called |= next

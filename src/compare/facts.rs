@@ -66,7 +66,7 @@ impl Fact {
 
     /// Whether a client that does it in addition does more than prepare its next step.
     pub(super) fn is_major(&self) -> bool {
-        let is_deed = matches!(self.topic, Topic::Quorum | Topic::Write | Topic::Effect(_));
+        let is_deed = matches!(self.topic, Topic::Write | Topic::Effect(_));
         self.is_ending() || is_deed && !self.is_refusal()
     }
 

@@ -29,6 +29,12 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
             match refusal(replay, *position, &expected, &time) {
                 Some(refusal) => refusal,
                 None if after == before => implied(&expected, &actual, &before, &time),
+                None if actual.is_empty()
+                    && replay.steps[*position].thread().is_some()
+                    && !expected.is_empty() =>
+                {
+                    format!("\"{before}\" does not happen at {time}: the step leaves it out")
+                }
                 None => format!("\"{before}\" becomes \"{after}\" at {time}"),
             }
         }
@@ -37,6 +43,9 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
             narration(replay, *position),
         ) {
             (Some(refusal), _) => refusal,
+            (_, step) if replay.steps[*position].event.duration() > 0 => {
+                format!("{} at {time}", step.replace("; ", " and "))
+            }
             (_, step) if step.contains([':', ';']) => {
                 format!("there is a new step at {time}: \"{step}\"")
             }
@@ -47,12 +56,23 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
             |it| format!("{it} at {time}"),
         ),
         Kind::Impossible => {
-            let step = without_outcome(&original.steps[at].event, &before);
-            let lease = expected.iter().filter(|it| it.topic == Topic::LeaseEnd);
-            let lease = lease.filter(|_| original.steps[at].client(original.program()).is_none());
-            let why = lease.filter_map(|it| lasting(replay, length, it)).next();
-            let why = why.unwrap_or_else(|| obstacle(original, at, replay));
-            format!("\"{step}\" cannot happen at {time}: {why}")
+            let step = &original.steps[at];
+            let name = without_outcome(&step.event, &before);
+            // A client's step that would end a lease has an obstacle of its own.
+            let is_clients = step.client(original.program()).is_some();
+            match expected
+                .iter()
+                .find_map(|it| lasting(replay, length, it).filter(|_| !is_clients))
+            {
+                Some(lasting) if step.event.as_time().is_some() => {
+                    format!("{lasting} at {time}, where the schedule stops")
+                }
+                Some(lasting) => format!("\"{name}\" cannot happen at {time}: {lasting}"),
+                None => format!(
+                    "\"{name}\" cannot happen at {time}: {}",
+                    obstacle(original, at, replay)
+                ),
+            }
         }
         Kind::Exhausted => {
             format!("no outcome differs up to {time}, where the replay reaches its limit")
@@ -110,21 +130,25 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
         .next()
         .is_some_and(|it| it.parse::<u16>().is_ok());
     let server = (same.len() == 1 && is_numbered).then(|| format!(" by {}", first.server));
-    let name = |client: u8| &program.clients[usize::from(client)].name;
-    let holder = || {
-        let holds = |it: &u8| facts::has_quorum(program, trace.before(position), 0, *it);
-        let mut clients = (0..).take(program.clients.len());
-        let holder =
-            clients.find(|it| program.locks.len() == 1 && *it != first.client && holds(it))?;
-        Some(format!(" while {} holds the lock", name(holder)))
-    };
     let reason = first.reason.as_ref().map(|it| format!(" ({it})"));
     Some(format!(
         "{}'s {what} at {time} is refused{}{}",
-        name(first.client),
+        program.clients[usize::from(first.client)].name,
         server.unwrap_or_default(),
-        reason.or_else(holder).unwrap_or_default()
+        reason.unwrap_or_else(|| other_holder(trace, position, first.client))
     ))
+}
+
+/// " while B holds the lock", or nothing.
+fn other_holder(trace: &Trace, position: usize, client: u8) -> String {
+    let program = trace.program();
+    let holds =
+        |it| program.locks.len() == 1 && facts::has_quorum(program, trace.before(position), 0, it);
+    let mut clients = (0..).zip(&program.clients);
+    let holder = clients.find(|it| it.0 != client && holds(it.0));
+    holder.map_or_else(String::new, |it| {
+        format!(" while {} holds the lock", it.1.name)
+    })
 }
 
 /// "A's lease has not ended", if that holds before this position although the schedule has this `ending`.
@@ -160,10 +184,20 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
     {
         return format!("there is no client {client}");
     }
-    let of_thread = |thread| {
+    let of_thread = |thread, is_call: bool| {
         let name = thread_name(original.program(), thread);
         let mut threads = (0..).take(program.threads.len());
         match threads.find(|it| thread_name(program, *it) == name) {
+            Some(thread)
+                if is_call
+                    && replay.before(end).node.state.threads[usize::from(thread)]
+                        .call
+                        .is_some() =>
+            {
+                let holder = other_holder(replay, end, program.client_of(thread));
+                Some(format!("the call is still blocked{holder}"))
+            }
+            Some(_) if is_call => Some("there is no such call".to_owned()),
             Some(thread) => hindrance(replay, end, thread),
             None => Some("there is no such thread".to_owned()),
         }
@@ -175,7 +209,9 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
         },
         _ if step.event.duration() > 0 => "the model lets no time pass",
         (Event::Act { thread, .. } | Event::Proceed { thread, .. }, _) => {
-            return of_thread(*thread).unwrap_or("another step must come first".to_owned());
+            let is_call = matches!(step.event, Event::Proceed { .. });
+            return of_thread(*thread, is_call)
+                .unwrap_or("the thread cannot take a step then".to_owned());
         }
         (Event::Deliver { .. } | Event::Arrive { .. } | Event::Handle { .. }, _) => {
             "no such message can arrive then"

@@ -43,9 +43,12 @@ pub(super) fn of_configuration(
     block.scope.push(assumed.join("; ") + hint);
     fix::add_to(&mut block, check, None, invocation);
     let shown = finding::first_drawn(check);
+    match shown {
+        Some(row) => block.replay.extend(replay(check, row)),
+        None => block.replay.extend(nothing_to_compare(check)),
+    }
     if let Some(row) = shown {
         block.cause.extend(explanation::cause(row));
-        block.replay.extend(replay(check, row));
         block.next.extend(
             row.id
                 .built_in()
@@ -116,6 +119,21 @@ fn replay(check: &CheckResult, row: &PropertyResult) -> Option<String> {
         true => comparison.sentence,
         false => format!("{} {}", comparison.sentence, comparison.verdict),
     })
+}
+
+/// For a check with `--compare` that draws no counterexample.
+fn nothing_to_compare(check: &CheckResult) -> Option<String> {
+    let variant = check.plan.compare.as_ref()?;
+    let mut rows = check.rows_by_weight();
+    Some(
+        match rows.find(|it| it.verdict.counterexample().is_some()) {
+            Some(row) => format!(
+                "Nothing is replayed in variant {variant}; --property {} replays the schedule of that property.",
+                row.id
+            ),
+            None => format!("There is no counterexample to replay in variant {variant}."),
+        },
+    )
 }
 
 fn result(check: &CheckResult) -> String {

@@ -83,7 +83,12 @@ impl Invocation {
             .iter()
             .map(|id| format!("--property {id} "))
             .collect();
-        let command = format!("{} {subcommand} {model}{properties}", self.program);
+        let compare = plan
+            .compare
+            .iter()
+            .map(|it| format!("--compare {} ", for_a_shell(it)));
+        let compare: String = compare.collect();
+        let command = format!("{} {subcommand} {model}{compare}{properties}", self.program);
         command.trim_end().to_string()
     }
 }

@@ -13,6 +13,7 @@ mod causes;
 mod check;
 mod ci_output;
 mod closing_block;
+mod compare;
 mod compatibility;
 mod counterexamples;
 mod coverage;

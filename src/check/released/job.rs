@@ -131,6 +131,7 @@ impl Job {
         CheckPlan {
             any_clients: None,
             file: None,
+            compare: None,
             method: Method::Ordinary,
             name: self.name.clone(),
             summary: self.summary.clone(),
