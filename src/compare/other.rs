@@ -12,7 +12,7 @@ use fencepost_semantics::property::{CheckSet, PropertyId};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Query};
 
 pub(super) struct Other<'a> {
-    pub plan: &'a CheckPlan,
+    plan: &'a CheckPlan,
     pub options: String,
     pub is_fix: bool,
     pub verdict: String,

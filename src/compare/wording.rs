@@ -8,7 +8,7 @@ use fencepost_trace::time::instant;
 
 use super::actor::{Actor, thread_name};
 use super::difference::{Difference, Kind};
-use super::facts::{self, Fact, Topic};
+use super::facts::{self, Fact, Outcome, Topic};
 use super::narration::narration;
 use crate::schedule::without_outcome;
 
@@ -58,11 +58,12 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
         Kind::Impossible => {
             let step = &original.steps[at];
             let name = without_outcome(&step.event, &before);
-            // A client's step that would end a lease has an obstacle of its own.
-            let is_clients = step.client(original.program()).is_some();
+            // A fault or a client's step that would end a lease has an obstacle of its own.
+            let is_expiry =
+                matches!(step.event, Event::Serve { .. }) || step.event.as_time().is_some();
             match expected
                 .iter()
-                .find_map(|it| lasting(replay, length, it).filter(|_| !is_clients))
+                .find_map(|it| lasting(replay, length, it).filter(|_| is_expiry))
             {
                 Some(lasting) if step.event.as_time().is_some() => {
                     format!("{lasting} at {time}, where the schedule stops")
@@ -89,6 +90,14 @@ fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String
         .into_iter()
         .map(|it| (it, false));
     let change = new.chain(lacking).find_map(|(fact, happens)| {
+        if fact.outcome == Outcome::Blocked {
+            let verb = if happens {
+                "blocks"
+            } else {
+                "no longer blocks"
+            };
+            return Some(format!("a call {verb}"));
+        }
         let verb = match (fact.topic, happens) {
             (Topic::Hold, true) => "also begins to act",
             (Topic::Hold, false) => "does not begin to act",

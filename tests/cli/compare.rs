@@ -135,7 +135,7 @@ fn the_sentence_names_the_outcome_that_a_fix_changes() {
 fn a_further_step_is_no_difference() {
     let step = "if changed\n             look: store.read(token)\n  save:    store.write(token)";
     let model = changed("save:    store.write(token)", step, "fenced = false");
-    let model = model.replacen("  if changed", "           if changed", 1);
+    let model = model.replacen("\n  if changed", "\n           if changed", 1);
     let same = replay(&model, "--variant unfenced --compare other");
     assert!(
         same.contains("to its end with the same outcomes, and stale-overwrite is still violated."),
@@ -189,6 +189,16 @@ fn a_timed_schedule_keeps_its_times() {
     );
     let same = replay(TIMED, &format!("{options} patient"));
     assert!(same.contains("belief-overlap is still violated"), "{same}");
+}
+
+#[test]
+fn a_fault_that_the_variant_lacks_is_the_obstacle() {
+    let sentence =
+        replay_of("check majority-of-lost-keys --variant as-reported --compare nothing-lost");
+    assert!(
+        sentence.contains("cannot happen at tick 0: the configuration allows no such fault then."),
+        "{sentence}"
+    );
 }
 
 #[test]
