@@ -46,7 +46,7 @@ use crate::resolve::{self, Input, Skipped};
   fencepost check models/ --save-expect   record the verdicts in the files
   fencepost check my-lock.toml --watch   again after each save
   fencepost check no-expiry --variant unfenced
-  fencepost check redlock --variant forgetful-restart --compare delayed-restart
+  fencepost check --variant unfenced --compare fenced-reads
   fencepost check --set lock.servers=51 --property stale-overwrite
   fencepost check models/ --format human --format junit --out junit.xml
   fencepost check models/ --format human --format github   in GitHub Actions

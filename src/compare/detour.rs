@@ -4,7 +4,7 @@ use fencepost_semantics::interpreter::Event;
 
 use super::actor::Actor;
 use super::facts::{self, Fact, Topic};
-use super::run::{Move, Run};
+use super::rerun::{Move, Rerun};
 use super::schedule::Schedule;
 use super::surplus::Surplus;
 
@@ -21,7 +21,7 @@ pub(super) enum Detour {
 }
 
 /// Leaves the run as it was.
-pub(super) fn search(run: &mut Run, schedule: &Schedule, at: usize, surplus: &Surplus) -> Detour {
+pub(super) fn search(run: &mut Rerun, schedule: &Schedule, at: usize, surplus: &Surplus) -> Detour {
     let (start, wanted) = (run.len(), schedule.at(at));
     let mut needed = facts::needed(&wanted.facts);
     let (mut moves, mut refusal) = (Vec::<Move>::new(), None);
@@ -82,7 +82,7 @@ fn is_on_the_way(step: &Move, wanted: &Move) -> bool {
     step.actor == wanted.actor || !(step.actor.is_thread && wanted.actor.is_thread)
 }
 
-fn next_step(run: &Run, schedule: &Schedule, at: usize, taken: &[Move]) -> Option<Move> {
+fn next_step(run: &Rerun, schedule: &Schedule, at: usize, taken: &[Move]) -> Option<Move> {
     let wanted = schedule.at(at);
     if wanted.actor.client.is_none() && taken.iter().any(|it| it.actor == wanted.actor) {
         return None;

@@ -11,7 +11,7 @@ use fencepost_trace::{Frame, Trace};
 pub(super) struct Fact {
     pub client: Option<String>,
     pub topic: Topic,
-    pub outcome: Outcome,
+    pub outcome: FactOutcome,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub(super) enum Topic {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum FactOutcome {
     Done,
     /// Also a timer that has expired.
     Refused,
@@ -49,7 +49,7 @@ pub(super) enum Outcome {
 impl Fact {
     /// Whether a replay without it has left the schedule.
     pub(super) fn is_essential(&self) -> bool {
-        self.outcome != Outcome::Refused
+        self.outcome != FactOutcome::Refused
             && !matches!(
                 self.topic,
                 Topic::Quorum | Topic::TimerTest | Topic::Call(..) | Topic::Detail(_)
@@ -57,7 +57,7 @@ impl Fact {
     }
 
     pub(super) fn is_refusal(&self) -> bool {
-        matches!(self.outcome, Outcome::Refused | Outcome::Unanswered)
+        matches!(self.outcome, FactOutcome::Refused | FactOutcome::Unanswered)
     }
 
     pub(super) fn is_ending(&self) -> bool {
@@ -135,11 +135,11 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
             if has_quorum(program, after, lock, client)
                 && !has_quorum(program, before, lock, client)
             {
-                add((Some(client), Topic::Quorum, Outcome::Done));
+                add((Some(client), Topic::Quorum, FactOutcome::Done));
             }
             match [before, after].map(|it| it.believes[usize::from(client)][lock]) {
-                [false, true] => add((Some(client), Topic::Hold, Outcome::Done)),
-                [true, false] => add((Some(client), Topic::HoldEnd, Outcome::Done)),
+                [false, true] => add((Some(client), Topic::Hold, FactOutcome::Done)),
+                [true, false] => add((Some(client), Topic::HoldEnd, FactOutcome::Done)),
                 _ => {}
             }
         }
@@ -147,9 +147,9 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
     facts
 }
 
-type Parts = (Option<ClientId>, Topic, Outcome);
+type Parts = (Option<ClientId>, Topic, FactOutcome);
 
-fn of_request(request: &requests::Request) -> (Topic, Outcome) {
+fn of_request(request: &requests::Request) -> (Topic, FactOutcome) {
     let (operation, server) = (&request.operation, &request.server);
     let call = |outcome| (Topic::Call(operation.clone(), server.clone()), outcome);
     let detail = |stage, outcome| {
@@ -159,14 +159,14 @@ fn of_request(request: &requests::Request) -> (Topic, Outcome) {
         )
     };
     match request.progress {
-        Progress::Sent => detail("send", Outcome::Done),
-        Progress::ReplyDelivered => detail("reply", Outcome::Done),
-        Progress::ReplyLost => detail("reply", Outcome::Lost),
-        Progress::Lost => call(Outcome::Lost),
-        Progress::Executed(Response::Yes) => call(Outcome::Done),
-        Progress::Executed(Response::No) => call(Outcome::Refused),
-        Progress::Executed(Response::Silence) => call(Outcome::Unanswered),
-        Progress::Executed(Response::Later) => call(Outcome::Blocked),
+        Progress::Sent => detail("send", FactOutcome::Done),
+        Progress::ReplyDelivered => detail("reply", FactOutcome::Done),
+        Progress::ReplyLost => detail("reply", FactOutcome::Lost),
+        Progress::Lost => call(FactOutcome::Lost),
+        Progress::Executed(Response::Yes) => call(FactOutcome::Done),
+        Progress::Executed(Response::No) => call(FactOutcome::Refused),
+        Progress::Executed(Response::Silence) => call(FactOutcome::Unanswered),
+        Progress::Executed(Response::Later) => call(FactOutcome::Blocked),
     }
 }
 
@@ -181,17 +181,21 @@ fn of_observation(
     let program = trace.program();
     let by = |thread, topic, outcome| (Some(program.client_of(thread)), topic, outcome);
     let effect = |verb: &str, name: &str| Topic::Effect(format!("{verb} {name}"));
-    let fault = |verb, name: &str| (None, effect(verb, name), Outcome::Done);
+    let fault = |verb, name: &str| (None, effect(verb, name), FactOutcome::Done);
     let clock = |id: u8, setting: String| {
         let (before, after) = (trace.before(position), trace.before(position + 1));
         let id = usize::from(id);
         let moved = after.clocks[id].saturating_sub(before.clocks[id]);
         let topic = effect("clock", &program.adversary.clocks.all[id].name);
-        (None, topic, Outcome::Value(format!("{moved} {setting}")))
+        (
+            None,
+            topic,
+            FactOutcome::Value(format!("{moved} {setting}")),
+        )
     };
     Some(match *seen {
         Seen::Granted { client, .. } | Seen::Joined { client, .. } => {
-            (Some(client), Topic::Lease, Outcome::Done)
+            (Some(client), Topic::Lease, FactOutcome::Done)
         }
         Seen::Cleared {
             client,
@@ -199,30 +203,34 @@ fn of_observation(
             ..
         } => {
             let by = program.clients[usize::from(by)].name.clone();
-            (Some(client), Topic::LeaseEnd, Outcome::Value(by))
+            (Some(client), Topic::LeaseEnd, FactOutcome::Value(by))
         }
         Seen::Cleared { client, .. } | Seen::Expired { client, .. } => {
-            (Some(client), Topic::LeaseEnd, Outcome::Done)
+            (Some(client), Topic::LeaseEnd, FactOutcome::Done)
         }
         Seen::Read(thread, data) => {
             let value = trace.show(trace.value_before(position, data));
-            by(thread, Topic::Read, Outcome::Value(value))
+            by(thread, Topic::Read, FactOutcome::Value(value))
         }
-        Seen::Wrote { thread, .. } => by(thread, Topic::Write, Outcome::Done),
-        Seen::ReadRefused(thread, _) if has_refusal => by(thread, Topic::Read, Outcome::Refused),
-        Seen::WriteRefused(thread, _) if has_refusal => by(thread, Topic::Write, Outcome::Refused),
-        Seen::Served(thread, ..) => by(thread, effect("serve", ""), Outcome::Done),
+        Seen::Wrote { thread, .. } => by(thread, Topic::Write, FactOutcome::Done),
+        Seen::ReadRefused(thread, _) if has_refusal => {
+            by(thread, Topic::Read, FactOutcome::Refused)
+        }
+        Seen::WriteRefused(thread, _) if has_refusal => {
+            by(thread, Topic::Write, FactOutcome::Refused)
+        }
+        Seen::Served(thread, ..) => by(thread, effect("serve", ""), FactOutcome::Done),
         Seen::Effect {
             thread, effect: id, ..
         } => {
             let name = &program.effects[usize::from(id)];
-            by(thread, effect("perform", name), Outcome::Done)
+            by(thread, effect("perform", name), FactOutcome::Done)
         }
-        Seen::LookedAtTimer(thread, true) => by(thread, Topic::TimerTest, Outcome::Done),
-        Seen::LookedAtTimer(thread, false) => by(thread, Topic::TimerTest, Outcome::Refused),
+        Seen::LookedAtTimer(thread, true) => by(thread, Topic::TimerTest, FactOutcome::Done),
+        Seen::LookedAtTimer(thread, false) => by(thread, Topic::TimerTest, FactOutcome::Refused),
         Seen::Notified(client, notice) => {
             let name = &program.notices[usize::from(notice)].name;
-            (Some(client), Topic::Detail(name.clone()), Outcome::Done)
+            (Some(client), Topic::Detail(name.clone()), FactOutcome::Done)
         }
         Seen::Paused(it) => fault("pause", &program.pause_name(it)),
         Seen::Resumed(it) => fault("resume", &program.pause_name(it)),

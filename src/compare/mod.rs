@@ -1,7 +1,7 @@
 //! Replays a counterexample's schedule with the checked fix, or in the variant of `--compare`, and says where its
 //! outcome first differs. A replay is one execution: only a search proves anything.
 //!
-//! `actor` and `facts` describe a step in terms that both configurations share, and `run` executes the other one.
+//! `actor` and `facts` describe a step in terms that both configurations share, and `rerun` executes the other one.
 //! `replay` follows the `schedule` there, with a `detour` for further steps and a `surplus` of further facts.
 //! `wording` states the `difference`.
 
@@ -12,7 +12,7 @@ mod facts;
 mod narration;
 mod other;
 mod replay;
-mod run;
+mod rerun;
 mod schedule;
 mod surplus;
 mod wording;

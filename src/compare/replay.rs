@@ -10,7 +10,7 @@ use fencepost_trace::Trace;
 use super::detour::{self, Detour};
 use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, Topic};
-use super::run::{Move, Run};
+use super::rerun::{Move, Rerun};
 use super::schedule::Schedule;
 use super::surplus::Surplus;
 
@@ -32,7 +32,7 @@ pub(super) struct Replayed {
 
 struct Replay<'a> {
     schedule: &'a Schedule,
-    run: Run,
+    run: Rerun,
     surplus: Surplus,
     /// The steps that were due before the schedule asked for them, with their positions in the replay.
     early: Vec<(usize, Move)>,
@@ -45,7 +45,7 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
     let schedule = Schedule::of(original);
     let mut replay = Replay {
         schedule: &schedule,
-        run: Run::new(product),
+        run: Rerun::new(product),
         surplus: Surplus::default(),
         early: Vec::new(),
         difference: None,

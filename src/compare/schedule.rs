@@ -4,7 +4,7 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
 use super::facts::{self, Fact};
-use super::run::{Move, Run};
+use super::rerun::{Move, Rerun};
 
 /// How many steps ahead and back a similar one is looked for.
 const HORIZON: usize = 200;
@@ -55,7 +55,7 @@ impl Schedule {
 
     /// A step that keeps time from passing, with the choices that its actor makes next in the schedule, or made last.
     /// If the next thing that happens to its client is a pause, that begins instead.
-    pub(super) fn due_step(&self, at: usize, run: &Run) -> Option<Move> {
+    pub(super) fn due_step(&self, at: usize, run: &Rerun) -> Option<Move> {
         let actor = run.due()?;
         let mut concerned = self.ahead(at).zip(&self.clients[at..]);
         if let Some((next, _)) = concerned.find(|it| it.1.is_some() && *it.1 == actor.client)

@@ -4,7 +4,7 @@
 
 use super::difference::Difference;
 use super::facts::{self, Fact, Topic};
-use super::run::Move;
+use super::rerun::Move;
 
 struct Entry {
     fact: Fact,

@@ -8,7 +8,7 @@ use fencepost_trace::time::instant;
 
 use super::actor::{Actor, thread_name};
 use super::difference::{Difference, Kind};
-use super::facts::{self, Fact, Outcome, Topic};
+use super::facts::{self, Fact, FactOutcome, Topic};
 use super::narration::narration;
 use crate::schedule::without_outcome;
 
@@ -90,7 +90,7 @@ fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String
         .into_iter()
         .map(|it| (it, false));
     let change = new.chain(lacking).find_map(|(fact, happens)| {
-        if fact.outcome == Outcome::Blocked {
+        if fact.outcome == FactOutcome::Blocked {
             let verb = if happens {
                 "blocks"
             } else {

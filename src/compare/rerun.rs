@@ -1,4 +1,4 @@
-//! [`Run`]: an execution of the other configuration under construction, with a limit on its work.
+//! [`Rerun`]: an execution of the other configuration under construction, with a limit on its work.
 
 use std::cell::Cell;
 
@@ -59,15 +59,15 @@ impl Move {
     }
 }
 
-pub(super) struct Run {
+pub(super) struct Rerun {
     /// Without its times and leases.
     pub trace: Trace,
     tries_left: Cell<usize>,
 }
 
-impl Run {
-    pub(super) fn new(product: &Product) -> Run {
-        Run {
+impl Rerun {
+    pub(super) fn new(product: &Product) -> Rerun {
+        Rerun {
             trace: Trace::beginning(product),
             tries_left: Cell::new(MAX_TRIES),
         }
