@@ -18,7 +18,8 @@ mod surplus;
 mod wording;
 
 use fencepost_loader::Model;
-use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 
 use crate::check::{CheckResult, PropertyResult};
@@ -32,9 +33,7 @@ pub(crate) struct Comparison {
     pub options: String,
     /// Whether it is the checked fix, and not the variant of `--compare`.
     pub is_fix: bool,
-    /// The other configuration.
-    pub model: Model,
-    /// The schedule in it, as far as it can happen.
+    /// The schedule in the other configuration, as far as it can happen.
     pub trace: Trace,
     /// The position of the first differing or impossible step in the original trace.
     pub original_step: Option<usize>,
@@ -97,16 +96,29 @@ impl Comparison {
             None => format!(", but {name} is no longer {violated}"),
         };
         Comparison {
-            sentence: format!("Replayed with `{}`, {clause}{ending}.", other.options),
+            sentence: format!("With `{}`, {clause}{ending}.", other.options),
             original_step: difference.as_ref().map(|it| it.original),
             step: difference.and_then(|it| it.kind.position()),
             options: other.options,
             is_fix: other.is_fix,
             verdict: other.verdict,
-            trace: replayed.trace,
-            model,
+            trace: with_monitors_of(trace, replayed.trace, &model),
         }
     }
+}
+
+/// Monitors the replay for the original's other safety properties too, or its drawing would suggest that they hold.
+fn with_monitors_of(original: &Trace, replay: Trace, model: &Model) -> Trace {
+    let asked = original.model.asked.checks();
+    let others = asked.iter().filter(|it| !it.is_liveness());
+    let others = others
+        .map(|it| PropertyInfo::of(original.program(), it).id)
+        .filter(|id| id.built_in().is_some() && model.why_inapplicable(*id).is_none())
+        .map(|id| CheckId::of(&model.program, id));
+    let checks = CheckSet::from_iter(others.chain(replay.model.asked.checks().iter()));
+    let product = Product::new(&model.program, checks.into());
+    let events = Vec::from_iter(replay.steps.iter().map(|it| it.event.clone()));
+    Trace::replay(&product, &events, replay.loop_from).unwrap_or(replay)
 }
 
 fn violates(trace: &Trace, check: CheckId) -> bool {

@@ -79,7 +79,8 @@ impl Navigator {
             moves: moves.collect(),
             figure: panels.figure().html(),
             code: panels.code(),
-            difference: (explained.comparison).map(|it| format!("{} {}", it.sentence, it.verdict)),
+            difference: (explained.comparison)
+                .map(|it| format!("Replay: {} {}", it.sentence, it.verdict)),
             violations: explained.violations,
             drawing: explained.diagram.svg,
             lanes: explained.diagram.header,

@@ -19,6 +19,7 @@ pub(super) fn html(block: &Block) -> String {
         (block.label, std::slice::from_ref(&block.result)),
         ("Cause", &block.cause),
         ("Fix", &block.fix),
+        ("Replay", &block.replay),
         ("Warning", &block.warnings),
         ("Scope", &block.scope),
     ] {

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use fencepost_loader::Source;
-use fencepost_semantics::property::CheckId;
+use fencepost_semantics::property::{CheckId, PropertyInfo};
 use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 use fencepost_trace::escape::markup;
@@ -66,6 +66,7 @@ impl Panels<'_> {
             );
         }
         let title = match self.violated {
+            Some(it) if PropertyInfo::of(self.trace.program(), it).has_examples() => "The example",
             Some(_) => "The counterexample",
             None => "The path so far",
         };
@@ -105,7 +106,7 @@ impl Panels<'_> {
             name: "compared",
             title: format!("With {kind}<code>{}</code>", markup(&comparison.options)),
             html: format!(
-                "{}<p class=\"difference\">{} <small>{}</small></p>",
+                "{}<p class=\"difference\"><b>Replay:</b> {} <small>{}</small></p>",
                 figure.html(),
                 prose(&comparison.sentence),
                 prose(&comparison.verdict)

@@ -62,8 +62,11 @@ fn difference(chrome: &Chrome, name: &str) -> String {
 fn the_default_model_shows_the_refused_write() {
     let arguments = ["study-guide", "--fencing", "off"];
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
-    chrome.wait_for("document.body.innerText.includes('Counterexample found: Always lost-update')");
+    chrome.wait_for("document.body.innerText.includes('Safety holds: Always grant-overlap')");
     assert!(chrome.is_on_screen(&select(".compared .pointer")));
+    // Fencing leaves two holders, and the second drawing must not hide that.
+    let fixed = chrome.text(&format!("{}.textContent", select(".compared svg")));
+    assert!(fixed.contains("violates belief-overlap") && !fixed.contains("violates stale"));
     let difference = difference(&chrome, "default");
     assert!(
         difference.contains("token 1") && difference.contains("refused"),
