@@ -57,7 +57,7 @@ impl Comparison {
 
     fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {
         let (model, product) = other.prepared(id, trace.program());
-        let replayed = replay::replay(trace, &product);
+        let mut replayed = replay::replay(trace, &product);
         let key = product.asked.checks().iter().next();
         let was_violated = violates(trace, CheckId::of(trace.program(), id));
         let is_violated = key.is_some_and(|it| violates(&replayed.trace, it));
@@ -95,6 +95,8 @@ impl Comparison {
             }
             None => format!(", but {name} is no longer {violated}"),
         };
+        // A drawing shows any loop as a violation.
+        replayed.trace.loop_from.take_if(|_| !is_violated);
         Comparison {
             sentence: format!("With `{}`, {clause}{ending}.", other.options),
             original_step: difference.as_ref().map(|it| it.original),

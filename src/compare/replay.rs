@@ -117,6 +117,10 @@ impl Replay<'_> {
 
     fn act(&mut self, at: usize) -> bool {
         let wanted = self.schedule.at(at);
+        let mut clients = self.run.program().clients.iter();
+        if (self.schedule.client(at)).is_some_and(|name| !clients.any(|it| it.name == name)) {
+            return false;
+        }
         if !matches!(wanted.step.event, Event::Begin { .. })
             && !self.run.state().has_begun
             && let Some(begin) = self.schedule.due_step(at, &self.run)

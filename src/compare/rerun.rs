@@ -25,6 +25,8 @@ pub(super) struct Move {
     pub actor: Actor,
     pub facts: Vec<Fact>,
     pub summary: String,
+    /// How many clocks it sets to another rate than true time.
+    drifting: usize,
 }
 
 impl Move {
@@ -38,7 +40,12 @@ impl Move {
             leases: Vec::new(),
         };
         let mut trace = start.branch(0, std::slice::from_ref(event)).ok()?;
+        let clocks = trace.program().adversary.clocks.all.iter();
+        let rates = clocks.zip(&trace.steps[0].after.node.state.clocks.all);
+        let rates = rates.map(|(clock, state)| exact_rates::rate(clock, state.beat));
+        let is_first = matches!(event, Event::Begin { .. });
         Some(Move {
+            drifting: rates.filter(|it| is_first && it.own != it.of).count(),
             actor: Actor::of(trace.program(), &before.node.state, event),
             facts: facts::of_step(&trace, 0),
             summary: narration(&trace, 0),
@@ -53,6 +60,7 @@ impl Move {
             missing.iter().filter(|it| it.is_essential()).count(),
             missing.len(),
             self.step.faults.abs_diff(model.step.faults),
+            self.drifting.abs_diff(model.drifting),
             self.summary != model.summary,
             facts::missing(&self.facts, &model.facts).len(),
         )
@@ -111,7 +119,8 @@ impl Rerun {
         Move::new(&self.trace.model, self.trace.before(self.len()), event)
     }
 
-    /// The step of this actor that is most like `model`. Without a model, one with the fewest faults.
+    /// The step of this actor that is most like `model`. Without a model, one with the fewest faults and drifting
+    /// clocks.
     pub(super) fn best(&self, actor: &Actor, model: Option<&Move>) -> Option<Move> {
         let listed = self.enabled();
         let unlisted = exact_rates::unlisted(self.program(), listed.clone());
@@ -123,7 +132,7 @@ impl Rerun {
         let tried = events.iter().take(MAX_CHOICES);
         let mut moves = Vec::new();
         for it in tried.filter_map(|it| self.try_event(it)) {
-            let is_best = model.map_or(it.step.faults == 0, |model| {
+            let is_best = model.map_or(it.step.faults == 0 && it.drifting == 0, |model| {
                 it.distance(model) == model.distance(model)
             });
             if is_best {
@@ -131,7 +140,13 @@ impl Rerun {
             }
             moves.push(it);
         }
-        let key = |it: &Move| (model.map(|model| it.distance(model)), it.step.faults);
+        let key = |it: &Move| {
+            (
+                model.map(|model| it.distance(model)),
+                it.step.faults,
+                it.drifting,
+            )
+        };
         moves.into_iter().min_by_key(key)
     }
 

@@ -37,6 +37,11 @@ impl Schedule {
         &self.moves[position]
     }
 
+    /// The client that a step concerns.
+    pub(super) fn client(&self, position: usize) -> Option<&str> {
+        self.clients[position].as_deref()
+    }
+
     fn ahead(&self, from: usize) -> impl Iterator<Item = &Move> {
         self.moves[from..].iter().take(HORIZON)
     }

@@ -301,3 +301,22 @@ fn an_html_report_changes_no_other_report() {
     let json = std::fs::read_to_string(directory.path().join("r.json")).unwrap();
     assert!(!json.contains("\"fix\"") && !json.contains("\"comparison\""));
 }
+
+#[test]
+fn a_replay_stops_at_a_step_of_a_client_that_the_variant_lacks() {
+    let model = "format = 6\nname = 'stuck'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
+                 operation acquire\n  refuse unless owner is nobody\n  owner = caller\n'''\n\
+                 [client.worker]\ncopies = 2\ncode = '''\nwait any\ntake: want\n      retry lock.acquire\n      hold\n\
+                 free: drop\n'''\n[[variant]]\nname = 'two'\n\
+                 [[variant]]\nname = 'one'\nset = { 'client.worker.copies' = 1 }\n";
+    let sentence = replay(model, "--variant two --compare one --property stuck-lock");
+    assert!(sentence.contains("there is no client B"), "{sentence}");
+}
+
+#[test]
+fn clocks_that_may_drift_show_true_time_in_a_replay() {
+    let model = format!("{TIMED}[[variant]]\nname = 'drift'\nset = {{ 'clock.drift' = '1%' }}\n");
+    let options = "--variant short --compare drift --property belief-overlap";
+    let sentence = replay(&model, options);
+    assert!(sentence.contains("with the same outcomes"), "{sentence}");
+}
