@@ -1,9 +1,11 @@
 //! Reads and formats the variables and thread status of a [`Frame`], using the model's names.
 
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
     ServiceId, ThreadId, Type, Variable, YieldPoint,
 };
+use fencepost_semantics::interpreter::journal::{Location, Scope};
 use fencepost_semantics::interpreter::{
     ObservedValue, Value, describe_id, describe_instant, describe_stamp,
 };
@@ -11,7 +13,7 @@ use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::escape::printable;
 use super::phrase::{self, plain};
-use super::{Frame, Trace, time};
+use super::{Frame, Trace, changes, time};
 
 const NONE: &str = "none";
 
@@ -341,7 +343,7 @@ pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<Str
     let program = trace.program();
     let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
     let locals = &now.node.state.threads[usize::from(thread)].locals;
-    named(trace, now, &code.locals, locals)
+    named(trace, now, Scope::Thread(thread), &code.locals, locals)
 }
 
 /// A client's non-empty variables.
@@ -349,21 +351,42 @@ pub(super) fn of_client(trace: &Trace, now: &Frame, client: ClientId) -> Vec<Str
     let program = trace.program();
     let kind = program.clients[usize::from(client)].kind;
     let state = &now.node.state.clients[usize::from(client)].state;
-    named(trace, now, &program.kinds[usize::from(kind)].state, state)
+    let scope = Scope::State(VariableOwner::Client(client));
+    named(
+        trace,
+        now,
+        scope,
+        &program.kinds[usize::from(kind)].state,
+        state,
+    )
 }
 
-fn named(trace: &Trace, now: &Frame, variables: &[Variable], values: &[Value]) -> Vec<String> {
+/// Without those that nothing can read any more, because the state has reset them.
+fn named(
+    trace: &Trace,
+    now: &Frame,
+    scope: Scope,
+    variables: &[Variable],
+    values: &[Value],
+) -> Vec<String> {
     let holds = |value: &Value| {
         !matches!(
             value,
             Value::None | Value::Timer(0) | Value::Counter(0) | Value::YesNo(false)
         )
     };
-    variables
-        .iter()
-        .zip(values)
-        .filter(|(variable, value)| holds(value) && !variable.name.is_empty())
-        .map(|(variable, value)| {
+    let is_kept = |variable| {
+        let location = Location {
+            scope,
+            variable,
+            path: Vec::new(),
+        };
+        !changes::is_forgotten(trace.program(), now, &location)
+    };
+    (0..)
+        .zip(variables.iter().zip(values))
+        .filter(|(at, (variable, value))| holds(value) && !variable.name.is_empty() && is_kept(*at))
+        .map(|(_, (variable, value))| {
             let value = describe(trace, now, &variable.ty, value, 0);
             format!("{} {value}", plain(&variable.name))
         })

@@ -322,6 +322,14 @@ fn threads_have_named_lifelines() {
 }
 
 #[test]
+fn a_lease_on_a_drifting_clock_has_a_promise_and_no_due_time() {
+    let model = with_long_estimate("s", "[time]\nstep = \"1s\"\n[clock]\nrate = [0.5]");
+    let picture = svg::draw(&violation(&model, Property::BeliefOverlap));
+    let text = text_of(&picture).join(" ");
+    assert!(text.contains("6 s, promised until"), "{text}");
+}
+
+#[test]
 fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
     let property = Property::BeliefOverlap;
     for (unit, more, [lease, timer, rest]) in [

@@ -19,6 +19,7 @@ use fencepost_semantics::property::CheckId;
 use crate::narrate::grouped;
 use crate::rounding::Rounding;
 use crate::slice::Slice;
+use crate::svg::timers;
 use crate::{Trace, phrase};
 use execution::{Execution, LineId};
 
@@ -82,6 +83,7 @@ impl CodeListing {
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, sources: &[Source]) -> CodeListing {
         let slice = violated.and_then(|it| Slice::of(trace, it));
+        let slice = slice.map(|it| with_timers(trace, it));
         let positions = match &slice {
             Some(slice) => Vec::from_iter(slice.steps.iter().copied()),
             None => Vec::from_iter(trace.steps.len().checked_sub(1)),
@@ -123,6 +125,17 @@ impl CodeListing {
             blocks: blocks.into_iter().map(|it| it.1).collect(),
         }
     }
+}
+
+/// Adds the last start of each timer that has a bar in the drawing. No step reads the timer of a `hold while`, so
+/// the slice lacks its restarts.
+fn with_timers(trace: &Trace, mut slice: Slice) -> Slice {
+    for period in timers::deciding(trace, Some(&slice.steps)) {
+        if period.started < slice.length {
+            slice.add_store(period.started, period.timer);
+        }
+    }
+    slice
 }
 
 /// Of the steps in which someone takes the same way through the code, such as heartbeats, keeps the first, the last,

@@ -119,6 +119,13 @@ impl Slice {
             .any(|it| it.1.overlaps(location))
     }
 
+    /// Adds a step, and its write to a location.
+    pub(crate) fn add_store(&mut self, position: usize, location: Location) {
+        self.steps.insert(position);
+        let at = self.stores.partition_point(|it| it.0 < position);
+        self.stores.insert(at, (position, location));
+    }
+
     fn stores_of(&self, position: usize) -> &[(usize, Location)] {
         let from = &self.stores[self.stores.partition_point(|it| it.0 < position)..];
         &from[..from.partition_point(|it| it.0 == position)]

@@ -18,7 +18,7 @@ pub mod recorded;
 mod rows;
 mod scene;
 mod spans;
-mod timers;
+pub(crate) mod timers;
 mod tokens;
 
 use std::ops::Range;

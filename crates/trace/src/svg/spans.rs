@@ -180,7 +180,12 @@ impl Spans<'_> {
         let (client, lock) = (phrase::name(program, of.2), phrase::of_lock(program, of.0));
         let length = time::length(program, lease?);
         let due = trace.steps[position].seen_at() + length;
-        let text = self.length(length, "", Some(due));
+        let mut text = self.length(length, "", Some(due));
+        if !program.adversary.clocks.all.is_empty() {
+            // The server's clock can end it earlier or later.
+            let length = time::duration(program, length);
+            text = format!("{length}, promised until {}", self.rows.instant(due));
+        }
         Some((position, format!("{client}'s lease{lock}"), text))
     }
 

@@ -15,7 +15,7 @@ use crate::{Frame, Trace, changes, phrase, time, variables};
 const MAX_PERIODS: usize = 2;
 
 /// The time from the start of a timer to its end. To restart a running timer continues its period.
-pub(super) struct Period {
+pub(crate) struct Period {
     pub timer: Location,
     /// The steps after which it runs.
     pub steps: Range<usize>,
@@ -80,7 +80,7 @@ impl Period {
 
 /// The periods of the timers that decide: those that a step of the `slice` reads, and those that outlast their
 /// client's lock. Without a slice, the steps that count are those in which a client gains, loses or checks a lock.
-pub(super) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Period> {
+pub(crate) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Period> {
     let program = trace.program();
     let mut periods: Vec<Period> = Vec::new();
     let mut lines = program.codes.iter().flat_map(|it| &it.lines);

@@ -221,7 +221,9 @@ fn marks_are_numbered_in_order_and_lie_on_executed_lines_of_the_slice() {
                         "{}",
                         text(&listing)
                     );
-                    assert!(slice.steps.contains(&mark.position) && !mark.who.is_empty());
+                    let starts_timer = executed.iter().any(|it| it.text.contains("start "));
+                    assert!(slice.steps.contains(&mark.position) || starts_timer);
+                    assert!(!mark.who.is_empty());
                     steps.insert((mark.position, mark.order));
                 }
             }
@@ -234,4 +236,18 @@ fn marks_are_numbered_in_order_and_lie_on_executed_lines_of_the_slice() {
         }
     }
     assert!(checked >= 5, "{checked}");
+}
+
+/// No step reads the timer, but the hold depends on it.
+#[test]
+fn the_restart_that_prolongs_a_hold_is_marked() {
+    let listing = listing(
+        include_str!("models/timer-restarted-after-a-loss.toml"),
+        Property::BeliefOverlap,
+    );
+    let marks = marks(
+        &listing,
+        "start valid for 3   # although the renewal has failed",
+    );
+    assert!(marks[0].starts_with("A.renewer: valid: "), "{marks:?}");
 }
