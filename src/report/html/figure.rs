@@ -32,7 +32,7 @@ pub(crate) struct Figure<'a> {
     pub name: &'a str,
     /// `None` if the page cannot go to its steps.
     pub steps: Option<&'a Steps<'a>>,
-    /// The position of a step to point at, and a label.
+    /// The position of a step to frame, and what the frame means.
     pub pointer: Option<(usize, &'a str)>,
 }
 
@@ -40,14 +40,18 @@ impl Figure<'_> {
     pub(crate) fn html(&self) -> String {
         let diagram = self.diagram;
         let tall = if self.is_tall() { " tall" } else { "" };
+        let key = self
+            .pointer
+            .map(|it| format!("<span class=\"key\">{}</span>", it.1));
         format!(
             "<div class=\"drawing scrolls{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">\
              <div class=\"diagram\">{}<div class=\"overlay\">{}{}</div><div class=\"lanes\" aria-hidden=\"true\">{}</div></div>\
-             </div><p class=\"tools\"><a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
+             </div><p class=\"tools\">{}<a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
             diagram.svg,
             self.pointer().unwrap_or_default(),
             self.steps.map(|it| self.rows(it)).unwrap_or_default(),
             diagram.header,
+            key.unwrap_or_default(),
             markup(self.name),
         )
     }
@@ -75,11 +79,9 @@ impl Figure<'_> {
     }
 
     fn pointer(&self) -> Option<String> {
-        let (position, label) = self.pointer?;
+        let (position, _) = self.pointer?;
         let place = self.style(self.diagram.y_range(position..position + 1)?);
-        Some(format!(
-            "<div class=\"pointer\" {place}><span>{label}</span></div>"
-        ))
+        Some(format!("<div class=\"pointer\" {place}></div>"))
     }
 
     /// In percent, because a narrow page scales the drawing.
