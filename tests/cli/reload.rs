@@ -10,7 +10,12 @@ use crate::saves::{endless, project, save, unsafe_lock_code, with_code_file};
 use crate::server::{Server, command, request};
 
 fn explore(directory: &TempDir) -> Server {
+    explore_with(directory, &[])
+}
+
+fn explore_with(directory: &TempDir, options: &[&str]) -> Server {
     let mut command = command("model.toml", "127.0.0.1:0");
+    command.args(options);
     command.args(["--threads", "1"]).current_dir(directory);
     command.env("CLICOLOR_FORCE", "1").env_remove("NO_COLOR");
     Server::launch(command)
@@ -49,7 +54,7 @@ fn both_pages_serve_the_saved_model() {
     assert!(!get(&server, "/.states/0").contains("second"));
     reload(&server, &here, "model.toml", &with_code_file("second"));
     assert!(get(&server, "/.states/0").contains("second"));
-    assert!(get(&server, "/").contains("second: want"));
+    assert!(get(&server, "/way").contains("second: want"));
     let version = status(&server)["version"].as_str().unwrap().to_string();
     for page in ["/", "/stateright/"] {
         assert!(get(&server, page).contains(&format!("/reload.mjs?version={version}")));
@@ -87,9 +92,9 @@ fn the_previous_version_is_served_during_a_check_and_a_save_cancels_it() {
     let server = explore(&here);
     save(&here, "model.toml", &endless());
     wait_until(|| status(&server)["checking"] == true);
-    assert!(get(&server, "/").contains("first: want"));
+    assert!(get(&server, "/way").contains("first: want"));
     reload(&server, &here, "model.toml", &with_code_file("second"));
-    assert!(get(&server, "/").contains("second: want"));
+    assert!(get(&server, "/way").contains("second: want"));
 }
 
 #[cfg(target_os = "linux")]
@@ -97,7 +102,8 @@ fn the_previous_version_is_served_during_a_check_and_a_save_cancels_it() {
 #[ignore = "exhaustive"]
 fn a_reload_stops_the_previous_instance_of_stateright() {
     let here = project();
-    let mut server = explore(&here);
+    // After a check that was cut off, stateright's search waits to be started.
+    let mut server = explore_with(&here, &["--max-states", "1"]);
     let process = format!("/proc/{}", server.process.id());
     let count = |directory: &str, is_counted: &dyn Fn(std::path::PathBuf) -> bool| {
         let entries = std::fs::read_dir(format!("{process}/{directory}")).unwrap();
