@@ -329,6 +329,7 @@ fn the_help_examples_run() {
         [
             "check --fencing off",
             "check no-expiry --variant unfenced",
+            "check --variant unfenced --compare fenced-reads",
             "check --set lock.servers=51 --property stale-overwrite",
             "check --fencing on --property lost-update --trace-format mermaid"
         ]

@@ -3,6 +3,7 @@
 use super::chrome::Chrome;
 use crate::server::Server;
 
+/// The counterexample's own drawing comes first. The scripts below look only at that one, as `own`.
 const DIAGRAM: &str = "document.querySelector('.diagram > svg')";
 
 /// The elements that scroll sideways.
@@ -17,7 +18,7 @@ const BAD_LABELS: &str = "(() => {
         .map(it => [it, it.getBoundingClientRect()]);
     const touch = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
         && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
-    return boxes.filter(([it, box]) => it.localName === 'text' && (box.height < 11
+    return boxes.filter(([it, box]) => it.localName === 'text' && (box.height < smallest
         || box.left < all.left || box.right > all.right || box.bottom > all.bottom
         || boxes.some(([other, place]) => !other.contains(it) && touch(box, place))))
         .map(([it]) => it.textContent);
@@ -26,10 +27,10 @@ const BAD_LABELS: &str = "(() => {
 /// The lane names that are covered or outside the window while the middle of the drawing, or its
 /// last row, is scrolled into view.
 const HIDDEN_NAMES: &str = "(() => {
-    const rows = document.querySelectorAll('.diagram [data-row]');
+    const rows = own.querySelectorAll('[data-row]');
     return [rows[rows.length >> 1], rows[rows.length - 1]].flatMap(row => {
         row.scrollIntoView({ block: 'center' });
-        return [...document.querySelectorAll('.lanes text')].filter(name => {
+        return [...own.querySelectorAll('.lanes text')].filter(name => {
             const box = name.getBoundingClientRect();
             return !document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2)?.closest('.lanes');
         }).map(name => name.textContent);
@@ -38,12 +39,12 @@ const HIDDEN_NAMES: &str = "(() => {
 
 /// For each arrow that arrives: its kind, the lane at its tip, and the text of the row there.
 const ARRIVALS: &str =
-    "[...document.querySelectorAll('[data-arrow=request] line, [data-arrow=answer] line')]
+    "[...own.querySelectorAll('[data-arrow=request] line, [data-arrow=answer] line')]
     .map(line => {
         const [x, y] = [line.x2.baseVal.value, line.y2.baseVal.value];
-        const lane = [...document.querySelectorAll('[data-lane]')]
+        const lane = [...own.querySelectorAll('[data-lane]')]
             .find(it => Math.abs(it.firstChild?.x1?.baseVal.value - x) <= 10);
-        const row = [...document.querySelectorAll('[data-row]')]
+        const row = [...own.querySelectorAll('[data-row]')]
             .findLast(it => it.getBBox().y <= y);
         return [line.parentNode.dataset.arrow, lane?.dataset.lane ?? 'no lane',
             [...row.children].map(it => it.textContent).join(' ')].join('|');
@@ -75,14 +76,18 @@ fn in_each_page(model: &str, property: &str, more: impl Fn(&Chrome, &str)) {
         if page == "report" {
             chrome.press("End");
         }
+        // In stateright's page, two drawings share the room beside its lists.
+        let smallest = if page == "stateright" { 9 } else { 11 };
+        chrome.text(&format!("window.smallest = {smallest}"));
+        chrome.text(&format!("window.own = {DIAGRAM}.parentNode"));
         chrome.picture(&format!("{page}-{name}"));
         let last_row_is_visible = "(() => {
-            const box = [...document.querySelectorAll('[data-row]')].pop().firstChild.getBoundingClientRect();
-            return document.elementFromPoint(box.x + 3, box.y + 5)?.closest('.diagram > svg');
+            const box = [...own.querySelectorAll('[data-row]')].pop().firstChild.getBoundingClientRect();
+            return document.elementFromPoint(box.x + 3, box.y + 5)?.closest('.overlay');
         })()";
         assert!(chrome.holds(last_row_is_visible), "{page}");
         for defects in [SIDEWAYS, BAD_LABELS, HIDDEN_NAMES] {
-            assert_eq!(chrome.text(defects), "", "{page}: {defects}");
+            assert_eq!(chrome.text(defects), "", "{page}");
         }
         let arrivals = chrome.text(ARRIVALS);
         assert!(!arrivals.contains("|no lane|"), "{page}: {arrivals}");
@@ -108,14 +113,15 @@ fn the_study_guide_shows_its_pause_and_the_line_of_each_step() {
         assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=paused]')"));
         assert!(!chrome.holds("document.querySelector('[data-lane=B] [data-bar=paused]')"));
         if page == "timeline" {
-            assert_contains(&texts(chrome, "#code .executed"), "write value");
-            assert_contains(&texts(chrome, "#code .current"), ".write(token)");
+            let current = "#code .marked:has([data-current]) p";
+            assert_contains(&texts(chrome, current), "write value");
+            assert_contains(&texts(chrome, current), ".write(token)");
             assert_contains(&texts(chrome, "#state .changed"), "value 'A'");
             chrome.press("Home");
-            chrome.wait_for("!document.querySelector('#code .executed, #state .changed, .place')");
+            chrome.wait_for("!document.querySelector('[data-current], #state .changed')");
             chrome.press("j");
-            chrome.wait_for("document.querySelector('#code .executed')");
-            let lines = texts(chrome, "#code .executed");
+            chrome.wait_for("document.querySelector('#code [data-current]')");
+            let lines = texts(chrome, current);
             assert!(
                 lines.contains("acquire") && !lines.contains("write"),
                 "{lines}"
@@ -129,7 +135,7 @@ fn the_study_guide_shows_its_pause_and_the_line_of_each_step() {
 fn each_request_of_redlock_ends_on_the_server_that_receives_it() {
     let model = "redlock --variant forgetful-restart";
     in_each_page(model, "lost-update", |chrome, page| {
-        let lanes = "[...document.querySelectorAll('[data-lane]')].map(it => it.dataset.lane)";
+        let lanes = "[...own.querySelectorAll('[data-lane]')].map(it => it.dataset.lane)";
         assert_eq!(chrome.text(lanes), "A,B,redis 1,redis 2,redis 3,store");
         let arrivals = chrome.text(ARRIVALS);
         let requests = arrivals.lines();
@@ -170,7 +176,8 @@ fn a_timed_counterexample_has_one_number_of_steps() {
             _ => return,
         };
         let total = texts(chrome, total);
-        let total = total.rsplit(' ').nth(1).unwrap();
+        let total = total.split(" steps").next().unwrap();
+        let total = total.rsplit(' ').next().unwrap();
         assert_contains(&texts(chrome, step), &format!("Step {total} of {total}"));
     });
 }
