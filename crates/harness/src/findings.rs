@@ -157,6 +157,9 @@ pub(crate) struct Traits {
     pub(crate) ignores_work: bool,
     /// Whether every worker has a support file that reports errors, and so has agreed to the rules of a working lock.
     pub(crate) reports_errors: bool,
+    /// Whether the support file or the application file is new enough to have agreed to the rules of
+    /// [recovery](Property::is_about_recovery).
+    pub(crate) promises_recovery: bool,
     /// Whether A can run two threads that contend.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
@@ -202,6 +205,7 @@ impl Traits {
             | Property::UnfinishedWork
             | Property::SlowHandover
             | Property::WaitingCost
+            | Property::CopyRecovery
             | Property::Check(_) => None,
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),

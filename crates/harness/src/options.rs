@@ -179,6 +179,10 @@ pub struct Options {
     #[arg(long, value_enum, value_name = "NAME", value_delimiter = ',')]
     pub(crate) accept: Vec<Accepted>,
 
+    /// Fail if there is a warning
+    #[arg(long)]
+    pub(crate) deny_warnings: bool,
+
     /// What runs in place of workers. Like a server file, it is kept until the process exits.
     #[arg(skip)]
     pub(crate) application: Option<&'static Application>,
@@ -517,6 +521,7 @@ impl Options {
                     Vec::from_iter(self.accept.iter().map(name_of)).join(",")
                 )
             }),
+            self.deny_warnings.then(|| "--deny-warnings".to_owned()),
             (self.seed != 1).then(|| format!("--seed {}", self.seed)),
             self.fork.then(|| "--fork".to_owned()),
         ];

@@ -18,7 +18,7 @@ pub(crate) struct Policy {
 
 impl Policy {
     /// That of a test without an expectations file.
-    pub(crate) const CURRENT: Policy = Policy { format: 4 };
+    pub(crate) const CURRENT: Policy = Policy { format: 5 };
     /// That of a file without a `format`.
     pub(crate) const OLDEST: Policy = Policy { format: 1 };
 
@@ -79,6 +79,7 @@ impl Policy {
             1 => property <= Property::WorkDone && property != Audited::UnlockedWrite.into(),
             2 => property <= Property::WorkerFailure,
             3 => property <= Property::UnreleasedLock,
+            4 => !property.is_about_recovery(),
             _ => true,
         }
     }

@@ -19,6 +19,8 @@ pub(crate) enum Property {
     UnfinishedWork,
     SlowHandover,
     WaitingCost,
+    /// Each copy of an application goes back to its usual work.
+    CopyRecovery,
     Check(&'static Check),
 }
 
@@ -63,6 +65,7 @@ impl Property {
             Property::UnfinishedWork => "unfinished-work",
             Property::SlowHandover => "slow-handover",
             Property::WaitingCost => "waiting-cost",
+            Property::CopyRecovery => "copy-recovery",
             Property::Check(check) => &check.name,
         }
     }
@@ -70,6 +73,11 @@ impl Property {
     /// Whether it states what a working lock does. The contract of `hold` and `drop` alone does not demand that.
     pub(crate) fn needs_support_file(self) -> bool {
         (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
+    }
+
+    /// Whether it is about what a process does after the faults have ended. Its violation can be by design.
+    pub(crate) fn is_about_recovery(self) -> bool {
+        self > Property::WaitingCost && !matches!(self, Property::Check(_))
     }
 
     /// Whether its violation damages the data.

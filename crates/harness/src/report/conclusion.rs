@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::rules::Standing;
-use super::wording::{FENCE, joined, paragraph, wrapped};
+use super::wording::{FENCE, count, joined, paragraph, wrapped};
 use super::{Report, Status, Verdict};
 use crate::defect::Defect;
 use crate::findings::Class;
@@ -47,11 +47,16 @@ impl Report {
             "" => String::new(),
             addresses => format!(" Connections to {addresses} were refused."),
         };
+        let warned = rules.unenforced_recoveries().into_iter();
+        let warned = BTreeSet::from_iter(warned.flat_map(|it| it.violation.defects()));
+        let mut notes = rules.defects_with(Standing::Note);
+        notes.retain(|it| !warned.contains(it));
         format!(
-            "{}{}{}{uncontested}{stopped}{refused}",
+            "{}{}{}{}{uncontested}{stopped}{refused}",
             self.outcome(),
+            labelled("Warning", warned),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
-            labelled("Notes", rules.defects_with(Standing::Note)),
+            labelled("Notes", notes),
         )
     }
 
@@ -69,6 +74,10 @@ impl Report {
         let mut classes = findings.examples.keys();
         let loses_data = classes.any(|it| it.property.is_effect() && it.cause == Cause::Lease);
         match (self.status(), &self.options.expect) {
+            (Status::Failed, _) if self.status_of_findings() != Status::Failed => {
+                let warnings = count(self.warnings().len(), "warning");
+                format!("Failed: --deny-warnings fails on {warnings}.")
+            }
             (Status::Passed, None) if self.options.application.is_some() => {
                 let schedules = self.contested_schedules();
                 format!("Passed: every check held in {schedules}.")
@@ -165,7 +174,7 @@ impl Report {
     fn advice(&self, is_brief: bool) -> String {
         let rules = self.rules();
         let mut failures = rules.examples(|it| rules.decides(it));
-        let count = failures.len();
+        let total = failures.len();
         failures.retain(|it| it.violation.cause == Cause::Lease);
         let mut names: Vec<_> = failures
             .iter()
@@ -174,8 +183,8 @@ impl Report {
         names.dedup();
         match failures.len() {
             0 => String::new(),
-            all if all == count && is_brief => String::new(),
-            all if all == count => paragraph(FENCE),
+            all if all == total && is_brief => String::new(),
+            all if all == total => paragraph(FENCE),
             _ => paragraph(&format!(
                 "Every lease suffers {}. Use --accept lease to judge only the library.",
                 names.join(" and ")

@@ -52,7 +52,7 @@ impl Status {
 /// The result for one property, worded for a CI system.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// The property, or `defects` for that line of an expectations file.
+    /// The property, `defects` for that line of an expectations file, or `warnings`.
     pub name: &'static str,
     /// Whether it passes.
     pub status: Status,
@@ -85,12 +85,17 @@ pub struct Report {
 impl Report {
     /// Whether the test passes.
     pub fn status(&self) -> Status {
+        let denied = self.case_of_warnings().map(|it| it.status);
+        denied.into_iter().fold(self.status_of_findings(), Ord::max)
+    }
+
+    fn status_of_findings(&self) -> Status {
         let statuses = self.properties().map(|it| self.judge(it).0);
         let statuses = statuses.chain(self.case_of_defects().map(|it| it.status));
         statuses.max().unwrap_or(Status::Passed)
     }
 
-    /// One case for each property, and one for the defects that an expectations file lists.
+    /// One case for each property, one for the defects that an expectations file lists, and one for denied warnings.
     pub fn cases(&self) -> Vec<Case> {
         let case = |property: Property| {
             let (status, summary) = self.judge(property);
@@ -117,7 +122,22 @@ impl Report {
         self.properties()
             .map(case)
             .chain(self.case_of_defects())
+            .chain(self.case_of_warnings())
             .collect()
+    }
+
+    /// Only if `--deny-warnings` fails the test.
+    fn case_of_warnings(&self) -> Option<Case> {
+        let warnings = self.options.deny_warnings.then(|| self.warnings());
+        Some(Case {
+            name: "warnings",
+            status: Status::Failed,
+            verdict: Verdict::Violated.name(),
+            summary: warnings.filter(|it| !it.is_empty())?.join(" "),
+            details: String::new(),
+            command: None,
+            line: None,
+        })
     }
 
     fn case_of_defects(&self) -> Option<Case> {

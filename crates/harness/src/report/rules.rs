@@ -82,8 +82,28 @@ impl<'a> Rules<'a> {
 
     /// Whether both the expectations file and the workers' contract know the property.
     pub(super) fn enforces(self, property: Property) -> bool {
-        self.options.policy.knows(property)
-            && (self.findings.traits.reports_errors || !property.needs_support_file())
+        let (traits, is_known) = (&self.findings.traits, self.options.policy.knows(property));
+        match property.is_about_recovery() {
+            true => is_known && traits.promises_recovery || self.options.deny_warnings,
+            false => is_known && (traits.reports_errors || !property.needs_support_file()),
+        }
+    }
+
+    /// The simplest example of each failure to recover that only the age of a file keeps from failing the test.
+    pub(super) fn unenforced_recoveries(self) -> Vec<&'a Example> {
+        let mut examples = self.examples(|it| {
+            it.property.is_about_recovery()
+                && !self.enforces(it.property)
+                && !self.is_accepted(it)
+                && !self.is_expected(it.property)
+        });
+        let mut seen = BTreeSet::new();
+        examples.retain(|it| seen.insert(it.violation.class()));
+        examples
+    }
+
+    fn is_expected(self, property: Property) -> bool {
+        self.options.expectations.properties.contains_key(&property)
     }
 
     /// The violated properties that are notes because the workers do not report errors.
@@ -92,11 +112,7 @@ impl<'a> Rules<'a> {
             !self.findings.traits.reports_errors
                 && it.property.needs_support_file()
                 && !self.is_accepted(it)
-                && !self
-                    .options
-                    .expectations
-                    .properties
-                    .contains_key(&it.property)
+                && !self.is_expected(it.property)
         });
         classes.map(|it| it.property).collect()
     }

@@ -123,6 +123,29 @@ impl Report {
         ))
     }
 
+    fn recovery_warnings(&self) -> impl Iterator<Item = String> {
+        let upgrade = match self.options.application {
+            _ if self.findings.traits.promises_recovery => format!(
+                "set `{}` in the expectations file",
+                Policy::CURRENT.format_line()
+            ),
+            Some(application) => format!("set `format = 2` in {}", application.path),
+            None => {
+                "use the support file that `fencepost new --worker` writes in an empty directory"
+                    .to_owned()
+            }
+        };
+        let examples = self.rules().unenforced_recoveries().into_iter();
+        examples.map(move |it| {
+            format!(
+                "Warning: in {}, {}. If that is by design, use --accept {}. To fail on it, use --deny-warnings, or {upgrade}.",
+                it.schedule,
+                it.violation.message,
+                joined(it.violation.defects(), ",")
+            )
+        })
+    }
+
     pub(super) fn warnings(&self) -> Vec<String> {
         let findings = &self.findings;
         let subject = self.options.application.map_or("worker", |_| "program");
@@ -149,6 +172,7 @@ impl Report {
             Some(_) => Vec::from_iter(self.refusal_warning()),
             None => self.worker_warnings(),
         };
+        warnings.splice(..0, self.recovery_warnings());
         let loose_matches = findings.loose_match_warning.clone();
         let shared = [diverged, loose_matches, stopped, early_end];
         warnings.extend(shared.into_iter().flatten().chain(undecoded));

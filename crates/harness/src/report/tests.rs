@@ -203,7 +203,7 @@ fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
         "{warnings}"
     );
     assert!(!warnings.contains("failover"), "{warnings}");
-    assert!(!expecting("format = 4", &[]).text().contains("omits"));
+    assert!(!expecting("format = 5", &[]).text().contains("omits"));
 }
 
 #[test]
@@ -224,10 +224,10 @@ fn a_departure_from_a_working_lock_decides_only_with_a_support_file_or_an_expect
     example.violation.property = Property::UnfinishedWork;
     let class = example.violation.class();
     for (file, reports_errors, decides) in [
-        ("format = 4", true, true),
-        ("format = 4", false, false),
+        ("format = 5", true, true),
+        ("format = 5", false, false),
         ("format = 3", true, false),
-        ("format = 4\nunfinished-work = 'not found'", false, true),
+        ("format = 5\nunfinished-work = 'not found'", false, true),
     ] {
         let mut report = expecting(file, &[]);
         report.findings.traits.reports_errors = reports_errors;

@@ -90,6 +90,7 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         ));
     }
     let traits = Traits {
+        promises_recovery: false,
         ends_with_connection,
         // A session whose end the probe has not seen may well wait for TCP.
         outlives_isolation: ends_with_connection && session.timeout.is_none(),
