@@ -18,9 +18,9 @@ use crate::report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
-const WORKER_ARGUMENTS: [&str; 12] = [
+const WORKER_ARGUMENTS: [&str; 11] = [
     "command", "server", "store", "nodes", "lock_key", "lease", "permits", "rounds", "workload",
-    "horizon", "accept", "history",
+    "horizon", "history",
 ];
 
 /// Test an application or a lock library against real servers, with one fault at a time

@@ -1,6 +1,6 @@
 //! The named defects, and the evidence that a run gives for them.
 //!
-//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, test that rule, and give it
+//! To add one, give it a variant and its sentences here, return it from a rule in `subject`, test that rule, and give it
 //! an example in `src/explain/defects.toml`. A released name keeps its meaning.
 
 use std::fmt;
@@ -45,6 +45,8 @@ pub(crate) enum Defect {
     UnretriedError,
     UnretriedRelease,
     NoRelease,
+    CrashLoop,
+    StalledCopy,
 }
 
 impl Defect {
@@ -185,11 +187,29 @@ impl Defect {
                 "sends no release",
                 "Release the lock, unless the next holder is meant to wait for the lease to end.",
             ),
+            Defect::CrashLoop => (
+                "keeps exiting with an error after the faults have ended",
+                "Let each start repair or tolerate what an interrupted or concurrent run has left, or keep it from being written.",
+            ),
+            Defect::StalledCopy => (
+                "stops its usual requests for good, without an exit that reports an error",
+                "After an error, connect and subscribe again without a limit, or exit so that the copy is restarted. \
+                 Let a lock that it waits for expire.",
+            ),
         }
     }
 
     pub(crate) fn summary(self) -> String {
-        format!("a worker {}", self.sentences().0)
+        let subject = if self.is_of_application() {
+            "copy"
+        } else {
+            "worker"
+        };
+        format!("a {subject} {}", self.sentences().0)
+    }
+
+    pub(crate) fn is_of_application(self) -> bool {
+        matches!(self, Defect::CrashLoop | Defect::StalledCopy)
     }
 
     pub(crate) fn repair(self) -> &'static str {

@@ -101,6 +101,8 @@ pub(crate) enum Symptom {
     LateWrite,
     /// It needs a fault, and then another order.
     RaceAfterFault,
+    /// Two copies run the same statement at once.
+    Overlap,
     /// The work is never finished.
     NoProgress,
     /// Any other failure.
@@ -115,6 +117,17 @@ pub(crate) struct Failure {
     pub(crate) symptom: Symptom,
     /// What happened, in a sentence or two.
     pub(crate) cause: String,
+    /// Only an example that a report shows is sure to have it.
+    pub(crate) sequel: Option<Sequel>,
+}
+
+/// What a check sees if its failing run goes on. The times count from the end of the last fault.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Sequel {
+    /// It still fails after this long.
+    Persists(Millis),
+    /// A write of the program makes it pass, and a run with this `recovery` would include that.
+    Heals { after: Millis, recovery: Millis },
 }
 
 /// A violation in a schedule that has shown it twice, unless the search was stopped in between.
@@ -339,6 +352,10 @@ pub(crate) struct Findings {
     pub(crate) loose_match_warning: Option<String>,
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
+    /// Ends the search, so that it can start again with this `recovery`.
+    pub(crate) longer_recovery: Option<Millis>,
+    /// The schedule because of which it has done so, and how long the copies needed there.
+    pub(crate) slow_recovery: Option<(Schedule, Millis)>,
     /// Whether a timeout or Ctrl-C ended the search.
     pub(crate) was_stopped: bool,
     pub(crate) single_run: Option<SingleRun>,

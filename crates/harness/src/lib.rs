@@ -57,12 +57,11 @@ pub fn run(
     if let Some(file) = &options.expect {
         let (policy, expectations) = expectations::read(file, &options.properties())?;
         options.expectations = expectations;
-        // No older format has described an application.
-        if options.application.is_none() {
-            options.policy = policy;
-        }
+        options.policy = options
+            .application
+            .map_or(policy, |_| policy.of_application());
     }
-    let findings = test(&options, stop, progress)?;
+    let findings = test(&mut options, stop, progress)?;
     Ok(Report { options, findings })
 }
 
@@ -71,7 +70,7 @@ use subject::test;
 
 #[cfg(not(virtual_time))]
 fn test(
-    _: &Options,
+    _: &mut Options,
     _: &Arc<AtomicBool>,
     _: &mut dyn FnMut(Progress),
 ) -> Result<findings::Findings> {

@@ -1,6 +1,7 @@
 //! The arguments of `fencepost test`.
 
 use std::num::NonZeroUsize;
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -9,13 +10,15 @@ use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum, value_parser};
 use fencepost_document::wording::for_a_shell;
 
-use crate::application::Application;
+use crate::application::{Application, DURATIONS};
 use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
 use crate::policy::Policy;
 use crate::property::Property;
-use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, name_of};
+use crate::schedule::{
+    Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, duration_literal, name_of,
+};
 use crate::server_file::ServerFile;
 use crate::server_kind::{ServerKind, ServerParser};
 
@@ -163,6 +166,10 @@ pub struct Options {
     #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = "Schedules")]
     pub(crate) horizon: u64,
 
+    /// How long the copies of an application get after the last fault [default: the file's `recovery`]
+    #[arg(long, value_name = "DURATION", value_parser = recovery, help_heading = "Schedules")]
+    pub(crate) recovery: Option<Millis>,
+
     /// Run only this schedule, as in `short,short/A:3:pause`, and print its whole timeline
     #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "yields", "budget", "expect"], help_heading = "Schedules")]
     pub(crate) schedule: Option<Schedule>,
@@ -202,13 +209,22 @@ pub struct Options {
     pub command: Vec<String>,
 }
 
-fn lease(text: &str) -> Result<Millis, String> {
+/// `None` unless it is a whole number of milliseconds within the range.
+fn millis(text: &str, range: RangeInclusive<Millis>) -> Result<Option<Millis>, String> {
     let duration =
         fencepost_document::duration::parse_lenient(text).map_err(|error| error.to_string())?;
     let whole = Millis::try_from(duration.as_millis()).ok();
-    whole
-        .filter(|it| Duration::from_millis(*it) == duration && (100..=600_000).contains(it))
+    Ok(whole.filter(|it| Duration::from_millis(*it) == duration && range.contains(it)))
+}
+
+fn lease(text: &str) -> Result<Millis, String> {
+    millis(text, 100..=600_000)?
         .ok_or_else(|| "a lease is from 100ms to 10m, in whole milliseconds".to_owned())
+}
+
+fn recovery(text: &str) -> Result<Millis, String> {
+    millis(text, DURATIONS)?
+        .ok_or_else(|| "a recovery is from 100ms to 24h, in whole milliseconds".to_owned())
 }
 
 /// A bare number is seconds, as in the other commands.
@@ -240,7 +256,10 @@ impl Options {
     pub(crate) fn properties(&self) -> Vec<Property> {
         self.application.map_or_else(
             || Property::all().collect(),
-            |it| it.checks.iter().map(Property::Check).collect(),
+            |it| {
+                let checks = it.checks.iter().map(Property::Check);
+                checks.chain([Property::CopyRecovery]).collect()
+            },
         )
     }
 
@@ -253,14 +272,20 @@ impl Options {
                 && ends.all(|it| matches!(it, Trigger::Request(_)) == is_application)
                 && (!is_application || schedule.has_default_times() && !schedule.has_threads)
         };
-        let impossible = Kind::faults()
-            .find(|it| is_application && self.names_kind(*it) && !it.applies_to_application());
+        let (applies, other): (fn(Kind) -> bool, _) = match is_application {
+            true => (Kind::applies_to_application, "workers"),
+            false => (Kind::applies_to_workers, "an application"),
+        };
+        let impossible = Kind::faults().find(|it| self.names_kind(*it) && !applies(*it));
         Err(Error::new(match (self.schedule.iter().all(fits), impossible) {
             (false, _) if is_application => "this --schedule is one of workers; write `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
             (false, _) => "this --schedule is one of an application. That of workers starts with its workload, as in short,short/A:3:pause-until-hold".into(),
-            (true, Some(kind)) => format!("`{}` is a fault only for workers; leave it out", name_of(&kind)),
+            (true, Some(kind)) => format!("`{}` is a fault only for {other}; leave it out", name_of(&kind)),
             (true, None) if self.fork && self.application.is_some_and(|it| it.split_at_script().is_none()) => {
                 r#"--fork needs one command that runs a Python script, as in `run = "python3 job.py"`"#.into()
+            }
+            (true, None) if self.recovery.is_some() && !is_application => {
+                "--recovery is for an application; workers have --horizon".into()
             }
             (true, None) => return Ok(()),
         }))
@@ -268,18 +293,16 @@ impl Options {
 
     /// Rejects the options that the server of a file cannot serve.
     fn validate_for(&self, file: &ServerFile) -> Result<()> {
-        let shown = |time| humantime::format_duration(Duration::from_millis(time));
         let problem = if self.lease < file.shortest_lease {
-            let lease = shown(file.shortest_lease);
+            let lease = duration_literal(file.shortest_lease);
             format!(
-                "the shortest lease of {} is {lease}; add --lease {}",
-                file.name,
-                lease.to_string().replace(' ', "")
+                "the shortest lease of {} is {lease}; add --lease {lease}",
+                file.name
             )
         } else if self.lease < 10 * file.timer_resolution {
             format!(
                 "`timer-resolution` is {}, which is more than a tenth of the lease; lower it, or raise --lease",
-                shown(file.timer_resolution)
+                duration_literal(file.timer_resolution)
             )
         } else if self.names_kind(Kind::Restart) && !file.supports(Kind::Restart) {
             "`restart` needs a server that keeps its data; set `saves-data`, or use restart-empty"
@@ -296,6 +319,18 @@ impl Options {
     /// Rejects combinations that clap cannot.
     pub(crate) fn validate(&self) -> Result<()> {
         self.validate_subject()?;
+        let fits = |it: &&Accepted| {
+            matches!(it, Accepted::Defect(it) if it.is_of_application())
+                == self.application.is_some()
+        };
+        if let Some(name) = self.accept.iter().find(|it| !fits(it)).map(name_of) {
+            return Err(Error::new(match self.application {
+                Some(_) => format!(
+                    "`{name}` is a finding only of workers; an application can accept crash-loop and stalled-copy"
+                ),
+                None => format!("`{name}` is a finding only of an application; leave it out"),
+            }));
+        }
         if self.nodes > 1 && self.server != ServerKind::Redis {
             return Err(Error::new("only Redis can have several --nodes"));
         }
@@ -323,8 +358,11 @@ impl Options {
                 "--fork needs a Python script, as in `fencepost test --fork -- python worker.py`",
             ));
         }
-        if self.kinds.contains(&Kind::Yield) {
-            return Err(Error::new("`yield` is not a fault; use --yields N"));
+        if let Some(order) = self.kinds.iter().find(|it| it.is_order()) {
+            let name = name_of(order);
+            return Err(Error::new(format!(
+                "`{name}` is not a fault; use --yields N"
+            )));
         }
         if self.permits > 1
             && self
@@ -431,6 +469,13 @@ impl Options {
             .fold(least, usize::max)
     }
 
+    /// Whether a search lets the statements of a PostgreSQL server overlap.
+    pub(crate) fn overlaps_statements(&self, is_first_server: bool) -> bool {
+        !(is_first_server && self.replicas > 0)
+            && self.policy.tries(Kind::Overlap)
+            && self.yields() > 0
+    }
+
     /// Whether a few schedules get one more worker than the workloads have.
     pub(crate) fn adds_worker(&self) -> bool {
         let is_number_stated = self.workers.is_some()
@@ -441,6 +486,11 @@ impl Options {
             && self.most_workers() < MOST_WORKERS
             && self.faults > 0
             && (self.tries(Kind::Crash) || self.tries(Kind::Cancel))
+    }
+
+    /// The time to recover, unless it is left to the test.
+    pub(crate) fn stated_recovery(&self) -> Option<Millis> {
+        self.recovery.or(self.application?.recovery)
     }
 
     pub(crate) fn accepts_lease(&self) -> bool {
@@ -461,7 +511,7 @@ impl Options {
             Some(it) => {
                 kind.applies_to_application() && it.servers.iter().any(|it| it.kind.supports(kind))
             }
-            None => self.server.supports(kind),
+            None => kind.applies_to_workers() && self.server.supports(kind),
         }
     }
 
@@ -512,6 +562,7 @@ impl Options {
             (self.replicas != 0).then(|| format!("--replicas {}", self.replicas)),
             (is_worker && self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
+            (self.recovery).map(|it| format!("--recovery {}", duration_literal(it))),
             (self.permits != 1).then(|| format!("--permits {}", self.permits)),
             (self.rounds != 1).then(|| format!("--rounds {}", self.rounds)),
             (self.lock_key.as_ref()).map(|it| format!("--lock-key={}", for_a_shell(it))),

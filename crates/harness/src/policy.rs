@@ -38,8 +38,26 @@ impl Policy {
         match self.format {
             1 => kind <= Kind::RestartEmpty,
             2 => kind <= Kind::ServerClockJumpBack,
+            3 | 4 => kind <= Kind::LagDemote,
             _ => true,
         }
+    }
+
+    /// That of an application. No file before format 4 has described one.
+    pub(crate) fn of_application(self) -> Policy {
+        Policy {
+            format: self.format.max(4),
+        }
+    }
+
+    /// Whether a search lets an SQL statement time out that cannot conflict with another.
+    pub(crate) fn tries_timeouts(self) -> bool {
+        self.format >= 5
+    }
+
+    /// Whether a test goes on with a longer recovery, if the copies need one.
+    pub(crate) fn lengthens_recovery(self) -> bool {
+        self.format >= 5
     }
 
     /// Whether a search ends faults at this event.

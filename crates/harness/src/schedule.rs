@@ -2,13 +2,20 @@
 
 use std::fmt;
 use std::str::FromStr;
+use std::time::Duration;
 
 use clap::ValueEnum;
 
 /// Milliseconds of virtual time.
 pub(crate) type Millis = u64;
 
-/// As in `2m 30s`.
+/// As in `2m30s`, which files and options accept too.
+pub(crate) fn duration_literal(duration: Millis) -> String {
+    let text = humantime::format_duration(Duration::from_millis(duration));
+    text.to_string().replace(' ', "")
+}
+
+/// As in `150 s`.
 pub(crate) fn shown_duration(duration: Millis) -> String {
     let nanos = i64::try_from(duration.saturating_mul(1_000_000));
     fencepost_document::duration::format(nanos.unwrap_or(i64::MAX))
@@ -154,9 +161,16 @@ pub(crate) enum Kind {
     LagFailover,
     /// The same with `demote`
     LagDemote,
+    /// A server breaks the connections of all copies, and refuses new ones; only for an application
+    Outage,
+    /// A statement runs on PostgreSQL, but its implicit commit is delayed; only for an application
+    DelayCommit,
     /// No fault: the other workers go first, until they wait
     #[value(hide = true)]
     Yield,
+    /// No fault: they do so between a statement and its implicit commit
+    #[value(hide = true)]
+    Overlap,
 }
 
 impl Kind {
@@ -164,7 +178,20 @@ impl Kind {
         Kind::value_variants()
             .iter()
             .copied()
-            .filter(|it| *it != Kind::Yield)
+            .filter(|it| !it.is_order())
+    }
+
+    /// Whether it is no fault, but only another order of the requests.
+    pub(crate) fn is_order(self) -> bool {
+        matches!(self, Kind::Yield | Kind::Overlap)
+    }
+
+    pub(crate) fn delays_commit(self) -> bool {
+        matches!(self, Kind::DelayCommit | Kind::Overlap)
+    }
+
+    pub(crate) fn applies_to_workers(self) -> bool {
+        !matches!(self, Kind::Outage | Kind::DelayCommit)
     }
 
     /// Whether a test is unknown if `--kinds` names it and it never happens. The others have always passed then.
@@ -198,6 +225,7 @@ impl Kind {
             Kind::Cancel => Some("a request to a lock server between `accept cancel` and `hold`"),
             Kind::Shutdown => Some("a holder that has printed `accept shutdown`"),
             Kind::DeleteKey => Some("a worker that owns the lock's key"),
+            Kind::DelayCommit | Kind::Overlap => Some("a write to PostgreSQL without --replicas"),
             _ => None,
         }
     }
@@ -293,10 +321,10 @@ impl Kind {
     }
 
     pub(crate) fn can_end_at_event(self) -> bool {
-        use Kind::{Delay, DelayReply, Partition, Pause, PauseReply, Refuse};
+        use Kind::{Delay, DelayCommit, DelayReply, Outage, Partition, Pause, PauseReply, Refuse};
         matches!(
             self,
-            Pause | PauseReply | Delay | DelayReply | Partition | Refuse
+            Pause | PauseReply | Delay | DelayReply | Partition | Refuse | Outage | DelayCommit
         )
     }
 
@@ -489,7 +517,7 @@ pub(crate) struct Schedule {
 const NO_FAULT: &str = "none";
 
 fn joined(mut kinds: Vec<Kind>) -> String {
-    kinds.retain(|it| *it != Kind::Yield);
+    kinds.retain(|it| !it.is_order());
     kinds.sort();
     match kinds.is_empty() {
         true => NO_FAULT.to_owned(),
@@ -563,10 +591,7 @@ impl Schedule {
 
     /// The number of its faults. A change of order is none.
     pub(crate) fn fault_count(&self) -> usize {
-        self.faults
-            .iter()
-            .filter(|it| it.kind != Kind::Yield)
-            .count()
+        self.faults.iter().filter(|it| !it.kind.is_order()).count()
     }
 
     /// The kinds of its faults, by which findings are grouped: `none`, `pause`, `pause+crash`.

@@ -63,6 +63,7 @@ impl ServerKind {
     /// Whether it can have this kind of fault. ZooKeeper breaks the connection instead of sending a transient error.
     pub(crate) fn supports(self, kind: Kind) -> bool {
         match self {
+            _ if kind.delays_commit() => self == ServerKind::Postgres,
             ServerKind::File(file) => file.supports(kind),
             ServerKind::Zookeeper => kind != Kind::ErrorReply,
             ServerKind::Recorder => !matches!(kind, Kind::ErrorReply | Kind::Restart),

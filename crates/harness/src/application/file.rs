@@ -8,7 +8,7 @@ use fencepost_document::node::{Entry, Value};
 use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 
-use super::{Application, Check, Server, trimmed};
+use super::{Application, Check, DURATIONS, Server, trimmed};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server_file::ServerFile;
@@ -16,7 +16,7 @@ use crate::server_kind::{self, RECORDER, ServerKind};
 
 const WHAT: &str = "the application file";
 const KEYS: &[Key] = &[
-    key("format", "1"),
+    key("format", "2"),
     key("run", r#""python3 job.py""#),
     key("lease", r#""30s""#),
     key("every", r#""60s""#),
@@ -32,7 +32,6 @@ const CHECK_KEYS: &[Key] = &[
 /// An expectations file has these beside the names of the checks.
 const RESERVED_CHECKS: [&str; 2] = ["format", "defects"];
 const RESERVED_VARIABLES: [&str; 5] = ["PORT", "PATH", "HOME", "HOSTNAME", "TMPDIR"];
-const DAY: Millis = 86_400_000;
 
 impl Application {
     pub(crate) fn read(path: &Path) -> Result<Application> {
@@ -53,16 +52,18 @@ impl Application {
         let Some(fields) = errors.fields("", WHAT, &root, KEYS) else {
             return Err(errors.sorted().into());
         };
-        if let Some(format) = errors.take(fields.required("format"))
-            && format.node.whole() != Some(1)
+        let format = errors.take(fields.required("format"));
+        if let Some(format) = &format
+            && !matches!(format.node.whole(), Some(1 | 2))
         {
             let help = "a newer application file needs a newer Fencepost";
-            return Err(format.must_be("1").help([help]).into());
+            return Err(format.must_be("1 or 2").help([help]).into());
         }
         let [lease, every] =
             ["lease", "every"].map(|it| errors.take(fields.required(it).and_then(duration)));
         let mut application = Application {
             path: shown,
+            promises_recovery: format.is_some_and(|it| it.node.whole() == Some(2)),
             directory: std::path::absolute(path)?.with_file_name(""),
             run: errors
                 .take(fields.required("run").and_then(command))
@@ -111,7 +112,7 @@ fn command(value: Field<'_>) -> Result<String, SpecError> {
 }
 
 fn duration(value: Field<'_>) -> Result<Millis, SpecError> {
-    value.millis(100..=DAY, r#"from "100ms" to "24h""#)
+    value.millis(DURATIONS, r#"from "100ms" to "24h""#)
 }
 
 fn entries<'a>(fields: &Fields<'a>, key: &str, example: &str) -> Result<&'a [Entry], SpecError> {
@@ -250,7 +251,7 @@ mod tests {
             ("\"redis\"", "\"none.toml\"", "does not exist"),
             ("\"30s\"", "30", "a duration"),
             ("\"70\"", "70", "in quotes"),
-            ("format = 1", "format = 2", "newer Fencepost"),
+            ("format = 2", "format = 3", "newer Fencepost"),
             ("REDIS_URL =", "PORT =", "another use"),
             ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),
             ("REDIS_URL =", "DATABASE =", "would share"),

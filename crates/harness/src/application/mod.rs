@@ -3,6 +3,7 @@
 mod file;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use fencepost_document::wording::truncated;
@@ -13,11 +14,15 @@ use crate::server_kind::ServerKind;
 /// The commented application file that `fencepost new --application` writes.
 pub const APPLICATION_TEMPLATE: &str = include_str!("../../templates/application.toml");
 
+pub(crate) const DURATIONS: RangeInclusive<Millis> = 100..=86_400_000;
+
 /// `docs/reference/applications.md` describes the keys.
 #[derive(Debug, Default)]
 pub(crate) struct Application {
     /// As given on the command line.
     pub(crate) path: String,
+    /// Whether its format makes a copy that does not recover a failure.
+    pub(crate) promises_recovery: bool,
     /// Where its commands run.
     pub(crate) directory: PathBuf,
     pub(crate) run: String,

@@ -4,15 +4,15 @@ use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
 use super::{Report, timeline};
 use crate::application::{Application, Check};
-use crate::findings::{Example, Symptom};
+use crate::findings::{Example, Failure, Sequel, Symptom};
 use crate::property::Property;
-use crate::schedule::{Kind, name_of, shown_duration};
+use crate::schedule::{Kind, Millis, duration_literal, name_of, shown_duration};
 
 /// How many further wrong values a failed check lists.
 const SHOWN_VALUES: usize = 4;
 
 impl Symptom {
-    pub(super) fn repair(self) -> &'static str {
+    fn repair(self) -> &'static str {
         match self {
             Symptom::Race => {
                 "Take the lock in one atomic request, before reading what is to do, and release it after the last commit."
@@ -24,9 +24,13 @@ impl Symptom {
             Symptom::RaceAfterFault => {
                 "After an error, take the lock again before working. Also let the server refuse the second write."
             }
+            Symptom::Overlap => {
+                "One statement is not atomic against another. Let a unique index refuse the second row, or lock the row that \
+                 the statement chooses, with FOR UPDATE."
+            }
             Symptom::NoProgress => {
-                "If the lock stays taken, let it expire and stop renewing it after an error; if it only lasts longer, raise \
-                 `lease`. Otherwise, record work as done only with or after the work."
+                "If the lock stays taken, let it expire and stop renewing it after an error. If a copy gives up after an \
+                 error, let it retry or exit. Otherwise, record work as done only with or after the work."
             }
             Symptom::Interruption => {
                 "Make the work safe to interrupt and to repeat: check, do and record it in one transaction, or do it before \
@@ -36,11 +40,45 @@ impl Symptom {
     }
 }
 
+impl Failure {
+    /// What happened, and what the check sees later.
+    pub(super) fn explanation(&self) -> String {
+        self.cause.clone()
+            + &match self.sequel {
+                None => String::new(),
+                Some(Sequel::Persists(time)) => {
+                    format!(
+                        " The check still fails after another {}.",
+                        duration_literal(time / 1000 * 1000)
+                    )
+                }
+                Some(Sequel::Heals { after, .. }) => format!(
+                    " The check holds only {} after the faults end.",
+                    shown_duration(after)
+                ),
+            }
+    }
+
+    pub(super) fn repair(&self) -> String {
+        match self.sequel {
+            Some(Sequel::Heals { recovery, .. }) => format!(
+                "If that is soon enough, set {}.",
+                recovery_setting(recovery)
+            ),
+            _ => self.symptom.repair().to_owned(),
+        }
+    }
+}
+
+fn recovery_setting(recovery: Millis) -> String {
+    format!("`recovery = \"{}\"`", duration_literal(recovery))
+}
+
 /// The cause and the usual repair.
 pub(super) fn diagnosis(example: &Example) -> String {
     let failure = example.failure.iter();
     joined(
-        failure.map(|it| field("Cause:", &it.cause) + &field("Repair:", it.symptom.repair())),
+        failure.map(|it| field("Cause:", &it.explanation()) + &field("Repair:", &it.repair())),
         "",
     )
 }
@@ -66,6 +104,7 @@ impl Report {
                 .iter()
                 .filter_map(|it| self.failed_check(it, &mut shown, omitted)),
         );
+        sections.extend(self.defects().iter().map(|it| self.defect(it, omitted)));
         let lines = [
             self.other_verdicts(),
             self.evidence(),
@@ -152,6 +191,22 @@ impl Report {
             .get(&key)
             .copied()
             .unwrap_or(1)
+    }
+
+    /// A further sentence for the first line, if the test has lengthened the recovery.
+    pub(super) fn slow_recovery(&self) -> String {
+        let note = self
+            .findings
+            .slow_recovery
+            .as_ref()
+            .zip(self.options.recovery);
+        note.map_or_else(String::new, |((schedule, after), recovery)| {
+            format!(
+                " In {schedule}, the copies need {} to recover, so the test used {}. Set that, or the time that you can accept.",
+                shown_duration(*after),
+                recovery_setting(recovery)
+            )
+        })
     }
 
     fn evidence(&self) -> Vec<String> {

@@ -76,7 +76,7 @@ impl Report {
     fn diagnosis(&self, example: &Example, defect: Option<Defect>) -> Diagnosis {
         let violation = &example.violation;
         let (cause, repair) = match &example.failure {
-            Some(failure) => (failure.cause.clone(), failure.symptom.repair().to_owned()),
+            Some(failure) => (failure.explanation(), failure.repair()),
             None => {
                 let evidence = violation
                     .evidence

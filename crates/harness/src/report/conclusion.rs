@@ -52,11 +52,12 @@ impl Report {
         let mut notes = rules.defects_with(Standing::Note);
         notes.retain(|it| !warned.contains(it));
         format!(
-            "{}{}{}{}{uncontested}{stopped}{refused}",
+            "{}{}{}{}{uncontested}{stopped}{refused}{}",
             self.outcome(),
             labelled("Warning", warned),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
             labelled("Notes", notes),
+            self.slow_recovery(),
         )
     }
 

@@ -150,8 +150,8 @@ impl Report {
             finding["check"] = json!({
                 "expected": check.expected(),
                 "seen": failure.seen,
-                "explanation": failure.cause,
-                "repair": failure.symptom.repair(),
+                "explanation": failure.explanation(),
+                "repair": failure.repair(),
                 "schedules": self.failing_schedules(example),
             });
         }

@@ -199,7 +199,14 @@ impl Report {
     }
 
     fn properties(&self) -> impl Iterator<Item = Property> {
-        self.options.properties().into_iter()
+        // A released application file has one case for each check, until a copy does not recover.
+        self.options.properties().into_iter().filter(|it| {
+            let rules = self.rules();
+            *it != Property::CopyRecovery
+                || rules.enforces(*it)
+                || rules.is_expected(*it)
+                || !self.examples_of(*it).is_empty()
+        })
     }
 
     fn rules(&self) -> Rules<'_> {

@@ -102,7 +102,7 @@ impl<'a> Rules<'a> {
         examples
     }
 
-    fn is_expected(self, property: Property) -> bool {
+    pub(super) fn is_expected(self, property: Property) -> bool {
         self.options.expectations.properties.contains_key(&property)
     }
 

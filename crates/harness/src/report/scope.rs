@@ -1,10 +1,13 @@
 //! What a test has covered, and what it has not.
 
+use std::collections::BTreeSet;
+
 use super::Report;
 use super::wording::{count, joined};
 use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Kind, name_of, worker_name};
+use crate::server_kind::ServerKind;
 
 fn alternatives(texts: &[String]) -> String {
     joined(
@@ -20,10 +23,30 @@ impl Report {
         if !ignored.is_empty() {
             text = format!(" Requests with {} got no faults.", alternatives(ignored));
         }
+        text += &self.atomic_statements();
         if self.findings.has_ordered_waiters {
             text += " PostgreSQL's waiters were tried in one order, oldest connection first.";
         }
         text
+    }
+
+    /// A sentence on each database whose statements could overlap in production, and did not all do so here.
+    fn atomic_statements(&self) -> String {
+        let options = &self.options;
+        let servers = match options.application {
+            Some(application) => Vec::from_iter(application.servers.iter().map(|it| it.kind)),
+            None => vec![options.server],
+        };
+        let sentences = servers.iter().enumerate().filter_map(|(index, server)| {
+            Some(match server.file() {
+                Some(file) => format!(" {} ran each request atomically.", file.name),
+                None if *server != ServerKind::Postgres || options.schedule.is_some() => return None,
+                None if !options.overlaps_statements(index == 0) => " PostgreSQL ran each statement atomically.".to_owned(),
+                None => " A PostgreSQL statement overlapped with others only before its commit, and not if it was \
+                         unlogged or asynchronous.".to_owned(),
+            })
+        });
+        joined(BTreeSet::from_iter(sentences), "")
     }
 
     /// What the runs without faults have shown about the lock.
@@ -94,12 +117,18 @@ impl Report {
                 "some early ends of faults (a broken fence can pass)",
             ),
             (!policy.adds_worker(), "the schedules with an added worker"),
+            (
+                !policy.tries_timeouts(),
+                "the overlaps and some timeouts of SQL statements",
+            ),
         ];
         let schedules = schedules
             .into_iter()
             .filter(|(is_omitted, _)| *is_omitted)
             .map(|(_, name)| name.to_owned());
-        let notes = Property::all()
+        let notes = options
+            .properties()
+            .into_iter()
             .filter(|it| !policy.knows(*it))
             .map(Property::name);
         let omitted = joined(kinds.map(|it| name_of(&it)).chain(schedules), ", ");
@@ -138,10 +167,10 @@ impl Report {
         let examples = self.rules().unenforced_recoveries().into_iter();
         examples.map(move |it| {
             format!(
-                "Warning: in {}, {}. If that is by design, use --accept {}. To fail on it, use --deny-warnings, or {upgrade}.",
+                "Warning: {} leads to {names}: {}. If that is by design, use --accept {names}. To fail on it, use --deny-warnings, or {upgrade}.",
                 it.schedule,
                 it.violation.message,
-                joined(it.violation.defects(), ",")
+                names = joined(it.violation.defects(), ",")
             )
         })
     }
@@ -169,7 +198,11 @@ impl Report {
         let early_end = self.early_end().filter(|_| findings.was_stopped);
         let early_end = early_end.map(|it| format!("Warning: {it}."));
         let mut warnings = match self.options.application {
-            Some(_) => Vec::from_iter(self.refusal_warning()),
+            Some(_) => Vec::from_iter(
+                self.refusal_warning()
+                    .into_iter()
+                    .chain(self.old_file_warning()),
+            ),
             None => self.worker_warnings(),
         };
         warnings.splice(..0, self.recovery_warnings());
@@ -291,7 +324,7 @@ impl Report {
             return self.application_schedules();
         }
         let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults()
-            .filter(|it| options.has_servers_for(*it))
+            .filter(|it| it.applies_to_workers() && options.has_servers_for(*it))
             .partition(|it| options.tries(*it));
         let kinds = match (options.faults, untried.len()) {
             (0, _) | (_, 0) => String::new(),

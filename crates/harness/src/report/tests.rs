@@ -187,7 +187,11 @@ fn every_property_and_fault_is_explained() {
     let faults = crate::schedule::Kind::value_variants()
         .iter()
         .map(crate::schedule::name_of);
-    for name in Property::all().map(|it| it.name().to_owned()).chain(faults) {
+    for name in Property::all()
+        .chain([Property::CopyRecovery])
+        .map(|it| it.name().to_owned())
+        .chain(faults)
+    {
         assert!(explained.contains(&name.as_str()), "{name}");
     }
 }

@@ -121,10 +121,13 @@ impl Report {
     }
 
     /// Only a defect that fails gets its timeline.
-    fn defect(&self, found: &Found<'_>, omitted: &Omitted) -> String {
+    pub(super) fn defect(&self, found: &Found<'_>, omitted: &Omitted) -> String {
         let (defect, first) = (found.defect, found.shown[0]);
         let remark = match found.standing {
             Standing::Failed => String::new(),
+            Standing::Note if first.violation.property.is_about_recovery() => {
+                " (warning)".to_owned()
+            }
             other => format!(" ({})", other.name()),
         };
         let is_in_block = omitted.names.contains(&defect.to_string());

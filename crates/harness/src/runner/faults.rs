@@ -106,6 +106,9 @@ pub(crate) fn beginning(kind: Kind, number: u32, server: &str, is_total: bool) -
         Kind::LagFailover | Kind::LagDemote => {
             format!("a replica receives nothing from #{number} on")
         }
+        Kind::Outage => format!("{server} refuses the connections of all copies from #{number} on"),
+        Kind::DelayCommit => format!("the commit of #{number} is delayed"),
+        Kind::Overlap => return format!("#{number} has run, but is overtaken before its commit"),
         Kind::Yield => return format!("is overtaken at #{number}"),
     };
     format!("FAULT: {text}")
@@ -156,6 +159,8 @@ impl Faults {
                 kind if kind.is_pause() => "resumes".to_owned(),
                 Kind::Partition => "is connected again".to_owned(),
                 Kind::Refuse => "can connect again".to_owned(),
+                Kind::Outage => "can connect again, like all copies".to_owned(),
+                Kind::DelayCommit => format!("the delay of the commit of #{} ends", fault.request),
                 Kind::DelayReply => format!("the delay of the reply to #{} ends", fault.request),
                 _ => format!("the delay of #{} ends", fault.request),
             };
@@ -216,9 +221,17 @@ impl Faults {
     }
 
     pub(crate) fn refusing_nodes(&self, worker: usize) -> impl Iterator<Item = usize> {
-        self.of(worker)
-            .filter(|it| it.fault.kind == Kind::Refuse)
-            .map(|it| lock_node(it.impact.node))
+        let refusals = self.of(worker).filter(|it| it.fault.kind == Kind::Refuse);
+        let outages = self
+            .active
+            .iter()
+            .filter(|it| it.fault.kind == Kind::Outage);
+        refusals.chain(outages).map(|it| lock_node(it.impact.node))
+    }
+
+    pub(crate) fn delays_commit(&self, node: usize) -> bool {
+        let mut active = self.active.iter();
+        active.any(|it| it.fault.kind == Kind::DelayCommit && it.impact.node == node)
     }
 
     /// Whether nothing passes in either direction, not even the closing of the connection.

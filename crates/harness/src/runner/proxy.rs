@@ -45,6 +45,22 @@ impl Request {
         self.messages.iter().any(|it| it.can_be_rejected)
     }
 
+    pub(crate) fn can_only_time_out(&self) -> bool {
+        let mut messages = self.messages.iter();
+        messages.all(|it| it.can_only_time_out || !it.can_be_rejected)
+    }
+
+    pub(crate) fn subscribes(&self) -> bool {
+        self.messages.iter().any(|it| it.subscribes)
+    }
+
+    /// The name and the pattern of each message that does more than prepare others.
+    pub(crate) fn operations(&self) -> impl Iterator<Item = &String> {
+        let messages = self.messages.iter();
+        let executed = messages.filter(|it| !it.is_setup && it.effect != Effect::Preparation);
+        executed.flat_map(|it| [&it.name, &it.pattern])
+    }
+
     pub(crate) fn reads_data(&self) -> bool {
         self.messages.iter().any(|it| it.reads_data)
     }

@@ -12,6 +12,7 @@ use fencepost_audit::{Event, Nanos, Op};
 use crate::findings::{Action, EarlyEnd, Failure, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
+use crate::server::codec::Reply;
 use crate::server::node::STORE;
 
 /// A position in a run.
@@ -47,6 +48,12 @@ impl FaultPoint {
         }
     }
 
+    /// Takes in the reply to its request, which may show that there is no implicit commit.
+    pub(crate) fn learn_from(&mut self, reply: &Reply) {
+        self.conditions.can_delay_commit &=
+            !(reply.text.is_empty() || reply.is_in_transaction || reply.changes_nothing);
+    }
+
     /// Whether a search tries this kind of fault here.
     pub(crate) fn admits(&self, kind: Kind) -> bool {
         match self.request {
@@ -64,6 +71,10 @@ impl FaultPoint {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Conditions {
     pub(crate) can_be_rejected: bool,
+    /// Whether that is only by the timeout of an SQL statement that cannot conflict with another.
+    pub(crate) can_only_time_out: bool,
+    /// Whether it may write and commit, on a server that can delay the commit.
+    pub(crate) can_delay_commit: bool,
     /// The command that its worker would obey.
     pub(crate) command: Option<Kind>,
     pub(crate) has_grant: bool,
@@ -74,6 +85,7 @@ impl Conditions {
         match kind {
             Kind::ErrorReply => self.can_be_rejected,
             Kind::DeleteKey => self.has_grant,
+            Kind::DelayCommit | Kind::Overlap => self.can_delay_commit,
             _ => !kind.is_command() || self.command == Some(kind),
         }
     }
@@ -91,6 +103,22 @@ pub(crate) struct Exchange {
     /// False only if it is known to have changed no data.
     pub(crate) is_write: bool,
     pub(crate) has_other_connection: bool,
+    /// Empty if the reply is an error.
+    pub(crate) operations: Vec<Operation>,
+}
+
+/// The name or the pattern of a message to a node, by which a copy's usual requests are recognised.
+pub(crate) type Operation = (usize, String);
+
+/// A request of an application that is still in effect: a subscription, or one that waits for its reply.
+#[derive(Debug)]
+pub(crate) struct OpenRequest {
+    pub(crate) connection: usize,
+    /// An index into the record.
+    pub(crate) exchange: usize,
+    pub(crate) is_subscription: bool,
+    /// Whether no request has followed on its connection.
+    pub(crate) is_last: bool,
 }
 
 pub(crate) type Words = BTreeSet<String>;
@@ -114,6 +142,8 @@ pub(crate) struct Exit {
     pub(crate) copy: usize,
     pub(crate) at: Moment,
     pub(crate) status: ExitStatus,
+    /// A line of its standard error, if it has failed.
+    pub(crate) error: Option<String>,
     /// The end of its output.
     pub(crate) output: String,
 }
@@ -298,6 +328,8 @@ pub(crate) struct Conduct {
     pub(crate) has_session_key: bool,
     /// When a broken connection took such keys from it.
     pub(crate) disconnections: Vec<Moment>,
+    /// When a copy of an application has last started.
+    pub(crate) started: Millis,
     pub(crate) exit: Option<(Moment, ExitStatus)>,
 }
 
@@ -344,6 +376,8 @@ pub(crate) struct Record {
     pub(crate) has_ordered_waiters: bool,
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) exchanges: Vec<Exchange>,
+    /// As of the end of the last instant.
+    pub(crate) open_requests: Vec<OpenRequest>,
     pub(crate) exits: Vec<Exit>,
     /// The addresses outside the test that an application tried to connect to.
     pub(crate) refused: BTreeSet<SocketAddr>,

@@ -42,7 +42,7 @@ pub(crate) fn search(
             None => search.explore()?,
         }
         match subject.count_failures(&findings) {
-            0 => subject.guard_pass(pool, &mut findings),
+            0 if findings.longer_recovery.is_none() => subject.guard_pass(pool, &mut findings),
             _ => Ok(()),
         }
     });
@@ -85,7 +85,7 @@ impl<S: Subject> Search<'_, '_, S> {
         }
         confirmed?;
         self.pool.progress.violated = self.subject.count_failures(self.findings);
-        self.subject.shorten(self.pool, self.findings)?;
+        self.subject.review(self.pool, self.findings)?;
         Ok(outcomes)
     }
 
@@ -142,7 +142,7 @@ impl<S: Subject> Search<'_, '_, S> {
                 history: outcome.record.events,
             });
         }
-        Ok(())
+        self.subject.review(self.pool, self.findings)
     }
 
     pub(crate) fn explore(&mut self) -> Result<()> {
@@ -168,7 +168,9 @@ impl<S: Subject> Search<'_, '_, S> {
             }
             budget -= batch.len();
             let outcomes = self.try_all(batch)?;
-            if self.ends_at_failure && self.pool.progress.violated > 0 {
+            if self.ends_at_failure && self.pool.progress.violated > 0
+                || self.findings.longer_recovery.is_some()
+            {
                 return Ok(Vec::new());
             }
             let early = outcomes.iter().flat_map(Outcome::ending_early);
@@ -176,10 +178,15 @@ impl<S: Subject> Search<'_, '_, S> {
             for outcome in &outcomes {
                 let schedule = &outcome.trial.schedule;
                 let has_room = schedule.faults.len() < self.pool.settings.most_faults
-                    && !schedule.has(|it| it == Kind::Yield);
-                for mut trial in outcome.extensions(self.subject.plan_extensions(outcome, has_room))
-                {
-                    if schedule.faults.is_empty() || trial.schedule.has(|it| it == Kind::Yield) {
+                    && !schedule.has(Kind::is_order);
+                let mut extensions = self.subject.plan_extensions(outcome, has_room);
+                extensions.retain(|(point, kind, _)| {
+                    let is_timeout =
+                        *kind == Kind::ErrorReply && point.conditions.can_only_time_out;
+                    !is_timeout || self.pool.settings.policy.tries_timeouts()
+                });
+                for mut trial in outcome.extensions(extensions) {
+                    if schedule.faults.is_empty() || trial.schedule.has(Kind::is_order) {
                         queue.extend([trial]);
                     } else {
                         trial.priority = Priority::Other;

@@ -32,8 +32,8 @@ pub(crate) trait Subject: Clone + Send + Sync + 'static {
     /// The number of defects and properties that fail the test.
     fn count_failures(&self, findings: &Findings) -> usize;
 
-    /// Shortens the timelines that a report would show.
-    fn shorten(&mut self, _: &mut Pool<'_>, _: &mut Findings) -> Result<()> {
+    /// Looks closer at the examples that a report would show.
+    fn review(&mut self, _: &mut Pool<'_>, _: &mut Findings) -> Result<()> {
         Ok(())
     }
 }

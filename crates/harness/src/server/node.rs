@@ -65,6 +65,7 @@ pub(crate) struct Node {
     pub(crate) waiting: Vec<Session>,
     /// Whether it has let them go on in that order, in this run.
     pub(crate) has_ordered_waiters: bool,
+    pub(crate) delays_commits: bool,
     next_timer: Option<Timer>,
 }
 
@@ -142,6 +143,7 @@ impl Node {
             keys: Keys::new(),
             waiting: Vec::new(),
             has_ordered_waiters: false,
+            delays_commits: false,
             next_timer: None,
         })
     }

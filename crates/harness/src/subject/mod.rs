@@ -5,6 +5,7 @@ mod workers;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::time::Instant;
 
 use self::application::ApplicationTest;
 use self::workers::Workers;
@@ -15,17 +16,33 @@ use crate::runner::search::search;
 use crate::runner::settings::Settings;
 use crate::runner::subject::Subject;
 
+/// How often a search starts again with a longer recovery.
+const MOST_RESTARTS: usize = 3;
+
+/// Sets the `recovery` of the options, if an application needs a longer one than the default.
 pub(crate) fn test(
-    options: &Options,
+    options: &mut Options,
     stop: &Arc<AtomicBool>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Findings> {
-    if let Some(application) = options.application {
-        let subject = ApplicationTest::new(application, options);
-        search(settings(options, &subject), subject, stop, progress)
-    } else {
+    let Some(application) = options.application else {
         let subject = Workers::new(options);
-        search(settings(options, &subject), subject, stop, progress)
+        return search(settings(options, &subject), subject, stop, progress);
+    };
+    let is_open = options.stated_recovery().is_none() && options.policy.lengthens_recovery();
+    let (began, mut restarts, mut reason) = (Instant::now(), 0, None);
+    loop {
+        let subject =
+            ApplicationTest::new(application, options, is_open && restarts < MOST_RESTARTS);
+        let mut settings = settings(options, &subject);
+        settings.timeout = options.timeout.map(|it| it.saturating_sub(began.elapsed()));
+        let mut findings = search(settings, subject, stop, progress)?;
+        if findings.longer_recovery.is_none() {
+            findings.slow_recovery = reason;
+            return Ok(findings);
+        }
+        (options.recovery, reason) = (findings.longer_recovery, findings.slow_recovery);
+        restarts += 1;
     }
 }
 

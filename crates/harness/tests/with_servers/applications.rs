@@ -2,11 +2,10 @@
 
 use std::fs;
 use std::net::TcpListener;
-use std::sync::Arc;
 
 use fencepost_harness::{Report, Result, Status};
 
-use crate::common::{findings, json, library_directory, parse, worker};
+use crate::common::{findings, json, library_directory, run_application as run, worker};
 
 const ONCE: &str = "run = 'grep -c /send $MAIL_REQUESTS'\nexpect = '1'";
 /// As if the mail service ignored repetitions.
@@ -26,14 +25,6 @@ fn job(habits: &str, check: &str) -> String {
          [servers]\nLOCK_URL = '{lock}'\nDATA_URL = 'redis'\nMAIL_URL = 'http'\n[checks.mailed]\n{check}\n",
         worker("job.py")
     )
-}
-
-fn run(options: &str, text: &str) -> Result<Report> {
-    let directory = tempfile::tempdir().unwrap();
-    let file = directory.path().join("job.toml");
-    fs::write(&file, text).unwrap();
-    let options = parse(options, &["unused"]).with_application(&file)?;
-    fencepost_harness::run(&options, &Arc::default(), &mut |_| {})
 }
 
 fn test(options: &str, habits: &str, check: &str) -> Report {

@@ -44,6 +44,15 @@ pub(crate) fn run(options: &str, command: &[&str]) -> Result<Report> {
     fencepost_harness::run(&parse(options, command), &Arc::default(), &mut |_| {})
 }
 
+/// Tests the application file with this text.
+pub(crate) fn run_application(options: &str, text: &str) -> Result<Report> {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("job.toml");
+    std::fs::write(&file, text).unwrap();
+    let options = parse(options, &["unused"]).with_application(&file)?;
+    fencepost_harness::run(&options, &Arc::default(), &mut |_| {})
+}
+
 /// Tests `seeded.py` with these defects.
 pub(crate) fn seeded(options: &str, defects: &str) -> Report {
     let script = worker("seeded.py");

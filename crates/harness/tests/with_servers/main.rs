@@ -19,6 +19,7 @@ mod with_servers {
     mod libraries;
     mod lifecycle;
     mod ownership;
+    mod recovery;
     mod released;
     mod released_clients;
     mod replicas;
@@ -27,6 +28,7 @@ mod with_servers {
     mod seeded_faults;
     mod server_files;
     mod services;
+    mod statements;
     mod stores;
     mod support_files;
     mod working;

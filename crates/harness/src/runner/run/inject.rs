@@ -7,7 +7,9 @@ use crate::runner::faults::{beginning, lock_node};
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{Applied, Conditions, Origin};
 use crate::schedule::{Fault, Kind};
+use crate::server::codec::Effect;
 use crate::server::node::{PRIMARY, STORE};
+use crate::server::service::Commits;
 
 impl<D: Driver> Run<'_, D> {
     pub(super) fn inject_at_start(&mut self) -> Result<()> {
@@ -31,6 +33,10 @@ impl<D: Driver> Run<'_, D> {
         };
         Conditions {
             can_be_rejected: node != STORE && request.can_be_rejected(),
+            can_only_time_out: request.can_only_time_out(),
+            can_delay_commit: node != STORE
+                && request.effect() >= Effect::Write
+                && self.lane.nodes[node].can_delay_commit(),
             command,
             has_grant: record
                 .last_grant(worker, record.moment())
@@ -55,6 +61,14 @@ impl<D: Driver> Run<'_, D> {
             | Kind::LoseReply
             | Kind::Cancel
             | Kind::Shutdown => self.forward(index)?,
+            Kind::DelayCommit | Kind::Overlap => {
+                self.lane.nodes[node].set_commits(Commits::NewOnesWait)?;
+                self.forward(index)?;
+                self.lane.nodes[node].set_commits(Commits::OldOnesWait)?;
+                if !self.connections[index].is_unanswered {
+                    beginning = format!("#{} has no commit that could wait", fault.request);
+                }
+            }
             Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
             _ => beginning += &format!(" ({})", D::describe(&self.connections[index].requests[0])),
         }
@@ -74,9 +88,10 @@ impl<D: Driver> Run<'_, D> {
                 self.close(|it| it.worker == worker && it.id != id, broken)
             }
             Kind::Reset => self.close(|it| it.worker == worker && it.node != STORE, broken),
-            Kind::Refuse => {
+            Kind::Refuse | Kind::Outage => {
                 self.update_refusals()?;
-                self.close(|it| it.worker == worker && it.node == lock_node, broken)
+                let is_struck = |it: &Connection| kind == Kind::Outage || it.worker == worker;
+                self.close(|it| is_struck(it) && it.node == lock_node, broken)
             }
             Kind::Crash => {
                 self.lane.workers[worker].kill()?;
@@ -110,6 +125,18 @@ impl<D: Driver> Run<'_, D> {
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
+    }
+
+    /// Lets the commits end that no fault delays any longer. Returns false if there are none.
+    pub(super) fn complete_commits(&mut self) -> Result<bool> {
+        let (nodes, faults) = (&self.lane.nodes, &self.faults);
+        let mut ports = PRIMARY..nodes.len();
+        let Some(node) = ports.find(|it| nodes[*it].delays_commits && !faults.delays_commit(*it))
+        else {
+            return Ok(false);
+        };
+        self.lane.nodes[node].set_commits(Commits::Immediate)?;
+        self.observe_node(node, Origin::Time).map(|()| true)
     }
 
     /// Lets the others overtake a worker in this instant.

@@ -1,7 +1,7 @@
 //! Runs one schedule.
 //!
 //! Apart from its faults, every run follows one policy: replies first, then closed connections, then the oldest
-//! request, then a timer that is due, then the requests of workers that have yielded. Only when nothing is left does the
+//! request, then a timer that is due, then the requests of workers that have yielded, then a commit that has waited. Only when nothing is left does the
 //! clock jump to the next deadline.
 
 mod deliver;
@@ -19,6 +19,7 @@ use crate::error::Result;
 use crate::findings::EarlyEnd;
 use crate::ignored_requests::IgnoredRequests;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Schedule};
+use crate::server::service::Commits;
 use crate::server_file::ServerFile;
 
 const MOST_STEPS: usize = 100_000;
@@ -144,8 +145,16 @@ impl<'a, D: Driver> Run<'a, D> {
     }
 
     /// Runs to the end. The workers' output stays in the lane until the next run.
-    pub(crate) fn finish(mut self) -> Result<Record> {
-        let result = self.take_steps(&|_| false);
+    pub(crate) fn finish(self) -> Result<Record> {
+        self.finish_when(&mut |_| false)
+    }
+
+    /// The same, but it ends as soon as the run `is_over`.
+    pub(crate) fn finish_when(
+        mut self,
+        is_over: &mut dyn FnMut(&Record) -> bool,
+    ) -> Result<Record> {
+        let result = self.take_steps(is_over);
         let is_busy = result.is_err() && self.lane.workers.iter().any(|it| it.is_busy);
         // One fault must not keep a search from trying the others.
         match is_busy && !self.record.applied.is_empty() && self.lane.settings.schedule.is_none() {
@@ -155,19 +164,23 @@ impl<'a, D: Driver> Run<'a, D> {
         D::finish(&mut self)?;
         self.record.has_ordered_waiters = self.lane.nodes.iter().any(|it| it.has_ordered_waiters);
         self.lane.workers.iter_mut().try_for_each(Worker::kill)?;
+        for node in self.lane.nodes.iter_mut().filter(|it| it.delays_commits) {
+            node.set_commits(Commits::Immediate)?;
+        }
         Ok(self.record)
     }
 
     /// Stops as soon as the run `is_over`.
     pub(crate) fn freeze(mut self, is_over: &dyn Fn(&Record) -> bool) -> Result<Frozen> {
-        self.take_steps(is_over)?;
+        self.take_steps(&mut |it| is_over(it))?;
         Ok(Frozen {
             record: self.record,
             _connections: self.connections,
         })
     }
 
-    fn take_steps(&mut self, is_over: &dyn Fn(&Record) -> bool) -> Result<()> {
+    /// Returns when the run `is_over`, or at its end. It can go on if the driver then puts that off.
+    pub(crate) fn take_steps(&mut self, is_over: &mut dyn FnMut(&Record) -> bool) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
             while let Some(lag) = self.faults.end_lag(&mut self.record) {
@@ -183,6 +196,7 @@ impl<'a, D: Driver> Run<'a, D> {
                 || !(self.deliver()?
                     || self.expire_timer()?
                     || self.deliver_request(true)?
+                    || self.complete_commits()?
                     || self.advance()?)
             {
                 break;

@@ -29,8 +29,8 @@ pub(crate) enum Effect {
     TransactionEnd,
     #[default]
     Write,
-    /// It reaches other clients, although the server does not count it as a write.
-    Publication,
+    /// It reaches other clients or changes data, although the server may not count it as a write.
+    UncountedWrite,
 }
 
 impl Effect {
@@ -58,6 +58,10 @@ pub(crate) struct Message {
     pub(crate) reads_data: bool,
     /// Whether a real server may answer it with the error that [`Codec::reject`] gives.
     pub(crate) can_be_rejected: bool,
+    /// Whether that error is the timeout of a statement that cannot conflict with another.
+    pub(crate) can_only_time_out: bool,
+    /// Whether it asks for notifications for as long as its connection lasts.
+    pub(crate) subscribes: bool,
 }
 
 impl Message {

@@ -7,6 +7,7 @@ use bytes::BytesMut;
 use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
 
+use super::sql::{Risk, Sql, names_snapshot_isolation};
 use super::text::{excerpt, list, without_identifiers, word};
 use super::{
     Codec, DATA_KEY, Delivery, Effect, Fields, Message, Reply, Session, UNKNOWN_NAME,
@@ -17,6 +18,8 @@ const LONGEST_STATEMENT: usize = 120;
 const LONGEST_WRITE: usize = 2000;
 const CANCEL_REQUEST: i32 = 80_877_102;
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
+/// Follows [`UNKNOWN_NAME`] if the error is to be a serialization failure.
+const CONFLICT: &str = "_conflict";
 const SERIALIZATION_FAILURE: &str =
     "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
 const QUERY_CANCELED: &str =
@@ -33,22 +36,6 @@ pub(crate) struct Postgres {
     statements: HashMap<Vec<u8>, Vec<u8>>,
     incomplete: BytesMut,
     has_skipped: bool,
-}
-
-/// Only a statement that changes or locks rows can conflict. One that begins a transaction must reach the server.
-fn can_conflict(pattern: &str) -> bool {
-    let has_any = |words: &[&str]| {
-        pattern
-            .to_lowercase()
-            .split(' ')
-            .any(|it| words.contains(&it))
-    };
-    has_any(&["insert", "update", "delete", "merge"]) && !has_any(&["begin", "start", "prepare"])
-}
-
-fn names_snapshot_isolation(message: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(message).to_lowercase();
-    text.contains("isolation") && (text.contains("serializable") || text.contains("repeatable"))
 }
 
 fn encode(tag: u8, body: &str) -> Vec<u8> {
@@ -71,13 +58,11 @@ fn value(bytes: &[u8]) -> String {
     }
 }
 
-fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
-    // Some drivers put owners and times into the text of a statement.
-    let code: String = String::from_utf8_lossy(sql)
-        .split('\'')
-        .step_by(2)
-        .collect();
-    let pattern = format!("{verb}{}", without_identifiers(&code));
+fn statement(verb: &str, source: &[u8], sql: &Sql, parameters: &[&[u8]]) -> Message {
+    let pattern = format!("{verb}{}", without_identifiers(&sql.code()));
+    // On one line, a comment would swallow the statement.
+    let bare = sql.without_comments();
+    let source = bare.as_ref().map_or(source, |it| it.as_bytes());
     let values = match parameters {
         [] => String::new(),
         _ => format!(
@@ -88,19 +73,20 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
     let text = |longest| {
         format!(
             "{verb}{}{values}",
-            excerpt(sql, longest).replace("\\\"", "\"")
+            excerpt(source, longest).replace("\\\"", "\"")
         )
     };
-    let effect = if verb.is_empty() {
-        super::sql::effect(&code)
-    } else {
-        Effect::Preparation
+    let (effect, risk) = match verb {
+        "" => (sql.effect(), sql.risk()),
+        _ => (Effect::Preparation, Risk::None),
     };
     Message {
         text: text(LONGEST_STATEMENT),
-        whole_text: (effect == Effect::Write).then(|| text(LONGEST_WRITE)),
+        whole_text: (effect >= Effect::Write).then(|| text(LONGEST_WRITE)),
         effect,
-        can_be_rejected: can_conflict(&pattern),
+        can_be_rejected: risk != Risk::None,
+        can_only_time_out: risk == Risk::Timeout,
+        subscribes: verb.is_empty() && sql.listens(),
         reads_data: verb.is_empty()
             && pattern
                 .split(' ')
@@ -135,6 +121,12 @@ impl Postgres {
         copy
     }
 
+    fn execution(&mut self, source: &[u8], parameters: &[&[u8]]) -> Message {
+        let sql = Sql::new(source);
+        self.uses_snapshots |= sql.sets_snapshot_isolation();
+        statement("", source, &sql, parameters)
+    }
+
     /// `None` for the messages that only accompany a statement.
     fn request(&mut self, tag: Option<u8>, mut fields: Fields<'_>) -> Option<Message> {
         let named = |name, effect| Message {
@@ -149,14 +141,16 @@ impl Postgres {
                 }
                 _ => {
                     self.has_started = true;
+                    self.uses_snapshots =
+                        names_snapshot_isolation(&String::from_utf8_lossy(fields.0));
                     named("connect", Effect::Read)
                 }
             },
-            Some(b'Q') => statement("", fields.terminated()?, &[]),
+            Some(b'Q') => self.execution(fields.terminated()?, &[]),
             Some(b'P') => {
                 let (name, sql) = (fields.terminated()?, fields.terminated()?);
                 self.statements.insert(name.into(), sql.into());
-                statement("prepare ", sql, &[])
+                statement("prepare ", sql, &Sql::new(sql), &[])
             }
             Some(b'B') => {
                 let (_portal, name, formats) =
@@ -164,7 +158,10 @@ impl Postgres {
                 fields.take(usize::from(formats) * 2)?;
                 let parameters: Option<Vec<_>> =
                     (0..fields.u16()?).map(|_| fields.sized()).collect();
-                statement("", self.statements.get(name)?, &parameters?)
+                // An SQL statement can have prepared it too.
+                let unknown = || [b"EXECUTE ", name].concat();
+                let source = self.statements.get(name).cloned().unwrap_or_else(unknown);
+                self.execution(&source, &parameters?)
             }
             Some(b'X') => named("disconnect", Effect::Preparation),
             Some(_) => return None,
@@ -180,7 +177,7 @@ impl Postgres {
     }
 
     fn reply(&mut self, reply: &mut Reply) -> io::Result<Vec<String>> {
-        let (mut texts, mut rows) = (Vec::new(), Vec::new());
+        let (mut texts, mut rows, mut has_rows) = (Vec::new(), Vec::new(), false);
         while let Some(mut frame) = self.take_reply() {
             // The parser knows only protocol 3.0, so neither the longer key of 3.2 nor the offer of an older version.
             match &frame[..] {
@@ -197,6 +194,7 @@ impl Postgres {
             };
             match message {
                 Backend::DataRow(body) => {
+                    has_rows = true;
                     let columns = columns(&body)?.into_iter();
                     rows.push(list(
                         columns.map(|it| it.map_or("NULL".to_owned(), word)),
@@ -225,8 +223,9 @@ impl Postgres {
                 || it.starts_with("error ")
         };
         // A write that waits for a lock has not answered yet.
-        reply.changes_nothing =
-            texts.iter().all(is_harmless) && texts.last().is_some_and(|it| it != "BEGIN");
+        reply.changes_nothing = !has_rows
+            && texts.iter().all(is_harmless)
+            && texts.last().is_some_and(|it| it != "BEGIN");
         Ok(texts)
     }
 }
@@ -252,7 +251,6 @@ impl Codec for Postgres {
         }
         let (mut rest, mut messages, mut length) = (Fields(bytes), Vec::new(), 0);
         while let Some((tag, fields)) = self.frame(&mut rest) {
-            self.uses_snapshots |= names_snapshot_isolation(fields.0);
             messages.extend(self.request(tag, fields));
             length = bytes.len() - rest.0.len();
         }
@@ -280,33 +278,46 @@ impl Codec for Postgres {
         reply
     }
 
+    /// Of several statements, those fail that can conflict, if there are any.
     fn reject(&self, request: &[u8]) -> Delivery {
-        let mut decoder = Postgres {
+        let decoder = || Postgres {
+            has_started: true,
             statements: self.statements.clone(),
             ..Postgres::default()
         };
-        let mut is_rejected = false;
-        Delivery::of_request(self.replace(request, |tag, fields| {
-            is_rejected = decoder
-                .request(tag, fields)
-                .map_or(is_rejected, |it| it.can_be_rejected);
+        let messages = decoder().requests(request).unwrap_or_default().0;
+        let can_conflict = messages
+            .iter()
+            .any(|it| it.can_be_rejected && !it.can_only_time_out);
+        let name = match can_conflict && self.uses_snapshots {
+            true => format!("{UNKNOWN_NAME}{CONFLICT}"),
+            false => UNKNOWN_NAME.to_owned(),
+        };
+        let (mut decoder, mut is_rejected) = (decoder(), false);
+        Delivery::of_request(self.replace(request, |tag, mut fields| {
+            if let Some(message) = decoder.request(tag, fields) {
+                is_rejected = message.can_be_rejected && message.can_only_time_out != can_conflict;
+            }
             match tag.filter(|_| is_rejected)? {
-                b'Q' => Some(encode(b'Q', &format!("EXECUTE {UNKNOWN_NAME}\0"))),
+                b'Q' => {
+                    let before = Sql::new(fields.terminated()?).before_risk();
+                    Some(encode(b'Q', &format!("{before}EXECUTE {name}\0")))
+                }
                 // The name of a portal, and no limit on its rows.
-                b'E' => Some(encode(b'E', &format!("{UNKNOWN_NAME}\0\0\0\0\0"))),
+                b'E' => Some(encode(b'E', &format!("{name}\0\0\0\0\0"))),
                 _ => None,
             }
         }))
     }
 
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
-        let error = if self.uses_snapshots {
-            SERIALIZATION_FAILURE
-        } else {
-            QUERY_CANCELED
-        };
         self.replace(&reply, |tag, fields| {
-            (tag == Some(b'E') && mentions_unknown_name(fields.0)).then(|| encode(b'E', error))
+            (tag == Some(b'E') && mentions_unknown_name(fields.0)).then(|| {
+                match String::from_utf8_lossy(fields.0).contains(CONFLICT) {
+                    true => encode(b'E', SERIALIZATION_FAILURE),
+                    false => encode(b'E', QUERY_CANCELED),
+                }
+            })
         })
     }
 
@@ -341,27 +352,34 @@ mod tests {
             ..Postgres::default()
         };
         assert_eq!(codec.reject(&request("")).request, request(UNKNOWN_NAME));
-        assert!(!statement("", b"select pg_advisory_unlock(1)", &[]).can_be_rejected);
+        assert_eq!(
+            codec
+                .reject(&encode(b'Q', "BEGIN; CALL debit(); COMMIT\0"))
+                .request,
+            encode(b'Q', &format!("BEGIN;EXECUTE {UNKNOWN_NAME}\0"))
+        );
     }
 
     #[test]
     fn a_serialization_failure_needs_its_isolation_level() {
-        for (begin, error) in [
-            ("BEGIN\0", QUERY_CANCELED),
+        let snapshot = "BEGIN ISOLATION LEVEL REPEATABLE READ\0";
+        for (begin, statement, error) in [
             (
-                "BEGIN ISOLATION LEVEL REPEATABLE READ\0",
-                SERIALIZATION_FAILURE,
+                "BEGIN -- isolation: not serializable\0",
+                "DELETE FROM job\0",
+                QUERY_CANCELED,
             ),
+            (snapshot, "SELECT * FROM job\0", QUERY_CANCELED),
+            (snapshot, "DELETE FROM job\0", SERIALIZATION_FAILURE),
         ] {
             let mut codec = Postgres {
                 has_started: true,
                 ..Postgres::default()
             };
             codec.requests(&encode(b'Q', begin));
-            assert_eq!(
-                codec.translate(encode(b'E', UNKNOWN_NAME)),
-                encode(b'E', error)
-            );
+            let sent = codec.reject(&encode(b'Q', statement)).request;
+            let complaint = encode(b'E', &String::from_utf8_lossy(&sent[5..]));
+            assert_eq!(codec.translate(complaint), encode(b'E', error));
         }
     }
 

@@ -101,7 +101,7 @@ fn message(words: &[Vec<u8>]) -> Message {
         whole_text: None,
         // The server's count of changes tells reads from writes.
         effect: if name.ends_with("PUBLISH") {
-            Effect::Publication
+            Effect::UncountedWrite
         } else {
             Effect::Write
         },
@@ -110,6 +110,8 @@ fn message(words: &[Vec<u8>]) -> Message {
         can_be_rejected: !is_setup
             && !NEVER_REJECTED.contains(&name.as_str())
             && !name.ends_with("SUBSCRIBE"),
+        can_only_time_out: false,
+        subscribes: matches!(name.as_str(), "SUBSCRIBE" | "PSUBSCRIBE" | "SSUBSCRIBE"),
         reads_data: name != "WATCH" && words.iter().any(|it| it == DATA_KEY),
         name,
     }
@@ -246,6 +248,33 @@ impl Client {
                 Some((frame, _)) => return Ok(strings(frame)),
                 None => {}
             }
+        }
+    }
+}
+
+#[cfg(all(test, virtual_time))]
+mod with_servers {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::server::node::Node;
+    use crate::server_kind::ServerKind;
+
+    #[test]
+    #[ignore = "needs Redis"]
+    fn the_commands_that_get_fewer_faults_have_the_flags_for_it() {
+        let node = Node::start(ServerKind::Redis, 10_000, &Arc::default()).unwrap();
+        let mut client = Client::connect(node.port).unwrap();
+        let mut has_flag = |name, flag: &str| {
+            let words = client.call(&["COMMAND", "INFO", name]).unwrap();
+            assert!(words.len() > 1, "{name}");
+            words.contains(&flag.into())
+        };
+        for name in SETUP {
+            assert!(!has_flag(name, "write"), "{name}");
+        }
+        for name in NEVER_REJECTED.into_iter().filter(|it| *it != "PING") {
+            assert!(has_flag(name, "loading"), "{name}");
         }
     }
 }

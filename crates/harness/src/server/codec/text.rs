@@ -40,8 +40,15 @@ pub(crate) fn list(mut items: impl Iterator<Item = String>, separator: &str) -> 
 
 /// Leaves out the numbers and random identifiers, which differ between two attempts.
 pub(crate) fn without_identifiers(text: &str) -> String {
-    let words = text.split(|it: char| !it.is_ascii_alphanumeric());
-    let is_identifier = |word: &str| word.bytes().all(|it| it.is_ascii_hexdigit());
-    let kept: Vec<_> = words.filter(|it| !is_identifier(it)).collect();
-    kept.join(" ").replace(char::is_numeric, "")
+    let mut is_identifier = false;
+    let words = text.split(|it: char| !it.is_alphanumeric());
+    let kept = words.filter(|it| !it.is_empty()).filter(|word| {
+        // `face` is a name, unless it is a group of a UUID.
+        is_identifier = word.bytes().all(|it| it.is_ascii_hexdigit())
+            && (word.contains(char::is_numeric)
+                || word.len() >= 8
+                || is_identifier && word.len() == 4);
+        !is_identifier
+    });
+    Vec::from_iter(kept).join(" ").replace(char::is_numeric, "")
 }

@@ -10,6 +10,7 @@ use nix::unistd::Pid;
 
 use super::Node;
 use crate::error::Result;
+use crate::server::service::Commits;
 
 /// A process that does not run until this is dropped.
 struct Stopped(Pid);
@@ -30,6 +31,17 @@ impl Drop for Stopped {
 }
 
 impl Node {
+    /// It uses the settings of replication for that, and can delay one commit at a time.
+    pub(crate) fn can_delay_commit(&self) -> bool {
+        self.service.can_delay_commits() && self.replicas.is_empty() && !self.delays_commits
+    }
+
+    pub(crate) fn set_commits(&mut self, commits: Commits) -> Result<()> {
+        self.delays_commits = commits != Commits::Immediate;
+        self.unblock_in_order(|it| it.ask(|service, _| service.set_commits(commits)))?;
+        self.wait()
+    }
+
     /// Takes a step that may unblock [waiting sessions](Node::waiting). They go on one at a time, each once the server is
     /// at rest. The caller must wait for the last one.
     pub(crate) fn unblock_in_order<T>(

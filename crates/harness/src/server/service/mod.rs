@@ -51,6 +51,15 @@ pub(crate) type Keys = BTreeMap<Vec<u8>, Key>;
 /// Variables to set or, without a value, to remove, in this order.
 pub(crate) type Environment = Vec<(OsString, Option<OsString>)>;
 
+/// Which commits wait, after their statements have run. Nobody sees their changes, and they keep their locks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Commits {
+    Immediate,
+    NewOnesWait,
+    /// Only those that already do.
+    OldOnesWait,
+}
+
 /// One server, through the harness's own connection.
 pub(crate) trait Service {
     /// The command that starts it, with the data that it had.
@@ -69,6 +78,15 @@ pub(crate) trait Service {
 
     fn replication(&mut self) -> Result<&mut dyn Replication> {
         Err(Error::new("this server cannot have replicas"))
+    }
+
+    fn can_delay_commits(&self) -> bool {
+        false
+    }
+
+    /// It takes effect when the server is next at rest.
+    fn set_commits(&mut self, _: Commits) -> Result<()> {
+        Err(Error::new("this server cannot delay a commit"))
     }
 
     /// Makes the data survive the next restart.

@@ -8,7 +8,7 @@ use bytes::BytesMut;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
-use super::{Key, Keys, Profile, Replication, Service, Start, connected};
+use super::{Commits, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server::codec::Session;
@@ -202,7 +202,11 @@ impl Service for Postgres {
         self.stream = Some(connect(port)?);
         let mut request = BytesMut::new();
         frontend::startup_message(
-            [("user", postgres::SUPERUSER), ("database", "postgres")],
+            [
+                ("user", postgres::SUPERUSER),
+                ("database", "postgres"),
+                ("synchronous_commit", "local"),
+            ],
             &mut request,
         )?;
         self.send(&request.split())?;
@@ -243,6 +247,26 @@ impl Service for Postgres {
             self.query(&format!("SELECT pg_terminate_backend({it})"))
                 .map(drop)
         })
+    }
+
+    fn can_delay_commits(&self) -> bool {
+        true
+    }
+
+    /// A commit waits for a standby that does not exist. The server itself then holds it where a slow disk would.
+    fn set_commits(&mut self, commits: Commits) -> Result<()> {
+        let changes: &[_] = match commits {
+            Commits::NewOnesWait => &["SET synchronous_standby_names = absent"],
+            Commits::OldOnesWait => &["SET synchronous_commit = local"],
+            Commits::Immediate => &[
+                "RESET synchronous_standby_names",
+                "RESET synchronous_commit",
+            ],
+        };
+        for change in changes {
+            self.query(&format!("ALTER SYSTEM {change}"))?;
+        }
+        self.query("SELECT pg_reload_conf()").map(drop)
     }
 
     fn unlogged_state(&mut self) -> Result<Vec<String>> {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::checks::{self, CheckResult, refusals};
 use super::driver::Timing;
 use super::runs::conduct;
+use super::usual::Usual;
 use super::{ApplicationTest, second_copy};
 use crate::application::{Baseline, Check};
 use crate::error::{Error, Result};
@@ -69,12 +70,13 @@ impl LoneRun {
     }
 }
 
-pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Baseline> {
+/// Returns the test with what it has learnt.
+pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<ApplicationTest> {
     let failing_at_first = failing_after_setup(test, lane)?;
     let (work, first) = time_work(test, lane)?;
     let application = test.application;
     let takeover = application.lease + application.every + work;
-    let recovery = application.recovery.unwrap_or(takeover);
+    let recovery = test.options.stated_recovery().unwrap_or(takeover);
     let mut baseline = Baseline {
         work,
         pause: takeover.max(recovery),
@@ -138,7 +140,13 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Basel
         .iter()
         .filter(|it| it.is_write && it.point.at.time < work);
     baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
-    Ok(baseline)
+    let mut test = ApplicationTest {
+        baseline,
+        usual: Usual::of(&records, work),
+        ..test.clone()
+    };
+    test.standbys = test.find_standbys(lane, &all, &together)?;
+    Ok(test)
 }
 
 fn require_request(lane: &Lane, copy: usize, record: &Record) -> Result<()> {
@@ -166,8 +174,9 @@ fn failing_after_setup(
 /// Doubles the length of a lone run, from one period, until all checks pass.
 fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun)> {
     let application = test.application;
-    let limit = application
-        .recovery
+    let limit = test
+        .options
+        .stated_recovery()
         .unwrap_or(MOST_CYCLES * (application.lease + application.every));
     let mut work = application.every.min(limit);
     loop {

@@ -35,6 +35,7 @@ pub(super) struct CheckResult {
     /// A line of its standard error.
     error: Option<String>,
     has_output: bool,
+    end: Millis,
 }
 
 /// A sentence about the connections that the guard has refused, or nothing.
@@ -116,17 +117,26 @@ pub(super) fn set_up(test: &ApplicationTest, lane: &mut Lane) -> Result<()> {
     }
 }
 
+pub(super) fn run(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+    check: &'static Check,
+    now: Millis,
+) -> Result<CheckResult> {
+    let title = format!("the check `{}`", check.name);
+    Ok(CheckResult::of(
+        check,
+        run_command(test, lane, title, &check.run, now)?,
+    ))
+}
+
 pub(super) fn run_all(
     test: &ApplicationTest,
     lane: &mut Lane,
     mut now: Millis,
 ) -> Result<Vec<CheckResult>> {
-    let results = test.application.checks.iter().map(|check| {
-        let title = format!("the check `{}`", check.name);
-        let finished = run_command(test, lane, title, &check.run, now)?;
-        now = finished.at;
-        Ok(CheckResult::of(check, finished))
-    });
+    let results = test.application.checks.iter();
+    let results = results.map(|it| run(test, lane, it, now).inspect(|it| now = it.end));
     results.collect()
 }
 
@@ -136,6 +146,7 @@ impl CheckResult {
             code,
             stdout,
             error,
+            at: end,
             ..
         } = finished;
         // `grep` exits with 1 if it finds nothing, which can be the expected answer.
@@ -150,6 +161,7 @@ impl CheckResult {
         let remark = error.as_ref().filter(|_| code != 0 || stdout.is_empty());
         CheckResult {
             check,
+            end,
             has_output: !stdout.is_empty(),
             has_passed: check
                 .expect

@@ -7,7 +7,7 @@ use fencepost_document::wording::truncated;
 use crate::application::Baseline;
 use crate::findings::{Action, Symptom};
 use crate::runner::record::{Exchange, Moment, Record};
-use crate::schedule::{Kind, worker_name};
+use crate::schedule::worker_name;
 
 /// The text of a fault ends with its request, which can be long.
 const LONGEST_FAULT: usize = 110;
@@ -29,13 +29,34 @@ pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
     record.steps.partition_point(|it| it.time <= last)
 }
 
+/// What a rival does while the commit of the last deviation waits, if it then sends the same statement.
+fn overlap(record: &Record) -> Option<String> {
+    let last = record
+        .applied
+        .last()
+        .filter(|it| it.fault.kind.delays_commit())?;
+    let (copy, number) = (last.fault.worker, last.fault.request);
+    let mut during = record
+        .exchanges
+        .iter()
+        .filter(|it| it.point.at >= last.from && it.point.at.time <= last.until);
+    let own = during.find(|it| (it.point.worker, it.point.request) == (copy, number))?;
+    let rival = during
+        .find(|it| it.point.worker != copy && it.is_write && it.operations == own.operations)?;
+    Some(format!(
+        "{} runs the same statement (#{}) before {}'s (#{number}) has committed, so it does not see that change.",
+        worker_name(rival.point.worker),
+        rival.point.request,
+        worker_name(copy)
+    ))
+}
+
 /// `is_untouched` says that the check sees what it saw before any copy ran.
 pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) -> (Symptom, String) {
-    let Some(applied) = record
-        .applied
-        .iter()
-        .find(|it| it.fault.kind != Kind::Yield)
-    else {
+    let Some(applied) = record.applied.iter().find(|it| !it.fault.kind.is_order()) else {
+        if let Some(overlap) = overlap(record) {
+            return (Symptom::Overlap, overlap);
+        }
         let text = "The copies interfere with each other, without any fault.";
         return (Symptom::Race, text.to_owned());
     };
@@ -56,8 +77,11 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
             })
         });
     let faults = Vec::from_iter(faults).join(" ");
+    if let Some(overlap) = overlap(record) {
+        return (Symptom::Overlap, format!("{faults} {overlap}"));
+    }
     if let [.., last] = record.applied[..]
-        && last.fault.kind == Kind::Yield
+        && last.fault.kind.is_order()
     {
         let (copy, request) = (worker_name(last.fault.worker), last.fault.request);
         return (
@@ -130,6 +154,7 @@ mod tests {
             })),
             is_write: true,
             has_other_connection: false,
+            operations: Vec::new(),
         }
     }
 

@@ -9,7 +9,7 @@ use crate::ignored_requests::IgnoredRequests;
 use crate::runner::faults::Impact;
 use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
-use crate::runner::record::{Exchange, Exit, FaultPoint, Origin, Words};
+use crate::runner::record::{Exchange, Exit, FaultPoint, OpenRequest, Origin, Record, Words};
 use crate::runner::run::{Driver, Run};
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
 use crate::server::codec::generic::long_runs;
@@ -34,9 +34,23 @@ pub(super) struct Timing {
     pub(super) end: Option<Millis>,
 }
 
+/// How long a run can be [extended](Run::extend), in virtual time and in instants, unless a pause is longer.
+const LONGEST_EXTENSION: Millis = 7_200_000;
+const MOST_EXTRA_INSTANTS: usize = 3000;
+
+/// The part of a run after its usual end.
+struct Extension {
+    start: Millis,
+    end: Millis,
+    instants: usize,
+    /// Starts are slow, so a copy that exits waits four times as long each time. This is how many periods are next.
+    periods: [Millis; MOST_WORKERS],
+}
+
 #[derive(Default)]
 pub(super) struct Copies {
     timing: Timing,
+    extension: Option<Extension>,
     lease: Millis,
     faults_loose_matches: bool,
     /// When each starts next.
@@ -80,6 +94,7 @@ impl Driver for Copies {
     fn start_worker(run: &mut Run<'_, Self>, copy: usize) -> Result<()> {
         run.driver.due[copy] = None;
         run.record.workers[copy].exit = None;
+        run.record.workers[copy].started = run.record.now;
         run.add_repeatable_step(copy, "starts".to_owned());
         let process = &mut run.lane.workers[copy];
         process.restarts = run.driver.starts[copy];
@@ -123,7 +138,8 @@ impl Driver for Copies {
         let mut reply = run.receive(index, &request, sent)?;
         reply.changes_nothing |= is_unchanged;
         run.add_step(index, &request, &reply);
-        if let Some(point) = point {
+        if let Some(mut point) = point {
+            point.learn_from(&reply);
             run.add_exchange(index, point, request, &reply);
         }
         Ok(())
@@ -162,7 +178,11 @@ impl Driver for Copies {
         if let (Some(status), None) = (process.status, run.record.workers[copy].exit) {
             let has_failed = status.code().is_some_and(|it| it != 0);
             let error = process.logged_error().filter(|_| has_failed);
-            let text = ending(status) + &error.map(|it| format!(": {it}")).unwrap_or_default();
+            let text = ending(status)
+                + &error
+                    .as_ref()
+                    .map(|it| format!(": {it}"))
+                    .unwrap_or_default();
             let output = process.output_tail();
             run.add_repeatable_step(copy, text);
             let at = run.record.moment();
@@ -172,9 +192,14 @@ impl Driver for Copies {
                 copy,
                 at,
                 status,
+                error,
                 output,
             });
-            run.driver.due[copy] = run.driver.timing.every.map(|it| at.time + it);
+            let periods = run.driver.extension.as_mut().map_or(1, |it| {
+                let periods = &mut it.periods[copy];
+                std::mem::replace(periods, 4 * *periods)
+            });
+            run.driver.due[copy] = run.driver.timing.every.map(|it| at.time + periods * it);
         }
         Ok(())
     }
@@ -203,10 +228,28 @@ impl Driver for Copies {
     /// finish, and a daemon may go on until it has written nothing for half a period.
     fn end_instant(run: &mut Run<'_, Self>) -> Millis {
         let (timing, last_write) = (run.driver.timing, run.driver.last_write);
+        let connections = &run.connections;
+        run.record.open_requests.retain(|request| {
+            let mut open = connections.iter().filter(|it| it.id == request.connection);
+            open.any(|it| request.is_subscription || request.is_last && it.is_unanswered)
+        });
+        if let Some(extension) = &mut run.driver.extension {
+            extension.instants += 1;
+            if extension.instants == MOST_EXTRA_INSTANTS {
+                extension.end = extension
+                    .end
+                    .min(run.record.now.max(extension.start + timing.pause));
+            }
+        }
         let end = run.recovery_end();
         let is_job = run.record.exits.iter().any(|it| it.status.success());
         let natural_end = match (timing.every, run.is_anyone_running()) {
             (None, false) => run.record.now,
+            (Some(_), false)
+                if run.driver.extension.is_some() && Self::next_start(run).is_none() =>
+            {
+                run.record.now
+            }
             (None, true) | (Some(_), false) => end,
             (Some(_), true) if is_job => (last_write + timing.work).clamp(end, end + timing.work),
             (Some(every), true) => (last_write + every / 2).clamp(end, end + every),
@@ -220,19 +263,67 @@ impl Driver for Copies {
     }
 }
 
+/// A clock stays wrong, which can put the work off by as much.
+pub(super) fn end_of_faults(record: &Record, lease: Millis) -> Millis {
+    let ends = record.applied.iter().map(|it| {
+        let shift = it.fault.kind.clock_shift(lease);
+        it.until + shift.map_or(0, i64::unsigned_abs)
+    });
+    ends.max().unwrap_or(0)
+}
+
 impl Run<'_, Copies> {
-    /// A clock stays wrong, which can put the work off by as much.
     fn recovery_end(&self) -> Millis {
-        let Copies { timing, lease, .. } = self.driver;
-        let ends = self.record.applied.iter().map(|it| {
-            let shift = it.fault.kind.clock_shift(lease);
-            it.until + shift.map_or(0, i64::unsigned_abs)
+        let Copies {
+            timing,
+            lease,
+            extension,
+            ..
+        } = &self.driver;
+        let usual = end_of_faults(&self.record, *lease).max(timing.start) + timing.recovery;
+        extension.as_ref().map_or(usual, |it| it.end)
+    }
+
+    /// Lets a run that has ended go on, for much longer.
+    pub(super) fn extend(&mut self) {
+        let start = self.record.now;
+        self.driver.extension = Some(Extension {
+            start,
+            end: start + LONGEST_EXTENSION.max(self.driver.timing.pause),
+            instants: 0,
+            periods: [1; MOST_WORKERS],
         });
-        ends.fold(timing.start, Millis::max) + timing.recovery
+    }
+
+    /// Kills all other copies for good.
+    pub(super) fn leave_alone(&mut self, copy: usize) -> Result<()> {
+        let mut rivals = std::mem::replace(&mut self.workers, vec![copy]);
+        rivals.retain(|it| *it != copy);
+        for rival in rivals {
+            self.lane.workers[rival].kill()?;
+            self.observe_worker(rival)?;
+        }
+        Ok(())
     }
 
     fn add_repeatable_step(&mut self, copy: usize, text: String) {
         self.record.note(Some(copy), text).pattern = Some(text.clone());
+    }
+
+    /// Called before the exchange of a connection is added.
+    fn note_open_request(&mut self, index: usize, is_subscription: bool) {
+        let (connection, record) = (&self.connections[index], &mut self.record);
+        for earlier in &mut record.open_requests {
+            earlier.is_last &= earlier.connection != connection.id;
+        }
+        if is_subscription || connection.is_unanswered {
+            record.open_requests.push(OpenRequest {
+                connection: connection.id,
+                exchange: record.exchanges.len(),
+                is_subscription,
+                is_last: true,
+            });
+        }
     }
 
     /// Adds a request that a server has executed, and whose step is the last.
@@ -242,7 +333,7 @@ impl Run<'_, Copies> {
             Effect::Preparation | Effect::Read => false,
             Effect::TransactionEnd => writers.remove(&id),
             Effect::Write if reply.changes_nothing => false,
-            Effect::Write | Effect::Publication => {
+            Effect::Write | Effect::UncountedWrite => {
                 writers.insert(id);
                 true
             }
@@ -267,6 +358,9 @@ impl Run<'_, Copies> {
             );
             let is_opaque = file.is_some_and(|it| it.protocol == Protocol::Opaque);
             let pattern = pattern.unwrap_or_default();
+            self.note_open_request(index, request.subscribes());
+            let operations = request.operations().filter(|_| !reply.is_error);
+            let operations = operations.map(|it| (point.node, it.clone())).collect();
             self.record.exchanges.push(Exchange {
                 point,
                 pattern: format!("{pattern} {}", reply.is_in_transaction),
@@ -274,6 +368,7 @@ impl Run<'_, Copies> {
                 words: LazyCell::new(Box::new(move || words(&request, is_opaque, has_file))),
                 is_write,
                 has_other_connection: own_connections > 1,
+                operations,
             });
             self.faults
                 .count_request(Trigger::Request, point.worker, None, &mut self.record);

@@ -24,6 +24,7 @@ pub(super) fn search_again(
     }
     let (mut subject, mut second) = (test.clone(), Findings::default());
     subject.faults_loose_matches = true;
+    subject.can_lengthen_recovery = false;
     subject.reordered.clear();
     // A check that has failed as expected is not hidden.
     for class in findings.examples.keys() {

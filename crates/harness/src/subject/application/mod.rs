@@ -1,23 +1,29 @@
 //! Tests an application, which its owner's checks judge.
 //!
 //! [`calibration`], [`second_copy`] and [`loose_matches`] make sure that a pass would mean something, and [`plan`] chooses the
-//! schedules. Each of their [`runs`] ends with the [`checks`]. [`diagnosis`] words a failure.
+//! schedules. Each of their [`runs`] ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
+//! conduct. If one fails, [`healing`] lets the run go on, and [`diagnosis`] words the failure.
 
 mod calibration;
 mod checks;
 mod diagnosis;
 mod driver;
 mod environment;
+mod healing;
 mod loose_matches;
 mod plan;
+mod recovery;
 mod runs;
 mod second_copy;
+mod usual;
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use self::usual::{Deviation, Usual};
 use crate::application::{Application, Baseline};
+use crate::defect::Defect;
 use crate::error::Result;
-use crate::findings::{Findings, Observations};
+use crate::findings::{Example, Findings, Observations, Sequel};
 use crate::options::Options;
 use crate::property::Property;
 use crate::report::rules::Rules;
@@ -35,29 +41,67 @@ pub(super) struct ApplicationTest {
     application: &'static Application,
     options: Options,
     baseline: Baseline,
+    usual: Usual,
+    /// How the copies that wait for their turn differ from a lone one, in the run without faults.
+    standbys: Vec<Deviation>,
+    /// The defects that have been found, each with its kinds of fault.
+    found: BTreeSet<(Defect, String)>,
+    can_lengthen_recovery: bool,
     /// Only in the search of [`loose_matches`].
     faults_loose_matches: bool,
     /// The instants that were tried in other orders: the kinds of fault before each, and the patterns of its requests.
     reordered: HashSet<(String, Vec<String>)>,
-    /// The examples whose timelines are as short as they get.
-    shortened: BTreeSet<(Property, Schedule)>,
+    /// The examples whose runs were extended and whose timelines were shortened.
+    reviewed: BTreeSet<(Property, Schedule)>,
+    /// What the checks have seen in them.
+    reviewed_values: BTreeSet<(Property, String)>,
 }
 
 impl ApplicationTest {
-    pub(super) fn new(application: &'static Application, options: &Options) -> Self {
+    pub(super) fn new(
+        application: &'static Application,
+        options: &Options,
+        can_lengthen_recovery: bool,
+    ) -> Self {
         ApplicationTest {
             application,
             options: options.clone(),
             baseline: Baseline::default(),
+            usual: Usual::default(),
+            standbys: Vec::new(),
+            found: BTreeSet::new(),
+            can_lengthen_recovery,
             faults_loose_matches: false,
             reordered: HashSet::new(),
-            shortened: BTreeSet::new(),
+            reviewed: BTreeSet::new(),
+            reviewed_values: BTreeSet::new(),
         }
     }
 
     /// Once all checks fail, a further fault shows nothing new.
     fn has_passing_check(&self, record: &Record) -> bool {
         record.failures.len() < self.application.checks.len()
+    }
+
+    /// For each failed check, the example that a report would show, and one for each other value that it has seen.
+    fn examples_to_review(&mut self, findings: &Findings) -> Vec<Example> {
+        let rules = Rules::new(&self.options, findings);
+        let checks = self.application.checks.iter().map(Property::Check);
+        let best = checks.filter_map(|it| Some((rules.best_example(it)?, true)));
+        let all = findings.examples.values().flat_map(BTreeMap::values);
+        let new = best
+            .chain(all.map(|it| (it, false)))
+            .filter(|(example, is_shown)| {
+                let property = example.violation.property;
+                example.failure.as_ref().is_some_and(|failure| {
+                    let is_new_value = self
+                        .reviewed_values
+                        .insert((property, failure.seen.clone()));
+                    (is_new_value || *is_shown)
+                        && self.reviewed.insert((property, example.schedule.clone()))
+                })
+            });
+        new.map(|it| it.0.clone()).collect()
     }
 }
 
@@ -72,7 +116,8 @@ impl Subject for ApplicationTest {
     }
 
     fn calibrate(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
-        (self.baseline, findings.server) = pool.run(self, |test, lane| {
+        findings.traits.promises_recovery = self.application.promises_recovery;
+        (*self, findings.server) = pool.run(self, |test, lane| {
             let servers = Vec::from_iter(lane.nodes.iter().map(Node::version)).join(", ");
             Ok((calibration::calibrate(test, lane)?, servers))
         })?;
@@ -120,9 +165,15 @@ impl Subject for ApplicationTest {
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        let (mut record, mut violations) = self
-            .run_and_check(lane, &trial.schedule, None)
-            .map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
+        let run = |lane: &mut Lane| {
+            let (record, mut violations) = self.run_and_check(lane, &trial.schedule, None)?;
+            if violations.is_empty() && record.early_end.is_none() {
+                violations = self.failures_to_recover(lane, &trial, &record)?;
+            }
+            Ok((record, violations))
+        };
+        let (mut record, mut violations) =
+            run(lane).map_err(|it| self.options.with_repeat_command(it, &trial.schedule))?;
         violations.retain(|it| trial.is_new(it, self.options.policy));
         if self.has_passing_check(&record) {
             record.triggers = plan::early_ends(&record);
@@ -139,13 +190,27 @@ impl Subject for ApplicationTest {
         Rules::new(&self.options, findings).failing_names().len()
     }
 
-    fn shorten(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
-        let checks = self.options.properties().into_iter();
-        let rules = Rules::new(&self.options, findings);
-        let mut best = Vec::from_iter(checks.filter_map(|it| rules.best_example(it).cloned()));
-        let shortened = &mut self.shortened;
-        best.retain(|it| shortened.insert((it.violation.property, it.schedule.clone())));
-        for example in pool.map(self, best, Self::shortened)? {
+    fn review(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
+        for (class, examples) in &findings.examples {
+            for defect in &class.defects {
+                self.found
+                    .extend(examples.keys().map(|it| (*defect, it.clone())));
+            }
+        }
+        let examples = self.examples_to_review(findings);
+        let reviewed = pool.map(self, examples, |test, lane, example| {
+            let example = test.shortened(lane, example)?;
+            test.with_sequel(lane, example)
+        })?;
+        for example in reviewed {
+            if let Some(Sequel::Heals { after, recovery }) =
+                example.failure.as_ref().and_then(|it| it.sequel)
+                && self.can_lengthen_recovery
+                && findings.longer_recovery < Some(recovery)
+            {
+                findings.longer_recovery = Some(recovery);
+                findings.slow_recovery = Some((example.schedule.clone(), after));
+            }
             let known = findings.examples.entry(example.violation.class());
             known.or_default().insert(example.schedule.kinds(), example);
         }

@@ -110,7 +110,7 @@ impl ApplicationTest {
                 let priority = match (kind, exchange.is_write) {
                     (Kind::Pause, true) if writes <= FIRST_PAUSES => Priority::FirstStop,
                     (Kind::Pause | Kind::Crash | Kind::LoseReply, true) => Priority::FirstOfKind,
-                    (Kind::Pause | Kind::Crash, false) => Priority::Stop,
+                    (Kind::Pause | Kind::Crash, false) | (Kind::DelayCommit, _) => Priority::Stop,
                     _ => Priority::Other,
                 };
                 faults.push((exchange.point, kind, priority));
@@ -163,10 +163,11 @@ impl ApplicationTest {
         } else {
             Priority::Other
         };
-        overtaken
-            .iter()
-            .map(|it| (it.point, Kind::Yield, priority))
-            .collect()
+        let orders = [Kind::Yield, Kind::Overlap].into_iter();
+        let orders = orders.filter(|it| *it == Kind::Yield || self.options.policy.tries(*it));
+        let all =
+            orders.flat_map(|kind| overtaken.iter().map(move |it| (it.point, kind, priority)));
+        all.filter(|(point, kind, _)| point.admits(*kind)).collect()
     }
 }
 
@@ -183,6 +184,7 @@ mod tests {
             words: std::cell::LazyCell::new(Box::new(BTreeSet::new)),
             is_write: word.starts_with(char::is_uppercase),
             has_other_connection: false,
+            operations: Vec::new(),
         }));
         distinct(&Vec::from_iter(&exchanges), work_end)
     }

@@ -53,6 +53,18 @@ impl ApplicationTest {
         Run::start(Copies::new(self, timing), lane, schedule, alone)?.finish()
     }
 
+    /// Runs the set-up command, and then a schedule up to its usual end, from where it can [go on](Run::extend).
+    pub(super) fn run_to_usual_end<'a>(
+        &self,
+        lane: &'a mut Lane,
+        schedule: &'a Schedule,
+    ) -> Result<Run<'a, Copies>> {
+        checks::set_up(self, lane)?;
+        let mut run = Run::start(Copies::new(self, self.timing(None)), lane, schedule, None)?;
+        run.take_steps(&mut |_| false)?;
+        Ok(run)
+    }
+
     /// Runs a schedule, up to `end` if there is one, and then the checks.
     pub(super) fn run_and_check(
         &self,
@@ -90,6 +102,7 @@ impl ApplicationTest {
                     seen,
                     symptom,
                     cause,
+                    sequel: None,
                 },
             );
         }
@@ -99,7 +112,9 @@ impl ApplicationTest {
     /// Drops the end of a timeline, in which the copies seem idle, if a run that stops before it fails in the same way.
     pub(super) fn shortened(&self, lane: &mut Lane, example: &Example) -> Result<Example> {
         let (mut example, violation) = (example.clone(), &example.violation);
-        if let ([.., last], [_, .., end]) = example.steps.split_at(violation.steps) {
+        if let ([.., last], [_, .., end]) = example.steps.split_at(violation.steps)
+            && self.options.schedule.is_none()
+        {
             let (_, early) = self.run_and_check(lane, &example.schedule, Some(last.time))?;
             if early
                 .iter()

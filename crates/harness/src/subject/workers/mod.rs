@@ -86,7 +86,7 @@ impl Subject for Workers {
         // A worker that gives up after a fault of its own is like one that crashes.
         let has_given_up = |worker: &usize| {
             let is_struck = |it: &Fault| {
-                it.worker == *worker && it.kind != Kind::Yield && !it.kind.strikes_server()
+                it.worker == *worker && !it.kind.is_order() && !it.kind.strikes_server()
             };
             let has_held = record.last_hold(*worker).is_some();
             !(has_held || record.is_waiting(*worker, 1) || schedule.faults.iter().any(is_struck))

@@ -48,15 +48,27 @@ impl Workers {
     }
 
     pub(super) fn yields(&self, Outcome { trial, record, .. }: &Outcome) -> Vec<Extension> {
-        let extension = |it: &FaultPoint| {
+        let extension = |it: &FaultPoint, kind| {
             let priority = match it.request as usize <= self.traits.setup_requests {
                 true => Priority::Other,
                 false => Priority::Yield,
             };
-            (*it, Kind::Yield, priority.max(trial.priority))
+            (*it, kind, priority.max(trial.priority))
         };
-        let races = record.races.iter().map(extension);
-        races.filter(|_| self.can_yield(&trial.schedule)).collect()
+        let races = record
+            .races
+            .iter()
+            .filter(|_| self.can_yield(&trial.schedule));
+        // An overlap is the only change of order in its schedule.
+        let can_overlap =
+            self.options.policy.tries(Kind::Overlap) && !trial.schedule.has(Kind::is_order);
+        let overlaps = races
+            .clone()
+            .filter(|it| can_overlap && it.admits(Kind::Overlap));
+        let yields = races.map(|it| extension(it, Kind::Yield));
+        yields
+            .chain(overlaps.map(|it| extension(it, Kind::Overlap)))
+            .collect()
     }
 
     /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
@@ -64,7 +76,7 @@ impl Workers {
         let most = usize::from(self.options.yields());
         match schedule.faults[..] {
             [only] if only.kind == Kind::Crash => most > 0,
-            _ => schedule.fault_count() == 0 && schedule.faults.len() < most,
+            _ => !schedule.has(|it| it != Kind::Yield) && schedule.faults.len() < most,
         }
     }
 

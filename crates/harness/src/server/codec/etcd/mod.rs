@@ -102,8 +102,6 @@ fn request(method: &str, bytes: &[u8]) -> Message {
         pattern: without_identifiers(&text),
         // Whether Go's client cancels a watch before it closes the stream depends on a tie in `select`.
         is_setup: text == "Watch",
-        concerns_others: false,
-        whole_text: None,
         effect: Effect::read_if(
             ["Range", "Watch", "LeaseKeepAlive", "LeaseTimeToLive"].contains(&method),
         ),
@@ -112,6 +110,7 @@ fn request(method: &str, bytes: &[u8]) -> Message {
             .split([' ', ','])
             .any(|it| it.as_bytes() == DATA_KEY),
         text,
+        ..Message::default()
     }
 }
 

@@ -179,7 +179,8 @@ impl Driver for Rounds<'_> {
         let is_late_write = is_watched && run.lane.nodes[node].service.unwatch()?;
         let reply = run.receive(index, &request, sent)?;
         // If the client sends the request again, that one gets the faults.
-        if let (Some(point), false) = (run.fault_point(index, &request), reply.asks_to_resend) {
+        if let (Some(mut point), false) = (run.fault_point(index, &request), reply.asks_to_resend) {
+            point.learn_from(&reply);
             run.offer(point, &request.pattern_with(node, &reply));
         }
         run.add_step(index, &request, &reply);

@@ -169,7 +169,7 @@ impl Judge<'_> {
         self.record
             .applied
             .iter()
-            .all(|it| it.fault.kind == Kind::Yield)
+            .all(|it| it.fault.kind.is_order())
     }
 
     /// The hold of its worker's other thread, during which it began.
@@ -189,7 +189,7 @@ impl Judge<'_> {
             self.record
                 .applied
                 .iter()
-                .filter(|it| it.from <= at && it.fault.kind != Kind::Yield)
+                .filter(|it| it.from <= at && !it.fault.kind.is_order())
         };
         let loses_data = |kind: Kind| {
             kind.breaks_server() || kind == Kind::Restart && self.record.has_lost_unlogged_state
@@ -316,7 +316,7 @@ impl Judge<'_> {
             .record
             .applied
             .iter()
-            .filter(|it| it.fault.kind != Kind::Yield);
+            .filter(|it| !it.fault.kind.is_order());
         faults.filter(move |it| it.fault.worker == worker || it.fault.kind.strikes_server())
     }
 }

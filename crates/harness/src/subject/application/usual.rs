@@ -1,0 +1,136 @@
+//! What a copy keeps doing when it runs alone and its work is done, and how a copy deviates from that.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::runner::record::{Exchange, Exit, Operation, Record};
+use crate::schedule::Millis;
+
+#[derive(Clone, Debug)]
+pub(super) struct UsualRequest {
+    /// The longest time between two of them. `None` for one that stays open.
+    pub(super) interval: Option<Millis>,
+    /// That of an example, with its reply.
+    pub(super) text: String,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Usual {
+    pub(super) requests: BTreeMap<Operation, UsualRequest>,
+    /// A job may exit with an error if there is nothing to do.
+    exit_codes: BTreeSet<Option<i32>>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Deviation {
+    /// The usual requests that are overdue.
+    pub(super) missing: BTreeSet<Operation>,
+    /// Whether it has lately exited with an unusual error.
+    pub(super) has_failed: bool,
+}
+
+impl Deviation {
+    pub(super) fn is_none(&self) -> bool {
+        self.missing.is_empty() && !self.has_failed
+    }
+}
+
+/// The requests of a copy that are in effect.
+pub(super) fn open_exchanges(record: &Record, copy: usize) -> impl Iterator<Item = &Exchange> {
+    let open = record
+        .open_requests
+        .iter()
+        .map(|it| &record.exchanges[it.exchange]);
+    open.filter(move |it| it.point.worker == copy)
+}
+
+/// The requests that a lone copy repeats from the end of its `work` to the end of its run, or has left open.
+fn usual_requests(record: &Record, work: Millis) -> BTreeMap<Operation, UsualRequest> {
+    let usual = |exchange: &Exchange, interval| UsualRequest {
+        interval,
+        text: exchange.text.clone(),
+    };
+    let mut requests = BTreeMap::new();
+    for open in record.open_requests.iter().filter(|it| it.is_last) {
+        let exchange = &record.exchanges[open.exchange];
+        requests.extend(
+            exchange
+                .operations
+                .iter()
+                .map(|it| (it.clone(), usual(exchange, None))),
+        );
+    }
+    let mut repetitions = BTreeMap::<_, Vec<_>>::new();
+    for exchange in record
+        .exchanges
+        .iter()
+        .filter(|it| it.point.at.time >= work)
+    {
+        for operation in &exchange.operations {
+            repetitions.entry(operation).or_default().push(exchange);
+        }
+    }
+    for (operation, exchanges) in repetitions {
+        let gaps = exchanges
+            .windows(2)
+            .map(|it| it[1].point.at.time - it[0].point.at.time);
+        if let (Some(gap @ 1..), Some(last)) = (gaps.max(), exchanges.last())
+            && record.now - last.point.at.time <= with_jitter(gap)
+        {
+            requests.insert(operation.clone(), usual(last, Some(gap)));
+        }
+    }
+    requests
+}
+
+fn with_jitter(interval: Millis) -> Millis {
+    interval + interval / 4
+}
+
+impl Usual {
+    /// From a lone run of each copy. What they do not share may hold a name or a random value.
+    pub(super) fn of(records: &[Record], work: Millis) -> Usual {
+        let all = records.iter().map(|it| usual_requests(it, work));
+        let shared = all.reduce(|mut shared, other| {
+            shared.retain(|it, _| other.contains_key(it));
+            for (operation, request) in &mut shared {
+                request.interval = request.interval.max(other[operation].interval);
+            }
+            shared
+        });
+        let exits = records.iter().flat_map(|it| &it.exits);
+        Usual {
+            requests: shared.unwrap_or_default(),
+            exit_codes: exits.map(|it| it.status.code()).chain([Some(0)]).collect(),
+        }
+    }
+
+    /// The last exit of a copy, if it is an unusual error after that time.
+    pub(super) fn failure<'a>(
+        &self,
+        record: &'a Record,
+        copy: usize,
+        after: Millis,
+    ) -> Option<&'a Exit> {
+        let exit = record.exits.iter().rfind(|it| it.copy == copy)?;
+        (exit.at.time > after && !self.exit_codes.contains(&exit.status.code())).then_some(exit)
+    }
+
+    /// The usual requests that a copy has neither sent lately nor left open.
+    pub(super) fn overdue(&self, record: &Record, copy: usize) -> BTreeSet<Operation> {
+        let mut last_sent = BTreeMap::new();
+        for exchange in record.exchanges.iter().filter(|it| it.point.worker == copy) {
+            last_sent.extend(
+                exchange
+                    .operations
+                    .iter()
+                    .map(|it| (it, exchange.point.at.time)),
+            );
+        }
+        let open = BTreeSet::from_iter(open_exchanges(record, copy).flat_map(|it| &it.operations));
+        let overdue = self.requests.iter().filter(|(operation, request)| {
+            let silence = record.now - last_sent.get(operation).unwrap_or(&0);
+            !open.contains(operation) && request.interval.is_none_or(|it| silence > with_jitter(it))
+        });
+        overdue.map(|it| it.0.clone()).collect()
+    }
+}

@@ -1,0 +1,149 @@
+//! Each copy of an application must recover, and gets the time for it.
+
+use fencepost_harness::{Report, Status};
+
+use crate::common::{json, run_application, worker};
+
+/// `keys` has at least the format.
+fn test(options: &str, keys: &str, program: &str) -> Report {
+    let text = format!(
+        "{keys}\nrun = 'python3 {} {program}'\nlease = '10s'\nevery = '10s'\nsetup = 'redis-cli -u $REDIS_URL SADD todo 1'\n\
+         [servers]\nREDIS_URL = 'redis'\n\
+         [checks.done]\nrun = 'redis-cli -u $REDIS_URL SCARD done'\nexpect = '1'\n\
+         [checks.no-alarm]\nrun = 'redis-cli -u $REDIS_URL EXISTS alarm'\nexpect = '0'\n",
+        worker("queues.py")
+    );
+    run_application(&format!("--fork {options}"), &text).unwrap()
+}
+
+#[track_caller]
+fn assert_first_line(report: &Report, start: &str, end: &str) {
+    let text = report.text();
+    let line = text.lines().next().unwrap();
+    assert!(line.starts_with(start) && line.ends_with(end), "{text}");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_copy_that_does_not_recover_fails_although_the_checks_hold() {
+    for (options, buggy, defect, evidence, fixed) in [
+        (
+            "--faults 0",
+            "adds-own-row",
+            "crash-loop",
+            "the migration lock cannot be taken",
+            "adds-same-row",
+        ),
+        (
+            "--schedule A:1:refuse",
+            "gives-up",
+            "stalled-copy",
+            "`SMOVE todo done 1`",
+            "retries",
+        ),
+        (
+            "--schedule A:2:lose-reply",
+            "subscribes-once",
+            "stalled-copy",
+            "`SUBSCRIBE jobs`",
+            "subscribes-again",
+        ),
+    ] {
+        let report = test(options, "format = 2", buggy);
+        assert_first_line(&report, &format!("Failed: {defect}."), "");
+        let cause = &report.diagnoses()[0].cause;
+        assert!(cause.contains(evidence), "{cause}");
+        let options = format!("{options} --deny-warnings");
+        assert_first_line(&test(&options, "format = 2", fixed), "Passed", "");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_released_file_only_gets_a_warning() {
+    for (options, keys, start, end) in [
+        ("", "format = 1", "Passed", "Warning: stalled-copy."),
+        ("--deny-warnings", "format = 1", "Failed: stalled-copy.", ""),
+        (
+            "--deny-warnings --accept stalled-copy",
+            "format = 2",
+            "Passed",
+            "Accepted: stalled-copy.",
+        ),
+    ] {
+        let options = format!("--schedule A:1:refuse {options}");
+        assert_first_line(&test(&options, keys, "gives-up"), start, end);
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_copy_may_back_off_or_lose_to_its_rival() {
+    for (options, program) in [
+        ("--schedule A:1:refuse", "backs-off"),
+        ("--kinds pause,crash", "exits-if-taken"),
+    ] {
+        let report = test(options, "format = 2", program);
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn an_outage_strikes_all_copies() {
+    let options = "--kinds outage --yields 0 --accept stalled-copy";
+    assert_first_line(
+        &test(options, "format = 2", "gives-up"),
+        "Failed: done.",
+        "",
+    );
+    assert_first_line(
+        &test(options, "format = 2", "retries"),
+        "Passed",
+        "schedules.",
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_slow_recovery_is_measured_and_gets_its_time() {
+    let report = test("--kinds crash --yields 0", "format = 2", "sweeps-rarely");
+    assert_first_line(&report, "Passed", "");
+    assert!(
+        report
+            .result()
+            .contains("need 110 s to recover, so the test used `recovery = \"3m\"`"),
+        "{}",
+        report.text()
+    );
+    assert_eq!(json(&report)["application"]["pause_ms"], 180_000);
+
+    let report = test(
+        "--schedule A:2:crash",
+        "format = 2\nrecovery = '1m'",
+        "sweeps-rarely",
+    );
+    assert_first_line(&report, "Failed: done.", "");
+    let diagnosis = &report.diagnoses()[0];
+    assert!(
+        diagnosis.cause.contains("holds only 110 s after"),
+        "{diagnosis:?}"
+    );
+    assert!(
+        diagnosis
+            .repair
+            .as_ref()
+            .unwrap()
+            .contains("`recovery = \"3m\"`")
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn evidence_that_expires_is_no_recovery() {
+    assert_first_line(
+        &test("--schedule none", "format = 2", "raises-alarm"),
+        "Failed: no-alarm.",
+        "",
+    );
+}

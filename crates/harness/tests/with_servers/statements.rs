@@ -1,0 +1,138 @@
+//! SQL statements get their faults whatever their names and comments are, and can overlap.
+
+use fencepost_harness::{Report, Status};
+use serde_json::Value;
+
+use crate::common::{findings, json, run_application};
+
+/// The program ignores the errors of its statements. The query must give 1.
+fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report {
+    let text = format!(
+        "format = 2\nrun = {run}\nlease = '10s'\nevery = '10s'\nsetup = {setup}\n\
+         [servers]\nDATABASE_URL = 'postgres'\n[checks.once]\nrun = {check}\nexpect = '1'\n",
+        run = Value::from(
+            shlex::try_join(
+                ["psql"]
+                    .into_iter()
+                    .chain(statements.iter().flat_map(|it| ["-c", it]))
+            )
+            .unwrap()
+        ),
+        setup = Value::from(format!("psql -q -c '{schema}'")),
+        check = Value::from(format!("psql -Atc '{query}'")),
+    );
+    run_application(&format!("--threads 1 {options}"), &text).unwrap()
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_race_within_one_statement_fails_and_its_fix_passes() {
+    let insert =
+        "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs) ON CONFLICT DO NOTHING";
+    let claim = |lock| {
+        format!(
+            "BEGIN; WITH job AS (UPDATE jobs SET taken = true WHERE id = (SELECT id FROM jobs WHERE NOT taken {lock}) \
+             RETURNING id) INSERT INTO runs SELECT id FROM job; COMMIT"
+        )
+    };
+    for (statement, constraint, options, schedule) in [
+        (insert, "", "--faults 0", Some("A:2:overlap")),
+        (
+            insert,
+            "",
+            "--kinds delay-commit --yields 0",
+            Some("A:2:delay-commit"),
+        ),
+        (insert, "UNIQUE", "--kinds delay-commit", None),
+        (&claim(""), "", "--faults 0", Some("A:2:overlap")),
+        (&claim("FOR UPDATE"), "", "--faults 0", None),
+    ] {
+        let schema = format!(
+            "CREATE TABLE runs (id int {constraint}); CREATE TABLE jobs AS SELECT 1 AS id, false AS taken"
+        );
+        let report = test(options, &schema, &[statement], "SELECT count(*) FROM runs");
+        let (findings, text) = (findings(&report, "once"), report.text());
+        assert_eq!(
+            findings.first().and_then(|it| it["schedule"].as_str()),
+            schedule,
+            "{text}"
+        );
+        match schedule {
+            Some(_) => assert!(
+                report.diagnoses()[0]
+                    .cause
+                    .contains("runs the same statement"),
+                "{text}"
+            ),
+            None => assert_eq!(report.status(), Status::Passed, "{text}"),
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn names_and_comments_do_not_change_the_schedules() {
+    const WORDS: [&str; 7] = [
+        "start",
+        "set",
+        "begin",
+        "show",
+        "prepare",
+        "commit",
+        "savepoint",
+    ];
+    let outcome = |[table, column, comment]: [String; 3]| {
+        let mark = format!("{comment}UPDATE {table} SET {column} = {column} + 1");
+        let pay = format!(
+            "{comment}INSERT INTO paid SELECT 1 FROM {table} WHERE {column} <= 2 ON CONFLICT DO NOTHING"
+        );
+        let schema = format!(
+            "CREATE TABLE {table} AS SELECT 0 AS {column}; CREATE TABLE paid (id int UNIQUE)"
+        );
+        let options = "--kinds crash,error-reply --yields 0";
+        let report = json(&test(
+            options,
+            &schema,
+            &[&mark, &pay],
+            "SELECT count(*) FROM paid",
+        ));
+        (
+            report["schedules"]["run"].clone(),
+            report["untested"].clone(),
+        )
+    };
+    let plain = outcome(["items".into(), "level".into(), String::new()]);
+    assert_eq!(plain.1, Value::Array(Vec::new()));
+    for seed in [0, 3] {
+        let word = |offset: usize| WORDS[(seed + offset) % WORDS.len()];
+        let comment = format!("-- {} the job's row\n/* {}; */", word(1), word(2));
+        assert_eq!(
+            outcome([
+                format!("{}_log", word(3)),
+                format!("period_{}", word(0)),
+                comment
+            ]),
+            plain
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_function_can_time_out_unless_the_expectations_are_older() {
+    let schema = "CREATE TABLE runs (id int); CREATE TABLE failures (id int); \
+                  CREATE FUNCTION mark() RETURNS void LANGUAGE sql AS $$ INSERT INTO runs VALUES (1) $$";
+    let statements = [
+        "SELECT mark()",
+        "INSERT INTO failures SELECT 1 WHERE NOT EXISTS (SELECT FROM runs)",
+    ];
+    let query = "SELECT sign(count(*)) - (SELECT count(*) FROM failures) FROM runs";
+    let directory = tempfile::tempdir().unwrap();
+    for (format, status) in [(5, Status::Failed), (4, Status::Passed)] {
+        let file = directory.path().join("expectations.toml");
+        std::fs::write(&file, format!("format = {format}")).unwrap();
+        let options = format!("--kinds error-reply --yields 0 --expect {}", file.display());
+        let report = test(&options, schema, &statements, query);
+        assert_eq!(report.status(), status, "{}", report.text());
+    }
+}

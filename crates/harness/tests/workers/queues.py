@@ -1,0 +1,108 @@
+"""Small applications on Redis. The argument names one; most have a bug that their checks do not see."""
+
+import itertools
+import os
+import socket
+import sys
+import time
+
+
+class Redis:
+    def __init__(self):
+        self.socket = socket.create_connection(("127.0.0.1", int(os.environ["REDIS_PORT"])))
+        self.replies = self.socket.makefile("rb")
+
+    def __call__(self, command):
+        self.socket.sendall(command.encode() + b"\r\n")
+        return self.read()
+
+    def read(self):
+        line = self.replies.readline().decode().strip()
+        if not line or line[0] == "-":
+            raise OSError(line or "connection closed")
+        if line[1:] == "-1":
+            return None
+        if line[0] == "*":
+            return [self.read() for _ in range(int(line[1:]))]
+        return self.replies.readline().decode().strip() if line[0] == "$" else line[1:]
+
+
+def attempt(command):
+    try:
+        Redis()(command)
+        return True
+    except OSError:
+        return False
+
+
+def migrate(row):
+    redis = Redis()
+    rows = int(redis("SCARD lock-rows"))
+    if rows > 1:
+        sys.exit("the migration lock cannot be taken")
+    redis("SADD done 1")
+    if rows == 0:
+        redis(f"SADD lock-rows {row}")
+
+
+def poll(most_failures, backoff=1):
+    """Its heartbeat goes on after it has given up."""
+    failures = 0
+    while True:
+        attempt("SET heartbeat 1")
+        if failures < most_failures:
+            failures = 0 if attempt("SMOVE todo done 1") else failures + 1
+        time.sleep(backoff if failures else 2)
+
+
+def listen(subscribes_again):
+    while not attempt("SMOVE todo done 1"):
+        time.sleep(1)
+    while True:
+        try:
+            redis = Redis()
+            redis("SUBSCRIBE jobs")
+            redis.read()
+        except OSError:
+            time.sleep(1 if subscribes_again else 1e6)
+
+
+def exit_if_taken():
+    redis = Redis()
+    if not redis("SET lock 1 NX EX 5"):
+        sys.exit("the lock is taken")
+    redis("SMOVE todo done 1")
+
+
+def sweep_rarely():
+    for turn in itertools.count(1):
+        redis = Redis()
+        if turn % 12 == 0:
+            redis("SMOVE taken todo 1")
+        if redis("SMOVE todo taken 1") == "1":
+            redis("SMOVE taken done 1")
+        time.sleep(10)
+
+
+def raise_alarm():
+    """The evidence of its repeated work expires."""
+    redis = Redis()
+    if redis("SCARD done") == "0":
+        redis("INCR runs")
+        redis("SADD done 1")
+        if redis("GET runs") != "1":
+            redis("SET alarm 1 EX 100")
+
+
+{
+    "adds-own-row": lambda: migrate(os.environ["FENCEPOST_NAME"]),
+    "adds-same-row": lambda: migrate("row"),
+    "gives-up": lambda: poll(3),
+    "retries": lambda: poll(1e9),
+    "backs-off": lambda: poll(1e9, backoff=600),
+    "subscribes-once": lambda: listen(False),
+    "subscribes-again": lambda: listen(True),
+    "exits-if-taken": exit_if_taken,
+    "sweeps-rarely": sweep_rarely,
+    "raises-alarm": raise_alarm,
+}[sys.argv[1]]()
