@@ -1,10 +1,10 @@
 //! [`Fact`]: the outcome of a step, in terms that two configurations of a model share.
 
+use fencepost_language::program::ClientId;
 use fencepost_language::program::clocks::Rate;
-use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
-use fencepost_trace::requests::{self, Progress};
-use fencepost_trace::{Frame, Trace};
+use fencepost_trace::Trace;
+use fencepost_trace::requests::{self, Stage, has_quorum};
 
 /// One part of an outcome. Arguments, tokens and variables are none, because a fix changes them without any effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,12 +84,6 @@ pub(super) fn needed(facts: &[Fact]) -> Vec<Fact> {
     }
 }
 
-/// Whether enough servers record a client as the holder of a lock.
-pub(super) fn has_quorum(program: &Program, now: &Frame, lock: usize, client: ClientId) -> bool {
-    let fields = now.holders[lock].iter().filter(|it| **it == Some(client));
-    fields.count() >= usize::from(program.locks[lock].quorum)
-}
-
 /// The expected facts that are not among the actual ones.
 pub(super) fn missing(expected: &[Fact], actual: &[Fact]) -> Vec<Fact> {
     let missing = expected.iter().filter(|it| !actual.contains(it));
@@ -121,7 +115,7 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
     };
     let mut has_refusal = false;
     for request in requests::of_step(trace, position) {
-        has_refusal |= request.progress == Progress::Executed(Response::No);
+        has_refusal |= request.stage == Stage::Executed(Response::No);
         let (topic, outcome) = of_request(&request);
         add((Some(request.client), topic, outcome));
     }
@@ -131,13 +125,13 @@ pub(super) fn of_step(trace: &Trace, position: usize) -> Vec<Fact> {
         .for_each(&mut add);
     let (before, after) = (trace.before(position), &step.after);
     for client in (0..).take(program.clients.len()) {
-        for lock in 0..program.locks.len() {
-            if has_quorum(program, after, lock, client)
-                && !has_quorum(program, before, lock, client)
+        for lock in (0..).take(program.locks.len()) {
+            if has_quorum(trace, position + 1, client, lock)
+                && !has_quorum(trace, position, client, lock)
             {
                 add((Some(client), Topic::Quorum, FactOutcome::Done));
             }
-            match [before, after].map(|it| it.believes[usize::from(client)][lock]) {
+            match [before, after].map(|it| it.believes[usize::from(client)][usize::from(lock)]) {
                 [false, true] => add((Some(client), Topic::Hold, FactOutcome::Done)),
                 [true, false] => add((Some(client), Topic::HoldEnd, FactOutcome::Done)),
                 _ => {}
@@ -158,15 +152,15 @@ fn of_request(request: &requests::Request) -> (Topic, FactOutcome) {
             outcome,
         )
     };
-    match request.progress {
-        Progress::Sent => detail("send", FactOutcome::Done),
-        Progress::ReplyDelivered => detail("reply", FactOutcome::Done),
-        Progress::ReplyLost => detail("reply", FactOutcome::Lost),
-        Progress::Lost => call(FactOutcome::Lost),
-        Progress::Executed(Response::Yes) => call(FactOutcome::Done),
-        Progress::Executed(Response::No) => call(FactOutcome::Refused),
-        Progress::Executed(Response::Silence) => call(FactOutcome::Unanswered),
-        Progress::Executed(Response::Later) => call(FactOutcome::Blocked),
+    match request.stage {
+        Stage::Sent => detail("send", FactOutcome::Done),
+        Stage::ReplyDelivered => detail("reply", FactOutcome::Done),
+        Stage::ReplyLost => detail("reply", FactOutcome::Lost),
+        Stage::RequestLost => call(FactOutcome::Lost),
+        Stage::Executed(Response::Yes) => call(FactOutcome::Done),
+        Stage::Executed(Response::No) => call(FactOutcome::Refused),
+        Stage::Executed(Response::Silence) => call(FactOutcome::Unanswered),
+        Stage::Executed(Response::Later) => call(FactOutcome::Blocked),
     }
 }
 

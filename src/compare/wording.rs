@@ -1,9 +1,12 @@
-//! Words a [`Difference`] as a clause, from the narration of its steps.
+//! Says in English where a replay first differs from the counterexample, as in "A's write at tick 12 is refused".
+//!
+//! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
+//! or says why the original step cannot happen.
 
 use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
 use fencepost_semantics::interpreter::{Event, Response};
 use fencepost_trace::Trace;
-use fencepost_trace::requests::{self, Progress, Request, hindrance};
+use fencepost_trace::requests::{self, Request, Stage, has_quorum, hindrance};
 use fencepost_trace::time::instant;
 
 use super::actor::{Actor, thread_name};
@@ -113,7 +116,7 @@ fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String
 
 /// "A's write at tick 12 is refused (token 1 < bar 2)", if the step has a new refusal at every server that it asks.
 fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Option<String> {
-    let is_refused = |it: &Request| it.progress == Progress::Executed(Response::No);
+    let is_refused = |it: &Request| it.stage == Stage::Executed(Response::No);
     let (program, requests) = (trace.program(), requests::of_step(trace, position));
     let first = requests.iter().find(|it| is_refused(it))?;
     let operation = &first.operation;
@@ -133,12 +136,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
         }
         _ => format!("`{operation}`"),
     };
-    let is_numbered = first
-        .server
-        .rsplit(' ')
-        .next()
-        .is_some_and(|it| it.parse::<u16>().is_ok());
-    let server = (same.len() == 1 && is_numbered).then(|| format!(" by {}", first.server));
+    let server = (same.len() == 1 && first.is_replicated).then(|| format!(" by {}", first.server));
     let reason = first.reason.as_ref().map(|it| format!(" ({it})"));
     Some(format!(
         "{}'s {what} at {time} is refused{}{}",
@@ -151,8 +149,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
 /// " while B holds the lock", or nothing.
 fn other_holder(trace: &Trace, position: usize, client: u8) -> String {
     let program = trace.program();
-    let holds =
-        |it| program.locks.len() == 1 && facts::has_quorum(program, trace.before(position), 0, it);
+    let holds = |it| program.locks.len() == 1 && has_quorum(trace, position, it, 0);
     let mut clients = (0..).zip(&program.clients);
     let holder = clients.find(|it| it.0 != client && holds(it.0));
     holder.map_or_else(String::new, |it| {

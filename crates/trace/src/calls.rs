@@ -13,12 +13,18 @@ use fencepost_semantics::interpreter::{
 
 use crate::{Frame, Trace, variables};
 
+/// What a step does with a request to one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Stage {
+pub enum Stage {
+    /// The request leaves its sender.
     Sent,
+    /// It does not arrive.
     RequestLost,
+    /// The server executes it, with this answer.
     Executed(Response),
+    /// The answer does not arrive.
     ReplyLost,
+    /// The answer reaches the caller.
     ReplyDelivered,
 }
 

@@ -1,26 +1,12 @@
-//! The requests of a step and the status of a thread, by name, for comparing the traces of two programs.
+//! The requests of a step, the holders of a lock and the status of a thread, for comparing the traces of two programs.
 
-use fencepost_language::program::{ClientId, Instruction, ThreadId};
+use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
 use fencepost_semantics::interpreter::Response;
 
-use crate::calls::{self, Stage};
+pub use crate::calls::Stage;
 use crate::narrate::refusal;
-use crate::{Trace, phrase, variables};
-
-/// What a step does with a request to one server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Progress {
-    /// The request leaves its sender.
-    Sent,
-    /// It does not arrive.
-    Lost,
-    /// The server executes it, with this answer.
-    Executed(Response),
-    /// The answer does not arrive.
-    ReplyLost,
-    /// The answer reaches the caller.
-    ReplyDelivered,
-}
+use crate::variables::{self, Status};
+use crate::{Trace, calls, phrase};
 
 /// One request to one server.
 #[derive(Clone, Debug)]
@@ -31,8 +17,10 @@ pub struct Request {
     pub operation: String,
     /// "resource", "redis 2".
     pub server: String,
+    /// Whether the service has other servers.
+    pub is_replicated: bool,
     /// What the step does with it.
-    pub progress: Progress,
+    pub stage: Stage,
     /// Why it is refused, if that is known: "token 1 < bar 2".
     pub reason: Option<String>,
 }
@@ -45,13 +33,12 @@ pub fn of_step(trace: &Trace, position: usize) -> Vec<Request> {
         client: program.client_of(call.thread),
         operation: phrase::plain(&call.callee(program).name),
         server: phrase::server(program, call.service, call.server),
-        progress: match call.stage {
-            Stage::Sent => Progress::Sent,
-            Stage::ReplyLost => Progress::ReplyLost,
-            Stage::RequestLost => Progress::Lost,
-            _ if call.is_lost(program, trace.before(position)) => Progress::Lost,
-            Stage::Executed(response) => Progress::Executed(response),
-            Stage::ReplyDelivered => Progress::ReplyDelivered,
+        is_replicated: program.services[usize::from(call.service)].servers > 1,
+        stage: match call.stage {
+            Stage::Executed(_) if call.is_lost(program, trace.before(position)) => {
+                Stage::RequestLost
+            }
+            stage => stage,
         },
         reason: (call.stage == Stage::Executed(Response::No))
             .then(|| refusal::reason(trace, position, call.service))
@@ -61,16 +48,26 @@ pub fn of_step(trace: &Trace, position: usize) -> Vec<Request> {
     calls.into_iter().map(request).collect()
 }
 
+/// Whether enough servers record a client as the holder of a lock before this position.
+#[must_use]
+pub fn has_quorum(trace: &Trace, position: usize, client: ClientId, lock: LockId) -> bool {
+    trace.has_quorum(position, client, lock)
+}
+
 /// What keeps a thread from taking a step before this position, other than the end of the tick: "A is paused",
 /// "B's worker waits 3 ticks".
 #[must_use]
 pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<String> {
     let (program, now) = (trace.program(), trace.before(position));
-    let status = variables::thread_status(program, now, thread);
-    let status = match variables::line(program, now, thread) {
+    let status = match variables::status(program, now, thread) {
         _ if variables::pause_left(program, now, thread).is_some() => "is paused".to_owned(),
-        None if status == "is done" => "is not running".to_owned(),
-        Some(Instruction::Call(call)) if status.starts_with("next: ") => {
+        Status::Done => "is not running".to_owned(),
+        Status::Sleeping(text) | Status::Blocked(text) => text,
+        Status::Idle => return None,
+        Status::Ready => {
+            let Instruction::Call(call) = variables::line(program, now, thread)? else {
+                return None;
+            };
             let state = &now.node.state;
             if state.threads[usize::from(thread)].acted || state.is_due(program, thread) {
                 return None;
@@ -78,8 +75,6 @@ pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<Str
             let operation = &program.callee(call).name;
             format!("waits for the answer to {}", phrase::plain(operation))
         }
-        _ if status.starts_with("next: ") || status == "is idle" => return None,
-        _ => status.split(", next: ").next()?.to_owned(),
     };
     Some(format!("{} {status}", phrase::thread(program, thread)))
 }

@@ -95,43 +95,53 @@ pub(super) fn pause_left(program: &Program, now: &Frame, thread: ThreadId) -> Op
     Some(left.map(|it| time::left(program, now, it)))
 }
 
-pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) -> String {
-    let left = time::left(
-        program,
-        now,
-        now.node.state.threads[usize::from(thread)].left,
-    );
-    let next = label(program, now, thread);
-    let client = program.threads[usize::from(thread)].client;
-    let node = program.clients[usize::from(client)].node;
-    if !now.node.state.is_up(Machine::Node(node)) {
-        return "is down".to_string();
+/// Whether a thread can go on, apart from pauses and the end of the tick.
+pub(super) enum Status {
+    Done,
+    Idle,
+    Ready,
+    /// In a `wait` between two steps: "waits 3 ticks".
+    Sleeping(String),
+    /// "is down", "arrives in 2 ticks", "waits for expiry".
+    Blocked(String),
+}
+
+pub(super) fn status(program: &Program, now: &Frame, thread: ThreadId) -> Status {
+    let state = &now.node.state;
+    let left = time::left(program, now, state.threads[usize::from(thread)].left);
+    let node = program.clients[usize::from(program.client_of(thread))].node;
+    if !state.is_up(Machine::Node(node)) {
+        return Status::Blocked("is down".to_string());
     }
     match line(program, now, thread) {
-        None => "is done".to_string(),
-        Some(Instruction::WaitAny) => "is idle".to_string(),
+        None => Status::Done,
+        Some(Instruction::WaitAny) => Status::Idle,
         Some(Instruction::Wait { .. }) if left > 0 && is_idle(program, now, thread) => {
-            format!("arrives in {}", time::duration(program, left))
+            Status::Blocked(format!("arrives in {}", time::duration(program, left)))
         }
         Some(Instruction::Wait { .. }) if left > 0 => {
             let at_most = program.timing.as_ref().map_or("", |_| "at most ");
-            let waits = format!("waits {at_most}{}", time::duration(program, left));
-            next.map_or(waits.clone(), |label| format!("{waits}, next: {label}"))
+            Status::Sleeping(format!("waits {at_most}{}", time::duration(program, left)))
         }
-        Some(Instruction::WaitUntil(_)) => match next {
+        Some(Instruction::WaitUntil(_)) => Status::Blocked(match label(program, now, thread) {
             Some(label) => format!("waits to {label}"),
             None => "waits".to_string(),
-        },
+        }),
         Some(Instruction::Await { notice, .. }) => {
-            format!(
-                "waits for {}",
-                plain(&program.notices[usize::from(*notice)].name)
-            )
+            let notice = plain(&program.notices[usize::from(*notice)].name);
+            Status::Blocked(format!("waits for {notice}"))
         }
-        Some(_) => match next {
-            Some(label) => format!("next: {label}"),
-            None => "next: its next step".to_string(),
-        },
+        Some(_) => Status::Ready,
+    }
+}
+
+pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) -> String {
+    match (status(program, now, thread), label(program, now, thread)) {
+        (Status::Done, _) => "is done".to_string(),
+        (Status::Idle, _) => "is idle".to_string(),
+        (Status::Ready, next) => format!("next: {}", next.as_deref().unwrap_or("its next step")),
+        (Status::Sleeping(text), Some(next)) => format!("{text}, next: {next}"),
+        (Status::Sleeping(text) | Status::Blocked(text), _) => text,
     }
 }
 
