@@ -11,6 +11,7 @@ use fencepost_trace::{Frame, Step, Trace};
 use super::actor::Actor;
 use super::facts::{self, Fact};
 use super::narration::narration;
+use crate::schedule::deadlines::{awaits_due_timer, due_sites};
 
 /// The steps that a replay may try.
 const MAX_TRIES: usize = 30_000;
@@ -197,11 +198,7 @@ impl Rerun {
     /// 0 for an event that is known to be due, 1 for one that may be, and `None` for the others.
     fn urgency(&self, event: &Event) -> Option<u8> {
         let (program, state) = (self.program(), self.state());
-        let rates = state.rates(program);
-        let has_ended = |at: usize| state.timers[at].bounds(&rates).1 <= state.timers[at].age;
-        let is_deadline = |site: Site| {
-            (0..state.timers.len()).any(|it| state.timers[it].site == site && has_ended(it))
-        };
+        let is_deadline = |site| due_sites(program, state).contains(&site);
         let is_timed = program.timing.is_some();
         let is_due = match *event {
             Event::Begin { .. } => true,
@@ -219,12 +216,11 @@ impl Rerun {
                     _ => return Some(1),
                 }
             }
-            Event::Deliver { .. } | Event::Jump { .. } => {
-                match state.awaited_timer(program, event) {
-                    Some(timer) => has_ended(timer),
-                    None => return matches!(event, Event::Deliver { .. }).then_some(1),
-                }
-            }
+            Event::Deliver { .. } => match awaits_due_timer(program, state, event) {
+                Some(is_due) => is_due,
+                None => return Some(1),
+            },
+            Event::Jump { .. } => awaits_due_timer(program, state, event)?,
             Event::Serve { .. }
             | Event::Proceed { .. }
             | Event::Handle { .. }

@@ -9,6 +9,7 @@
 mod background;
 pub mod catalogue;
 mod client;
+pub(crate) mod deadlines;
 mod events;
 mod execute;
 mod execution;

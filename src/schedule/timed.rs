@@ -5,8 +5,9 @@
 
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
-use fencepost_semantics::interpreter::{Event, State, ThreadStatus};
+use fencepost_semantics::interpreter::{Event, ThreadStatus};
 
+use super::deadlines::{awaits_due_timer, due_sites};
 use super::executor::Executor;
 use super::obstacle::{Obstacle, Reason, SchedulePart};
 use super::plan::{ClientSchedule, Intent};
@@ -124,20 +125,10 @@ impl Executor<'_> {
         matches!(self.intent(client), Intent::Take(_)) && !self.may_step(self.thread_of(client), 1)
     }
 
-    /// The timers that have reached their deadline.
-    fn due(&self, state: &State) -> Vec<Site> {
-        let rates = state.rates(&self.model.program);
-        state
-            .timers
-            .iter()
-            .filter(|it| it.age >= it.bounds(&rates).1)
-            .map(|it| it.site)
-            .collect()
-    }
-
     /// An event outside the clients without which time cannot pass.
     fn forced(&self, enabled: &[Event]) -> Option<Event> {
-        let due = self.due(&self.node.state).len();
+        let (program, state) = (&self.model.program, &self.node.state);
+        let due = due_sites(program, state).len();
         let mut candidates = enabled.iter().filter(|it| {
             matches!(
                 it,
@@ -150,27 +141,20 @@ impl Executor<'_> {
                 && self
                     .product
                     .step(&self.node, event)
-                    .map_or(true, |it| self.due(&it.state).len() < due)
+                    .map_or(true, |it| due_sites(program, &it.state).len() < due)
         };
+        // Messages that are sent together share a timer, which outlives the first delivery.
+        let is_awaited = |event| awaits_due_timer(program, state, event) == Some(true);
         candidates
-            .find(|it| is_urgent || meets_deadline(it) || self.awaits_due_timer(it))
+            .find(|it| is_urgent || meets_deadline(it) || is_awaited(*it))
             .cloned()
-    }
-
-    /// Messages that are sent together share a timer, which outlives the first delivery.
-    fn awaits_due_timer(&self, event: &Event) -> bool {
-        let (program, state) = (&self.model.program, &self.node.state);
-        let timer = state
-            .awaited_timer(program, event)
-            .map(|it| &state.timers[it]);
-        timer.is_some_and(|it| it.age >= it.bounds(&state.rates(program)).1)
     }
 
     /// Fires at most one event of the client.
     fn timed_turn(&mut self, client: ClientId, step: u64) -> Result<(), Obstacle> {
         let thread = self.thread_of(client);
         let is_ready = !self.acts_of(client).is_empty();
-        let is_due = self.due(&self.node.state).contains(&Site::Step(thread));
+        let is_due = due_sites(&self.model.program, &self.node.state).contains(&Site::Step(thread));
         let pause = Event::Pause(self.pause_target(client));
         match self.intent(client) {
             Intent::Act if is_ready && self.may_step(thread, step) => self.turn(client)?,
@@ -192,8 +176,7 @@ impl Executor<'_> {
     fn check_instant(&mut self) -> Result<(), Obstacle> {
         self.check_events_fired()?;
         for client in self.plan.order.iter().copied() {
-            let must_resume = self
-                .due(&self.node.state)
+            let must_resume = due_sites(&self.model.program, &self.node.state)
                 .contains(&Site::Pause(self.pause_target(client)));
             let is_blocked = !self.is_up(client)
                 || !self.is_due(client) && matches!(self.status(client), ThreadStatus::Next(_));
