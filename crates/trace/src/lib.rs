@@ -5,7 +5,7 @@
 //! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`.
+//! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`, `timers`.
 //! - The model's own text and data for each step: [`details`]; for a whole trace: [`code_listing`].
 //! - Wording: `narrate` for steps, `time` and `rounding` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
@@ -43,6 +43,7 @@ mod state_text;
 pub mod svg;
 pub mod time;
 pub mod timeline;
+mod timers;
 mod value;
 mod variables;
 pub mod view;

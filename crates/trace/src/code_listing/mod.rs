@@ -19,8 +19,7 @@ use fencepost_semantics::property::CheckId;
 use crate::narrate::grouped;
 use crate::rounding::Rounding;
 use crate::slice::Slice;
-use crate::svg::timers;
-use crate::{Trace, phrase};
+use crate::{Trace, phrase, timers};
 use execution::{Execution, LineId};
 
 /// The code of a model, marked for one trace.
@@ -127,8 +126,8 @@ impl CodeListing {
     }
 }
 
-/// Adds the last start of each timer that has a bar in the drawing. No step reads the timer of a `hold while`, so
-/// the slice lacks its restarts.
+/// Adds the last start of each deciding timer. No step reads the timer of a `hold while`, so the slice
+/// lacks its restarts.
 fn with_timers(trace: &Trace, mut slice: Slice) -> Slice {
     for period in timers::deciding(trace, Some(&slice.steps)) {
         if period.started < slice.length {

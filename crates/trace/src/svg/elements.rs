@@ -1,8 +1,10 @@
 //! The kinds of lifelines, marks, arrows and bars that a diagram has.
 
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     ClientId, LockId, Machine, Program, ServerId, ServiceId, ThreadId,
 };
+use fencepost_semantics::interpreter::journal::Scope;
 
 /// The owner of a lifeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,6 +29,18 @@ impl Actor {
         match machine {
             Machine::Node(node) => program.inhabitants(node).map(Actor::Client).collect(),
             Machine::Server(service, server) => vec![Actor::Server(service, server)],
+        }
+    }
+
+    /// The lifelines beside which a variable is drawn.
+    pub(super) fn owners(program: &Program, scope: Scope) -> Vec<Actor> {
+        match scope {
+            Scope::Thread(thread) => vec![Actor::Client(program.client_of(thread))],
+            Scope::State(VariableOwner::Client(client)) => vec![Actor::Client(client)],
+            Scope::State(VariableOwner::Node(node)) => Actor::on(program, Machine::Node(node)),
+            Scope::State(VariableOwner::Server(service, it)) => vec![Actor::Server(service, it)],
+            Scope::State(VariableOwner::Service(service)) => Actor::servers(program, service),
+            Scope::Routine(_) => Vec::new(),
         }
     }
 

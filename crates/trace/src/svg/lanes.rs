@@ -10,9 +10,9 @@ use super::figures::Figures;
 use super::paint::{Canvas, Colour, LINE, length, lines_height, text_width};
 use super::rows::Rows;
 use super::spans::{self, Span};
-use super::timers::{self, Period};
 use crate::phrase;
 use crate::timeline::cell::{TextStyle, width};
+use crate::timers::{self, Period};
 
 /// The width that the lanes share, unless that makes them too narrow or too wide.
 const ROOM: f64 = 300.0;

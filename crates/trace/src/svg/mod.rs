@@ -3,7 +3,7 @@
 //! The lanes hold only marks, arrows and bars. Each row's text stands to their right, with the labels
 //! of its bars, so no label can overlap another, and the width does not depend on the length of the trace.
 //!
-//! `figures` and `spans` decide what is drawn, with the help of `tokens` and `timers`. `lanes` and `rows`
+//! `figures` and `spans` decide what is drawn, with the help of `tokens`. `lanes` and `rows`
 //! give it its x and y, and `scene` paints it.
 //!
 //! The SVG is self-contained and embeddable: no style sheet, script or class names. Colours are
@@ -18,7 +18,6 @@ pub mod recorded;
 mod rows;
 mod scene;
 mod spans;
-pub(crate) mod timers;
 mod tokens;
 
 use std::ops::Range;

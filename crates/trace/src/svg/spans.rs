@@ -8,9 +8,9 @@ use fencepost_semantics::property::Property;
 
 use super::elements::{Actor, Condition};
 use super::rows::{Label, Moment, Rows};
-use super::timers::{self, Period};
+use crate::timers::{self, Period};
 use crate::witness::witness;
-use crate::{Frame, LeaseEnd, LeaseInterval, phrase, time};
+use crate::{Frame, LeaseEnd, LeaseInterval, changes, phrase, time};
 
 /// A period in which a condition holds.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -193,17 +193,22 @@ impl Spans<'_> {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let own = timers
             .iter()
-            .filter(|it| it.actors(program).contains(&actor));
-        let client = match actor {
-            Actor::Client(client) => Some(client),
-            _ => None,
+            .filter(|it| Actor::owners(program, it.timer.scope).contains(&actor));
+        let (client, owner) = match actor {
+            Actor::Client(client) | Actor::Thread(client, _) => {
+                (Some(client), phrase::name(program, client))
+            }
+            Actor::Server(service, _) => (None, phrase::service(program, service)),
         };
         for period in own.clone() {
             let track = own
                 .clone()
                 .take_while(|it| it.timer != period.timer)
                 .count();
-            let name = period.name(program, actor);
+            let name = format!(
+                "{owner}'s timer {}",
+                changes::part(program, &period.timer).0
+            );
             let start = (
                 period.started,
                 name.clone(),

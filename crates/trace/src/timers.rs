@@ -1,17 +1,16 @@
-//! The timer variables that get a bar, and the periods in which they run.
+//! The timer variables that decide a trace, and the periods in which they run.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Instruction, Machine, Program};
+use fencepost_language::program::{ClientId, Instruction, Program};
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Observation, Value};
 
-use super::elements::Actor;
-use crate::{Frame, Trace, changes, phrase, time, variables};
+use crate::{Frame, Trace, changes, time, variables};
 
-/// Of a timer that ends again and again, only this many last periods are drawn.
+/// Of a timer that ends again and again, only this many last periods are kept.
 const MAX_PERIODS: usize = 2;
 
 /// The time from the start of a timer to its end. To restart a running timer continues its period.
@@ -33,25 +32,17 @@ pub(crate) struct Period {
 }
 
 impl Period {
-    /// The lifelines beside which it is drawn.
-    pub(super) fn actors(&self, program: &Program) -> Vec<Actor> {
+    /// The client that has the timer to itself.
+    fn client(&self, program: &Program) -> Option<ClientId> {
         match self.timer.scope {
-            Scope::Thread(thread) => vec![Actor::Client(program.client_of(thread))],
-            Scope::State(VariableOwner::Client(client)) => vec![Actor::Client(client)],
-            Scope::State(VariableOwner::Node(node)) => Actor::on(program, Machine::Node(node)),
-            Scope::State(VariableOwner::Server(service, it)) => vec![Actor::Server(service, it)],
-            Scope::State(VariableOwner::Service(service)) => Actor::servers(program, service),
-            Scope::Routine(_) => Vec::new(),
+            Scope::Thread(thread) => Some(program.client_of(thread)),
+            Scope::State(VariableOwner::Client(client)) => Some(client),
+            Scope::State(VariableOwner::Node(node)) => {
+                let mut clients = program.inhabitants(node);
+                clients.next().filter(|_| clients.next().is_none())
+            }
+            _ => None,
         }
-    }
-
-    /// "A's timer session".
-    pub(super) fn name(&self, program: &Program, actor: Actor) -> String {
-        let owner = match actor {
-            Actor::Client(client) | Actor::Thread(client, _) => phrase::name(program, client),
-            Actor::Server(service, _) => phrase::service(program, service),
-        };
-        format!("{owner}'s timer {}", changes::part(program, &self.timer).0)
     }
 
     /// Follows a step that has these journal entries.
@@ -69,7 +60,7 @@ impl Period {
                 None => position,
             };
             self.is_open = false;
-        } else if let [Actor::Client(client)] = self.actors(program)[..]
+        } else if let Some(client) = self.client(program)
             && let Some(lock) = trace.lost_lock(position, client)
             && step.after.believes[usize::from(client)][usize::from(lock)]
         {
@@ -158,7 +149,7 @@ fn start(
 }
 
 /// The time that a timer has left, if it runs.
-pub(super) fn left(program: &Program, now: &Frame, timer: &Location) -> Option<u64> {
+pub(crate) fn left(program: &Program, now: &Frame, timer: &Location) -> Option<u64> {
     match changes::content(program, now, timer)? {
         (_, Value::Timer(left @ 1..)) => Some(time::left(program, now, *left)),
         _ => None,
