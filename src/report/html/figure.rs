@@ -38,19 +38,17 @@ pub(crate) struct Figure<'a> {
 
 impl Figure<'_> {
     pub(crate) fn html(&self) -> String {
-        let diagram = self.diagram;
+        let pointer = self.pointer().unwrap_or_default();
+        let rows = self.steps.map(|it| self.rows(it)).unwrap_or_default();
+        let overlay = format!("<div class=\"overlay\">{pointer}{rows}</div>");
         let tall = if self.is_tall() { " tall" } else { "" };
         let key = self
             .pointer
             .map(|it| format!("<span class=\"key\">{}</span>", it.1));
         format!(
-            "<div class=\"drawing scrolls{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">\
-             <div class=\"diagram\">{}<div class=\"overlay\">{}{}</div><div class=\"lanes\" aria-hidden=\"true\">{}</div></div>\
+            "<div class=\"drawing scrolls{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}\
              </div><p class=\"tools\">{}<a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
-            diagram.svg,
-            self.pointer().unwrap_or_default(),
-            self.steps.map(|it| self.rows(it)).unwrap_or_default(),
-            diagram.header,
+            self.diagram.html(&overlay),
             key.unwrap_or_default(),
             markup(self.name),
         )

@@ -13,7 +13,7 @@ const STYLE: &str = concat!(
 
 /// A finding with its heading and diagram.
 pub(crate) fn section(title: &str, steps: &[Step]) -> String {
-    format!("<h2>{}</h2>\n{}\n", markup(title), diagram(steps).html())
+    format!("<h2>{}</h2>\n{}\n", markup(title), diagram(steps).html(""))
 }
 
 /// The page with these [`section`]s. Its title is the first line of the text report.

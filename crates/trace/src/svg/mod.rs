@@ -76,11 +76,12 @@ impl Diagram {
         rows.reduce(|all, it| (all.0.min(it.0), all.1.max(it.1)))
     }
 
-    /// As HTML: the diagram, and a copy of its header that a style sheet can keep in view.
+    /// As HTML: the diagram, and a copy of its header that a style sheet can keep in view. The markup
+    /// `overlay` stands between them.
     #[must_use]
-    pub fn html(&self) -> String {
+    pub fn html(&self, overlay: &str) -> String {
         format!(
-            "<div class=\"diagram\">{}<div class=\"lanes\" aria-hidden=\"true\">{}</div></div>",
+            "<div class=\"diagram\">{}{overlay}<div class=\"lanes\" aria-hidden=\"true\">{}</div></div>",
             self.svg, self.header
         )
     }
