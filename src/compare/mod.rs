@@ -55,6 +55,15 @@ impl Comparison {
         Some(Comparison::with(Other::of(check, row)?, row.id, trace))
     }
 
+    /// Likewise, for a caller that does not have the trace of the row's counterexample.
+    pub(crate) fn of_row(check: &CheckResult, row: &PropertyResult) -> Option<Comparison> {
+        Some(Comparison::with(
+            Other::of(check, row)?,
+            row.id,
+            &row.trace()?,
+        ))
+    }
+
     fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {
         let (model, product) = other.prepared(id, trace.program());
         let mut replayed = replay::replay(trace, &product);

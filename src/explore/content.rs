@@ -186,10 +186,17 @@ impl Content {
             }
         }
         let address = |row: &PropertyResult| content.entry(row.name())?.address.clone();
+        // A counterexample without a path has no comparison yet.
+        let compare = |row: &PropertyResult| {
+            let known = content
+                .entry(row.name())
+                .and_then(|it| it.comparison.clone());
+            known.or_else(|| Comparison::of_row(check, row))
+        };
         let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
             name: check.plan.configuration_name(),
-            overview: overview::of_check(check, &address),
+            overview: overview::of_check(check, &address, compare),
             is_small: model.program.timing.is_none()
                 && check.cut_off().is_none()
                 && check.rows().all(is_decided)

@@ -9,86 +9,105 @@ use super::{assumptions, explanation, finding, fix, harm, semantic_rules, verdic
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
 use crate::compare::Comparison;
 
-const HINT: &str = " (--verbose lists all assumptions)";
+/// Where the block of a configuration is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Medium {
+    Text,
+    VerboseText,
+    /// It has all assumptions elsewhere, and no options to refer to.
+    Page,
+}
 
 pub(super) fn of_configuration(
     check: &CheckResult,
     invocation: &Invocation,
     verbose: bool,
 ) -> Block {
+    let medium = if verbose {
+        Medium::VerboseText
+    } else {
+        Medium::Text
+    };
+    let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
+    if check.error.is_none() {
+        block.next = commands(check, invocation, verbose);
+    }
+    block
+}
+
+/// The block for a page, which shows no commands. `compare` gives the comparison of the counterexample that it explains.
+pub(super) fn on_page(
+    check: &CheckResult,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
+    without_commands(check, Medium::Page, compare)
+}
+
+fn without_commands(
+    check: &CheckResult,
+    medium: Medium,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
     let mut block = Block::new(check.conclusion(), result(check));
     if check.error.is_some() {
         return block;
     }
     block.warnings = warning::in_brief(std::slice::from_ref(check));
-    let hint = if verbose { "" } else { HINT };
-    block
-        .scope
-        .extend((!verbose && has_bounds(check)).then(|| covered(check) + "."));
-    if let (Some(limit), false) = (check.cut_off(), has_bounds(check)) {
-        block
-            .scope
-            .push(format!("Other properties may fail too, beyond {limit}."));
-    }
-    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
-        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
-        block
-            .scope
-            .push(format!("Checked only {}.", names.join(", ")));
-    }
-    let mut assumed = vec![assumptions::in_brief(check)];
-    if has_bounds(check) {
-        assumed.extend(semantic_rules::annotated(&check.plan.model));
-    }
-    block.scope.push(assumed.join("; ") + hint);
-    fix::add_to(&mut block, check, None, invocation);
-    let shown = finding::first_drawn(check);
-    match shown {
-        Some(row) => block.replay.extend(replay(check, row)),
+    block.scope = scope(check, medium);
+    fix::add_to(&mut block, check, None);
+    match finding::first_drawn(check) {
+        Some(row) => {
+            block.cause.extend(explanation::cause(row));
+            block.replay.extend(compare(row).map(replay));
+        }
         None => block.replay.extend(nothing_to_compare(check)),
-    }
-    if let Some(row) = shown {
-        block.cause.extend(explanation::cause(row));
-        block.next.extend(
-            row.id
-                .built_in()
-                .map(|_| format!("{} explain {}", invocation.program, row.id)),
-        );
-    }
-    if !verbose && !check.plan.asked_by_name {
-        let mut others = check
-            .rows_by_weight()
-            .filter(|it| shown.is_none_or(|shown| shown.id != it.id));
-        let other = others.find(|it| it.verdict.counterexample().is_some());
-        block
-            .next
-            .extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
-    }
-    // The command has no limits, and gives all its time to this property.
-    if block.conclusion == Conclusion::Unknown
-        && let Some(row) = check
-            .rows_by_weight()
-            .find(|it| it.status == Status::Unknown)
-    {
-        let details = if check.cut_off().is_some() {
-            ""
-        } else {
-            " --verbose"
-        };
-        block
-            .next
-            .insert(0, invocation.recheck(&row.plan, row.id) + details);
     }
     block
 }
 
-/// The block for a page, which has all assumptions elsewhere and no options to refer to.
-pub(super) fn on_page(check: &CheckResult, invocation: &Invocation) -> Block {
-    let mut block = of_configuration(check, invocation, false);
-    for line in &mut block.scope {
-        *line = line.replace(HINT, "");
+fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
+    let mut scope = Vec::new();
+    let mut assumed = vec![assumptions::in_brief(check)];
+    if has_bounds(check) {
+        scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
+        assumed.extend(semantic_rules::annotated(&check.plan.model));
+    } else if let Some(limit) = check.cut_off() {
+        scope.push(format!("Other properties may fail too, beyond {limit}."));
     }
-    block
+    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        scope.push(format!("Checked only {}.", names.join(", ")));
+    }
+    let hint = match medium {
+        Medium::Text => " (--verbose lists all assumptions)",
+        Medium::VerboseText | Medium::Page => "",
+    };
+    scope.push(assumed.join("; ") + hint);
+    scope
+}
+
+fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<String> {
+    let mut commands = Vec::new();
+    // The command has no limits, and gives all its time to this property.
+    if check.conclusion() == Conclusion::Unknown
+        && let Some(row) = check
+            .rows_by_weight()
+            .find(|it| it.status == Status::Unknown)
+    {
+        let details = check.cut_off().map_or(" --verbose", |_| "");
+        commands.push(invocation.recheck(&row.plan, row.id) + details);
+    }
+    commands.extend(fix::commands(check, None, invocation));
+    let shown = finding::first_drawn(check).map(|it| it.id);
+    if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
+        commands.push(format!("{} explain {id}", invocation.program));
+    }
+    if !verbose && !check.plan.asked_by_name {
+        let mut others = check.rows_by_weight().filter(|it| shown != Some(it.id));
+        let other = others.find(|it| it.verdict.counterexample().is_some());
+        commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
+    }
+    commands
 }
 
 /// Whether the block states the bounds. That of a failure claims no proof, so they stay beside the verdicts.
@@ -106,19 +125,23 @@ pub(super) fn of_property(
         return block;
     }
     block.cause.extend(explanation::cause(row));
-    block.replay.extend(replay(check, row));
+    block
+        .replay
+        .extend(Comparison::of_row(check, row).map(replay));
     block.next.push(invocation.recheck(&row.plan, row.id));
-    fix::add_to(&mut block, check, Some(row.id), invocation);
+    block
+        .next
+        .extend(fix::commands(check, Some(row.id), invocation));
+    fix::add_to(&mut block, check, Some(row.id));
     block
 }
 
 /// The field `Fix` has the verdict of a fix, so only that of a variant is added.
-fn replay(check: &CheckResult, row: &PropertyResult) -> Option<String> {
-    let comparison = Comparison::of(check, row, &row.trace()?)?;
-    Some(match comparison.is_fix {
+fn replay(comparison: Comparison) -> String {
+    match comparison.is_fix {
         true => comparison.sentence,
         false => format!("{} {}", comparison.sentence, comparison.verdict),
-    })
+    }
 }
 
 /// For a check with `--compare` that draws no counterexample.

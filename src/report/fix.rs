@@ -9,12 +9,7 @@ use super::property_table::brief_violation;
 use crate::check::{Assessment, Candidate, CheckResult, CheckedFix};
 
 /// Adds the advice about all violations of the check, or about one.
-pub(super) fn add_to(
-    block: &mut Block,
-    check: &CheckResult,
-    only: Option<PropertyId>,
-    invocation: &Invocation,
-) {
+pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
     let advice = &check.advice;
     let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
     if !is_about(&advice.violated) {
@@ -29,20 +24,33 @@ pub(super) fn add_to(
             "Not checked within the limits: whether `{}` helps.",
             candidate.arguments()
         ));
+    }
+}
+
+/// The commands that may lead to a fix of all violations of the check, or of one.
+pub(super) fn commands(
+    check: &CheckResult,
+    only: Option<PropertyId>,
+    invocation: &Invocation,
+) -> Vec<String> {
+    let (advice, mut commands) = (&check.advice, Vec::new());
+    if only.is_some_and(|id| !advice.violated.contains(&id)) {
+        return commands;
+    }
+    if let Some(candidate) = &advice.unchecked {
         let named = match check.plan.asked_by_name {
             true => &check.plan.properties[..],
             false => &[],
         };
         let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
         let named = Vec::from_iter(named.iter().copied().filter(applies));
-        let command = invocation.command("check", &candidate.plan, &named);
-        block.next.push(command);
+        commands.push(invocation.command("check", &candidate.plan, &named));
     }
     if let Some(key) = &advice.margin_key {
         let plan = &check.properties[&advice.violated[0]].plan;
-        let command = invocation.margin(plan, key, &advice.violated);
-        block.next.push(command);
+        commands.push(invocation.margin(plan, key, &advice.violated));
     }
+    commands
 }
 
 /// The fix of a variant, for a list of several.

@@ -21,6 +21,7 @@ use crate::report::{Invocation, Replayed, advice, explanation, finding};
 /// With `is_in_block`, the closing block above it has its cause.
 pub(super) fn section(
     case: &Replayed<'_>,
+    comparison: Option<&Comparison>,
     id: &str,
     is_in_block: bool,
     invocation: &Invocation,
@@ -38,7 +39,7 @@ pub(super) fn section(
         heading(case),
         above,
         BAR.to_owned(),
-        execution(case, id, rounding.apply(&steps(case))),
+        execution(case, comparison, id, rounding.apply(&steps(case))),
         below,
         rounding.apply(&writes(case)),
         rounding.apply(&leases(case)),
@@ -76,9 +77,13 @@ fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> Str
 }
 
 /// A drawing that is too tall for a sheet is printed as a text timeline.
-fn execution(case: &Replayed<'_>, id: &str, steps: String) -> String {
+fn execution(
+    case: &Replayed<'_>,
+    comparison: Option<&Comparison>,
+    id: &str,
+    steps: String,
+) -> String {
     let (trace, check) = (&case.trace, case.row.check());
-    let comparison = Comparison::of(case.check, case.row, trace);
     let panels = Panels {
         id,
         trace,
@@ -89,7 +94,7 @@ fn execution(case: &Replayed<'_>, id: &str, steps: String) -> String {
             ranges: &trace.episodes(),
             link: &|taken| format!("#{id}/{taken}"),
         },
-        comparison: comparison.as_ref(),
+        comparison,
     };
     let mut html = panels.with(Some(Tab {
         name: "walk",

@@ -5,32 +5,33 @@ use fencepost_trace::escape::markup;
 use super::parts::{cell, table};
 use super::{block, verdicts};
 use crate::check::{CheckResult, PropertyResult};
+use crate::compare::Comparison;
 use crate::report::file_names::Stems;
 use crate::report::formats::{summary, text};
 use crate::report::{Invocation, ReportOptions, closing};
 
-/// The closing block of these checks.
-pub(super) fn closing(checks: &[CheckResult], invocation: &Invocation) -> String {
+/// The closing block of these checks. `comparison` is that of the counterexample which it explains.
+pub(super) fn closing(
+    checks: &[CheckResult],
+    comparison: Option<Comparison>,
+    invocation: &Invocation,
+) -> String {
     let several = summary::block(checks, &ReportOptions::plain(invocation.clone()), true);
-    let block = several.or_else(|| Some(closing::on_page(checks.first()?, invocation)));
+    let block = several.or_else(|| Some(closing::on_page(checks.first()?, |_| comparison)));
     block.map(|it| block::html(&it)).unwrap_or_default()
 }
 
-/// The Explorer's entry page. `link` gives the address of a property's counterexample.
+/// The Explorer's entry page. `link` gives the address of a property's counterexample, and `compare` its comparison.
 pub(crate) fn of_check(
     check: &CheckResult,
     link: &dyn Fn(&PropertyResult) -> Option<String>,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
-    // Only the commands of a block depend on it, and a page shows none.
-    let invocation = Invocation {
-        program: "fencepost".to_owned(),
-        explorer: ([127, 0, 0, 1], 0).into(),
-    };
     format!(
         "<h2>{}</h2><p>{}</p>{}{}",
         markup(&check.plan.configuration_name()),
         markup(&check.plan.summary),
-        block::html(&closing::on_page(check, &invocation)),
+        block::html(&closing::on_page(check, compare)),
         verdicts::of_check(check, link)
     )
 }

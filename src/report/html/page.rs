@@ -8,6 +8,7 @@ use fencepost_trace::escape::{json_in_html, markup};
 use super::moves::Moves;
 use super::{case, overview, panels, verdicts};
 use crate::check::CheckResult;
+use crate::compare::Comparison;
 use crate::report::file_names::stems;
 use crate::report::{Invocation, Replayed, finding};
 
@@ -27,26 +28,31 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     let ids = stems(checks);
     let sections = checks.iter().zip(&ids).enumerate();
     let sections = sections.map(|(index, (check, ids))| verdicts::section(index, check, ids));
-    let mut opening = overview::closing(checks, invocation);
-    opening += &match checks {
-        [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
-        _ => overview::configurations(checks, &ids),
-    };
     let in_block = match checks {
         [check] if !check.plan.checks_expectations() => finding::first_drawn(check),
         _ => None,
     };
     let mut cases = String::new();
     let mut moves = Vec::new();
+    let mut comparison_in_block = None;
     for (check, ids) in checks.iter().zip(&ids) {
         for row in check.rows_by_weight() {
             if let Some(case) = Replayed::of(check, row) {
                 let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
-                cases += &case::section(&case, id, is_in_block, invocation);
+                let comparison = Comparison::of(check, row, &case.trace);
+                cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
                 moves.push(Moves::of(&case, id));
+                if is_in_block {
+                    comparison_in_block = comparison;
+                }
             }
         }
     }
+    let mut opening = overview::closing(checks, comparison_in_block, invocation);
+    opening += &match checks {
+        [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
+        _ => overview::configurations(checks, &ids),
+    };
     let moves = json_in_html(&serde_json::to_string(&moves)?);
     Ok(fill(
         TEMPLATE,
