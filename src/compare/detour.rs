@@ -22,55 +22,55 @@ pub(super) enum Detour {
 
 /// Leaves the run as it was.
 pub(super) fn search(run: &mut Rerun, schedule: &Schedule, at: usize, surplus: &Surplus) -> Detour {
-    let (start, wanted) = (run.len(), schedule.at(at));
+    let start = run.len();
+    let detour = walk(run, schedule, at, surplus);
+    run.trace.steps.truncate(start);
+    detour
+}
+
+/// Adds steps to the run until they have the needed facts, or the client has done something else.
+fn walk(run: &mut Rerun, schedule: &Schedule, at: usize, surplus: &Surplus) -> Detour {
+    let wanted = schedule.at(at);
     let mut needed = facts::needed(&wanted.facts);
-    let (mut moves, mut refusal) = (Vec::<Move>::new(), None);
-    let (mut own_steps, mut has_called, mut arrives) = (0, false, false);
-    while !arrives && moves.len() < MAX_STEPS && own_steps < MAX_OWN_STEPS {
-        let Some(next) = next_step(run, schedule, at, &moves) else {
-            break;
-        };
+    let (mut moves, mut refused, mut has_called) = (Vec::new(), None, false);
+    while let Some(next) = next_step(run, schedule, at, &moves) {
         run.trace.steps.push(next.step.clone());
-        own_steps += usize::from(next.actor == wanted.actor);
-        moves.push(next);
-        let next = &moves[moves.len() - 1];
+        moves.push(next.clone());
         if !is_related(&next.actor, wanted) {
             continue;
         }
         let new = facts::missing(&next.facts, &wanted.facts);
         let is_contradicted = facts::contradict(&wanted.facts, &next.facts);
+        let is_refused = new.iter().any(Fact::is_refusal) && is_on_the_way(&next, wanted);
         // A refusal after the wanted call is too late to explain its outcome.
-        let is_refused = new.iter().any(Fact::is_refusal) && is_on_the_way(next, wanted);
         if (is_contradicted || is_refused) && !has_called {
-            refusal.get_or_insert(moves.len());
+            refused.get_or_insert_with(|| moves.clone());
         }
-        // A client that held the lock without acquiring it, and now acquires it, has another outcome.
-        let has = |all: &[Fact], topic| all.iter().any(|it| it.topic == topic);
-        if has(&new, Topic::Quorum)
-            && has(&needed, Topic::Hold)
-            && !has(&wanted.facts, Topic::Lease)
-        {
+        has_called |= shares_call(&next, wanted);
+        if is_contradicted || acquires_instead(&new, &needed, wanted) {
             break;
         }
         needed = facts::missing(&needed, &next.facts);
-        arrives = !is_contradicted && surplus.has_all(&needed);
-        has_called |= next
-            .facts
-            .iter()
-            .any(|it| matches!(it.topic, Topic::Call(..)) && wanted.facts.contains(it));
-        if is_contradicted || new.iter().any(Fact::is_major) {
+        if surplus.has_all(&needed) {
+            return Detour::Arrives(moves);
+        }
+        if new.iter().any(Fact::is_major) {
             break;
         }
     }
-    run.trace.steps.truncate(start);
-    match refusal {
-        _ if arrives => Detour::Arrives(moves),
-        Some(length) => {
-            moves.truncate(length);
-            Detour::IsRefused(moves)
-        }
-        None => Detour::Fails,
-    }
+    refused.map_or(Detour::Fails, Detour::IsRefused)
+}
+
+/// Whether both steps have the same call, with the same outcome.
+fn shares_call(step: &Move, wanted: &Move) -> bool {
+    let mut shared = step.facts.iter().filter(|it| wanted.facts.contains(it));
+    shared.any(|it| matches!(it.topic, Topic::Call(..)))
+}
+
+/// Whether the client now acquires a lock that the wanted step holds without acquiring it.
+fn acquires_instead(new: &[Fact], needed: &[Fact], wanted: &Move) -> bool {
+    let has = |all: &[Fact], topic| all.iter().any(|it| it.topic == topic);
+    has(new, Topic::Quorum) && has(needed, Topic::Hold) && !has(&wanted.facts, Topic::Lease)
 }
 
 fn is_related(actor: &Actor, wanted: &Move) -> bool {
@@ -84,7 +84,9 @@ fn is_on_the_way(step: &Move, wanted: &Move) -> bool {
 
 fn next_step(run: &Rerun, schedule: &Schedule, at: usize, taken: &[Move]) -> Option<Move> {
     let wanted = schedule.at(at);
-    if wanted.actor.client.is_none() && taken.iter().any(|it| it.actor == wanted.actor) {
+    let own_steps = taken.iter().filter(|it| it.actor == wanted.actor).count();
+    let is_at_limit = taken.len() >= MAX_STEPS || own_steps >= MAX_OWN_STEPS;
+    if is_at_limit || wanted.actor.client.is_none() && own_steps > 0 {
         return None;
     }
     if let Some(own) = run.best(&wanted.actor, Some(wanted)) {

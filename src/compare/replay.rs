@@ -30,6 +30,16 @@ pub(super) struct Replayed {
     pub is_complete: bool,
 }
 
+/// What stands for one step of the schedule.
+enum Counterpart {
+    /// The step of the same actor, if it has one.
+    Own,
+    Detour(Vec<Move>),
+    /// The other configuration leaves the step out, or has had its facts already.
+    Nothing,
+    Impossible,
+}
+
 struct Replay<'a> {
     schedule: &'a Schedule,
     run: Rerun,
@@ -115,6 +125,7 @@ impl Replay<'_> {
         self.difference.get_or_insert(Difference { original, kind });
     }
 
+    /// Follows a step that takes no time. Returns whether that is possible.
     fn act(&mut self, at: usize) -> bool {
         let wanted = self.schedule.at(at);
         let mut clients = self.run.program().clients.iter();
@@ -131,55 +142,69 @@ impl Replay<'_> {
             return true;
         }
         let own = self.run.best(&wanted.actor, Some(wanted));
-        let actual = own.as_ref().map_or(&[][..], |it| &it.facts);
-        let needed = facts::needed(&wanted.facts);
-        let lacking = facts::missing(&needed, actual);
+        match (self.counterpart(at, own.as_ref()), own) {
+            (Counterpart::Own, Some(own)) => self.take_own(at, own),
+            (Counterpart::Detour(moves), _) => self.take_all(at, moves),
+            (Counterpart::Own | Counterpart::Nothing, _) => {}
+            (Counterpart::Impossible, _) => return false,
+        }
+        true
+    }
+
+    /// Compares a step of the schedule with its actor's `own` next step, and records a difference.
+    fn counterpart(&mut self, at: usize, own: Option<&Move>) -> Counterpart {
+        let wanted = self.schedule.at(at);
+        let actual = own.map_or(&[][..], |it| &it.facts);
         if facts::contradict(&wanted.facts, actual) {
             // A request that is no longer refused has its cause in the end of a lease.
             let was_refused = facts::missing(&wanted.facts, actual)
                 .iter()
                 .any(Fact::is_refusal);
-            let cause = self
-                .surplus
-                .first(|it| was_refused && it.topic == Topic::LeaseEnd);
-            self.difference = self.difference.take().or(cause);
+            if was_refused && self.difference.is_none() {
+                self.difference = self.surplus.first(|it| it.topic == Topic::LeaseEnd);
+            }
             self.differs(at, Kind::Changed(self.run.len()));
-        } else if self.schedule.is_left_out(at, actual) {
-            return true;
-        } else if self.surplus.has_all(&lacking) {
+            return Counterpart::Own;
+        }
+        if self.schedule.is_left_out(at, actual) {
+            return Counterpart::Nothing;
+        }
+        let needed = facts::needed(&wanted.facts);
+        let lacking = facts::missing(&needed, actual);
+        if self.surplus.has_all(&lacking) {
             self.surplus.settle(&lacking);
-            if !lacking.is_empty() && lacking == needed {
-                return true;
+            return match !lacking.is_empty() && lacking == needed {
+                true => Counterpart::Nothing,
+                false => Counterpart::Own,
+            };
+        }
+        match self.difference {
+            Some(_) => Counterpart::Own,
+            None => self.try_detour(at, own, &lacking),
+        }
+    }
+
+    /// Looks for further steps with the facts that `own` is `lacking`. Records a difference if an essential one is not found.
+    fn try_detour(&mut self, at: usize, own: Option<&Move>, lacking: &[Fact]) -> Counterpart {
+        let (wanted, start) = (self.schedule.at(at), self.run.len());
+        match detour::search(&mut self.run, self.schedule, at, &self.surplus) {
+            Detour::Arrives(moves) => Counterpart::Detour(moves),
+            _ if !lacking.iter().any(Fact::is_essential) => Counterpart::Own,
+            Detour::IsRefused(moves) => {
+                self.difference = self.surplus.lost_hold(wanted);
+                self.differs(at, Kind::Changed(start + moves.len() - 1));
+                Counterpart::Detour(moves)
             }
-        } else if self.difference.is_none() {
-            let is_essential = lacking.iter().any(Fact::is_essential);
-            let detour = detour::search(&mut self.run, self.schedule, at, &self.surplus);
-            let start = self.run.len();
-            match detour {
-                Detour::Arrives(moves) => return self.take_all(at, moves),
-                _ if !is_essential => {}
-                Detour::IsRefused(moves) => {
-                    self.difference = self.surplus.lost_hold(wanted);
-                    self.differs(at, Kind::Changed(start + moves.len() - 1));
-                    return self.take_all(at, moves);
+            Detour::Fails => {
+                let actual = own.map_or(&[][..], |it| &it.facts);
+                self.difference = self.surplus.cause(wanted, lacking, actual);
+                if self.difference.is_none() && own.is_none() {
+                    return Counterpart::Impossible;
                 }
-                Detour::Fails => match self.surplus.cause(wanted, &lacking, actual) {
-                    Some(cause) => self.difference = Some(cause),
-                    None if own.is_some() => self.differs(at, Kind::Changed(start)),
-                    None => return false,
-                },
+                self.differs(at, Kind::Changed(start));
+                Counterpart::Own
             }
         }
-        if let Some(own) = own {
-            if own.summary != wanted.summary
-                && (self.reworded.is_none() || at + 1 == self.schedule.len())
-            {
-                let kind = Kind::Changed(self.run.len());
-                self.reworded = Some(Difference { original: at, kind });
-            }
-            self.take(at, own, &wanted.facts);
-        }
-        true
     }
 
     /// Whether the actor has taken this step already, with the same outcome or with the opposite of an essential one.
@@ -235,8 +260,19 @@ impl Replay<'_> {
         true
     }
 
+    fn take_own(&mut self, at: usize, own: Move) {
+        let wanted = self.schedule.at(at);
+        if own.summary != wanted.summary
+            && (self.reworded.is_none() || at + 1 == self.schedule.len())
+        {
+            let kind = Kind::Changed(self.run.len());
+            self.reworded = Some(Difference { original: at, kind });
+        }
+        self.take(at, own, &wanted.facts);
+    }
+
     /// Takes the steps of a detour, which together stand for one step of the schedule.
-    fn take_all(&mut self, at: usize, moves: Vec<Move>) -> bool {
+    fn take_all(&mut self, at: usize, moves: Vec<Move>) {
         let wanted = self.schedule.at(at);
         for it in moves {
             match it.actor == wanted.actor {
@@ -245,7 +281,6 @@ impl Replay<'_> {
             }
         }
         self.surplus.settle(&wanted.facts);
-        true
     }
 
     fn take_in_addition(&mut self, at: usize, it: Move) {
