@@ -22,12 +22,10 @@ pub(super) fn of(execution: &Execution<'_>, line: LineId) -> Vec<String> {
         effects.extend(execution.instruction(it));
         effects.extend(execution.stores(it.at));
     }
+    let services = &execution.trace.program().services;
     let join = |(text, servers): (String, Vec<Option<(ServiceId, ServerId)>>)| {
-        let is_one_of_several = |it: &_| {
-            let (service, _): (ServiceId, ServerId) = *it;
-            execution.trace.program().services[usize::from(service)].servers > 1
-        };
-        let servers = servers.into_iter().flatten().filter(is_one_of_several);
+        let servers = servers.into_iter().flatten();
+        let servers = servers.filter(|it| services[usize::from(it.0)].servers > 1);
         let mut servers: Vec<_> = servers.map(|it| it.1).collect();
         servers.sort_unstable();
         servers.dedup();
@@ -49,11 +47,10 @@ impl Execution<'_> {
         match it.instruction(program) {
             Instruction::Branch(condition, _) => {
                 let values: Vec<_> = values(condition).map(|it| it.0).collect();
-                let text = match (self.result(it), values.join(", ")) {
-                    (Some(result), values) => {
-                        format!("{result}{}", phrase::prefixed(": ", &values))
-                    }
-                    (None, values) => values,
+                let values = values.join(", ");
+                let text = match self.result(it) {
+                    Some(result) => format!("{result}{}", phrase::prefixed(": ", &values)),
+                    None => values,
                 };
                 Vec::from_iter((!text.is_empty()).then_some((text, it.server)))
             }
@@ -67,10 +64,8 @@ impl Execution<'_> {
             }
             Instruction::Wait { .. } if it.next.is_none() => Vec::from_iter(self.wait()),
             Instruction::Call(call) | Instruction::Send(call) => self.call(it, call),
-            Instruction::Read(place) | Instruction::Write(place, _) => {
-                let is_write = matches!(it.instruction(program), Instruction::Write(..));
-                self.accesses(place, is_write)
-            }
+            Instruction::Read(place) => self.accesses(place, false),
+            Instruction::Write(place, _) => self.accesses(place, true),
             Instruction::Hold { lock, .. } => {
                 let held = step.seen.iter().filter_map(|seen| match *seen {
                     Observation::Held {
@@ -108,7 +103,7 @@ impl Execution<'_> {
         let before = &text[..code.spans[usize::from(it.at.1)].start];
         let keyword = before
             .trim_end_matches([' ', '('])
-            .rsplit([' ', '\n'])
+            .rsplit(char::is_whitespace)
             .next();
         let is_if = keyword == Some("if") && !self.line_has(it, |it| it.request().is_some());
         let is_true = it.next == Some((it.at.0, it.at.1 + 1));

@@ -44,7 +44,9 @@ impl Execution<'_> {
                         format!("{} = {value}", changes::part(program, location).0),
                         own,
                     );
-                    effects.extend(Some(effect).filter(|it| !effects.contains(it)));
+                    if !effects.contains(&effect) {
+                        effects.push(effect);
+                    }
                 }
             }
         }

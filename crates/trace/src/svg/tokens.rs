@@ -73,8 +73,8 @@ fn accessed(
         _ => None,
     });
     accesses
-        .filter(|it| program.data[usize::from(it.2)].service == call.service)
-        .max_by_key(|it| (it.1, it.0))
+        .filter(|&(.., data)| program.data[usize::from(data)].service == call.service)
+        .max_by_key(|&(is_write, is_accepted, _)| (is_accepted, is_write))
 }
 
 /// The client's token that a request carries, or else the one that the client had when it sent the request.

@@ -135,6 +135,15 @@ fn blocks_are_in_the_order_of_the_file() {
 }
 
 #[test]
+fn a_test_after_a_tab_has_its_result() {
+    let (client, service) = DOOR.split_once("operation enter").unwrap();
+    let service = service.replace("unread = yes", "if bell is 2\n    unread = yes");
+    let model = format!("{client}operation enter{}", service.replace("  ", "\t"));
+    let found = marks(&listing(&model, Property::GrantOverlap), "if bell is 2");
+    assert_eq!(found[0], "A: true: bell = 2 on servers 1, 2");
+}
+
+#[test]
 fn an_assignment_that_nothing_reads_is_marked_only_outside_a_counterexample() {
     let trace = violation(DOOR, Property::GrantOverlap);
     let sliced = listing_of(DOOR, &trace, Some(Property::GrantOverlap));
