@@ -13,13 +13,14 @@ mod with_servers {
     mod compiled;
     mod confirmed;
     mod contract;
+    mod copy_recovery;
     mod defects;
     mod example_applications;
     mod features;
     mod libraries;
     mod lifecycle;
     mod ownership;
-    mod recovery;
+
     mod released;
     mod released_clients;
     mod replicas;

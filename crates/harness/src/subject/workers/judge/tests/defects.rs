@@ -10,7 +10,7 @@ fn each_defect_is_named_in_a_run_that_shows_it() {
     let leak = "0 B connects 1; 100 B connects 2; 200 B connects 3; 300 B connects 4; 400 B waits";
     for defect in Defect::value_variants() {
         let (setup, property, steps): (_, _, &str) = match defect {
-            // `with_servers::recovery` has those of an application.
+            // `with_servers::copy_recovery` has those of an application.
             Defect::CrashLoop | Defect::StalledCopy => continue,
             Defect::AssumedGrant => ("", "hold-without-grant", "0 A is-refused; 0 A holds"),
             Defect::ErrorAsGrant => ("", "hold-without-grant", "0 A lose-request; 0 A holds"),
