@@ -42,6 +42,9 @@ pub(crate) enum Defect {
     ReleaseError,
     SpinningWaiter,
     LeakedConnection,
+    FatalExit,
+    NeedlessWait,
+    FailedReuse,
     UnretriedError,
     UnretriedRelease,
     NoRelease,
@@ -174,6 +177,21 @@ impl Defect {
                 "opens more and more connections while it waits",
                 "Close the connection of a refused attempt, or return it to its pool. If the pool is bounded, \
                  let it fill with a longer --lease, or use --accept leaked-connection.",
+            ),
+            Defect::FatalExit => (
+                "ends its whole process after a fault",
+                "Report a lost lock or a failed request to the caller, by a callback or an error that it can catch. \
+                 Handle the errors of background threads, timers and connections.",
+            ),
+            Defect::NeedlessWait => (
+                "waits most of a lease for a free lock after a fault",
+                "Ask again soon if the key has vanished between two requests, or a request has failed. Check the lock \
+                 again after subscribing, and hold or release each grant that a request has taken.",
+            ),
+            Defect::FailedReuse => (
+                "fails only when the lock is used a second time",
+                "Let a release reset the lock object, and return its connection without an open transaction. \
+                 If the worker is written for one round, use --rounds 1.",
             ),
             Defect::UnretriedError => (
                 "stops its work after one error, although it still has the lock",

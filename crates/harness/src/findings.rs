@@ -218,6 +218,9 @@ impl Traits {
             | Property::UnfinishedWork
             | Property::SlowHandover
             | Property::WaitingCost
+            | Property::WorkerExit
+            | Property::IdleLock
+            | Property::SecondUse
             | Property::CopyRecovery
             | Property::Check(_) => None,
             Property::WorkDone => writes,
@@ -343,6 +346,8 @@ pub(crate) struct Findings {
     pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
     /// Whether a fault could have ended at an event that is newer than the expectations file.
     pub(crate) has_untried_ends: bool,
+    /// Whether a worker has begun the round that a schedule adds.
+    pub(crate) has_added_round: bool,
     /// Why the schedules with an added worker were left out.
     pub(crate) added_worker_obstacle: Option<String>,
     /// The entries of the server file that were applied. One that matches the acquisition is not.

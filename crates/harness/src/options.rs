@@ -124,9 +124,9 @@ pub struct Options {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..MOST_WORKERS as i64), help_heading = "Workers")]
     permits: u8,
 
-    /// How often each worker takes the lock, with the same lock object
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=20), help_heading = "Workers")]
-    rounds: u8,
+    /// How often each worker takes the lock, with the same lock object [default: 1, and 2 in one schedule]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=20), help_heading = "Workers")]
+    rounds: Option<u8>,
 
     /// The work of A, or of each worker: short, long or endless, as in `long,short` (repeatable) [default: all three]
     #[arg(long, value_name = "WORK", help_heading = "Workers")]
@@ -343,7 +343,10 @@ impl Options {
                 "restart-empty would also delete the data on the lock's server; choose another --store",
             ));
         }
-        if self.rounds == 1 && self.schedule.as_ref().is_some_and(|it| it.rest.is_some()) {
+        if self.rounds.is_some() && self.schedule.as_ref().is_some_and(|it| it.adds_round) {
+            return Err(Error::new("/twice sets the rounds; leave out --rounds"));
+        }
+        if self.rounds() == 1 && self.schedule.as_ref().is_some_and(|it| it.rest.is_some()) {
             return Err(Error::new(
                 "a rest comes between two rounds; add --rounds 2",
             ));
@@ -539,7 +542,16 @@ impl Options {
     }
 
     pub(crate) fn rounds(&self) -> usize {
-        self.rounds.into()
+        self.rounds.unwrap_or(1).into()
+    }
+
+    pub(crate) fn rounds_in(&self, schedule: &Schedule) -> usize {
+        self.rounds() + usize::from(schedule.adds_round)
+    }
+
+    /// Whether one schedule gets a second round.
+    pub(crate) fn adds_round(&self) -> bool {
+        self.policy.adds_round() && self.rounds.is_none()
     }
 
     pub(crate) fn budget(&self) -> usize {
@@ -564,7 +576,7 @@ impl Options {
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
             (self.recovery).map(|it| format!("--recovery {}", duration_literal(it))),
             (self.permits != 1).then(|| format!("--permits {}", self.permits)),
-            (self.rounds != 1).then(|| format!("--rounds {}", self.rounds)),
+            (self.rounds() != 1).then(|| format!("--rounds {}", self.rounds())),
             (self.lock_key.as_ref()).map(|it| format!("--lock-key={}", for_a_shell(it))),
             (!self.accept.is_empty()).then(|| {
                 format!(

@@ -82,6 +82,11 @@ impl Policy {
         self.format >= 4
     }
 
+    /// Whether a search adds a schedule with two rounds.
+    pub(crate) fn adds_round(self) -> bool {
+        self.format >= 5
+    }
+
     /// Whether a key that is renewed for ever is taken for the lock's without `--lock-key`.
     pub(crate) fn watches_leaked_key(self) -> bool {
         self.format >= 3

@@ -19,6 +19,9 @@ pub(crate) enum Property {
     UnfinishedWork,
     SlowHandover,
     WaitingCost,
+    WorkerExit,
+    IdleLock,
+    SecondUse,
     /// Each copy of an application goes back to its usual work.
     CopyRecovery,
     Check(&'static Check),
@@ -46,6 +49,9 @@ impl Property {
             Property::UnfinishedWork,
             Property::SlowHandover,
             Property::WaitingCost,
+            Property::WorkerExit,
+            Property::IdleLock,
+            Property::SecondUse,
         ];
         Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
@@ -65,6 +71,9 @@ impl Property {
             Property::UnfinishedWork => "unfinished-work",
             Property::SlowHandover => "slow-handover",
             Property::WaitingCost => "waiting-cost",
+            Property::WorkerExit => "worker-exit",
+            Property::IdleLock => "idle-lock",
+            Property::SecondUse => "second-use",
             Property::CopyRecovery => "copy-recovery",
             Property::Check(check) => &check.name,
         }
@@ -75,7 +84,7 @@ impl Property {
         (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
     }
 
-    /// Whether it is about what a process does after the faults have ended. Its violation can be by design.
+    /// Whether it is about what a process does after a fault, or after its first use of the lock. Its violation can be by design.
     pub(crate) fn is_about_recovery(self) -> bool {
         self > Property::WaitingCost && !matches!(self, Property::Check(_))
     }

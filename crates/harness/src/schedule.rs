@@ -463,6 +463,7 @@ pub(crate) struct Rest(u8);
 
 const REST: &str = "rest-";
 const THREADS: &str = "threads";
+const TWICE: &str = "twice";
 const COPIES: &str = "copies-";
 const LATE: &str = "late";
 const START: &str = "start-";
@@ -497,7 +498,7 @@ impl fmt::Display for Rest {
     }
 }
 
-/// Everything that varies between two runs: `WORKLOAD[/threads][/START][/REST][/FAULT]...`.
+/// Everything that varies between two runs: `WORKLOAD[/threads][/twice][/START][/REST][/FAULT]...`.
 ///
 /// For an application it is `[copies-N/][late/]FAULT[/FAULT]...`, or `none`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -505,6 +506,8 @@ pub(crate) struct Schedule {
     pub(crate) workload: Workload,
     /// Whether A runs two threads that contend.
     pub(crate) has_threads: bool,
+    /// Whether each worker has two rounds, although no option asks for that.
+    pub(crate) adds_round: bool,
     /// Whether the other copies of an application start only at the first fault or yield of A.
     pub(crate) is_late: bool,
     /// When the workers start.
@@ -530,6 +533,7 @@ impl Schedule {
         Schedule {
             workload,
             has_threads: false,
+            adds_round: false,
             is_late: false,
             start: 0,
             rest: None,
@@ -579,7 +583,7 @@ impl Schedule {
 
     /// Whether the search adds faults to it.
     pub(crate) fn has_default_times(&self) -> bool {
-        self.start == 0 && self.rest.is_none()
+        self.start == 0 && self.rest.is_none() && !self.adds_round
     }
 
     /// How long a worker sleeps between its rounds.
@@ -618,7 +622,7 @@ impl Schedule {
         (
             self.fault_count(),
             faults.len(),
-            self.has_threads,
+            (self.adds_round, self.has_threads),
             self.workload.0.len(),
             self.workload.clone(),
             (self.is_late, self.start, self.rest),
@@ -651,6 +655,7 @@ impl FromStr for Schedule {
             None => Schedule::of_copies(copies.unwrap_or(2)).workload,
         };
         let has_threads = parts.next_if_eq(&THREADS).is_some();
+        let adds_round = parts.next_if_eq(&TWICE).is_some();
         let start = parts
             .next_if(|it| it.starts_with(START))
             .map_or(Ok(0), |text| {
@@ -682,6 +687,7 @@ impl FromStr for Schedule {
         Ok(Schedule {
             workload,
             has_threads,
+            adds_round,
             is_late,
             start,
             rest,
@@ -703,6 +709,9 @@ impl fmt::Display for Schedule {
         write!(out, "{}", self.workload)?;
         if self.has_threads {
             write!(out, "/{THREADS}")?;
+        }
+        if self.adds_round {
+            write!(out, "/{TWICE}")?;
         }
         if self.start > 0 {
             write!(out, "/{START}{}ms", self.start)?;
@@ -726,6 +735,7 @@ mod tests {
             "copies-3/late/A:3:reset/C:1:yield",
             "short,short/B:0:clock-ahead/A:2:yield",
             "short/threads/A:7:delay-reply-until-hold",
+            "short,short/twice",
             "endless,short/B:12:isolate",
             "long,short/start-300ms/rest-0.4/A:1:cancel",
             "short,short/A:3:pause-until-store-2",

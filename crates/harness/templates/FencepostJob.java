@@ -62,6 +62,7 @@ class FencepostJob implements Cloneable {
         spawn(this::obey);
         say("accept shutdown");
         say("fencepost reports errors");
+        say("fencepost promises recovery");
         takeTurns(useLock);
         if (secondThread != null) {
             secondThread.join();

@@ -55,6 +55,7 @@ export class Job {
     commands.on("data", (command) => this.#obey(String(command)));
     this.#say("accept shutdown");
     this.#say("fencepost reports errors");
+    this.#say("fencepost promises recovery");
     await this.#takeTurns(useLock);
     await this.#secondTask;
     // A service lives on, and so does whatever its library has left running.

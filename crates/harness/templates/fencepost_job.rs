@@ -115,6 +115,7 @@ impl Job {
         thread::spawn(move || job.obey(commands));
         println!("accept shutdown");
         println!("fencepost reports errors");
+        println!("fencepost promises recovery");
         Ok(())
     }
 

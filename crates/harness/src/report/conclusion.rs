@@ -24,6 +24,8 @@ fn similar_design(class: &Class) -> Option<&'static str> {
         (Property::SlowHandover, Some(Defect::StalledWaiter)) => "a waiter that only polls",
         (Property::SlowHandover, _) => "a minimum holding time",
         (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
+        (_, Some(Defect::FatalExit)) => "an exit and a restart",
+        (_, Some(Defect::NeedlessWait)) => "so long a backoff",
         _ => return None,
     })
 }

@@ -65,7 +65,7 @@ impl Report {
                 "faults": options.schedule.as_ref().map_or(options.faults.into(), Schedule::fault_count),
                 "kinds": kinds.map(|it| name_of(&it)).collect::<Vec<_>>(),
                 "yields": if is_search { options.yields() } else { 0 },
-                "rounds": options.rounds(),
+                "rounds": options.schedule.as_ref().map_or(options.rounds(), |it| options.rounds_in(it)),
                 "permits": options.permits(),
                 "horizon_leases": options.horizon,
                 "seed": options.seed,

@@ -121,6 +121,10 @@ impl Report {
                 !policy.tries_timeouts(),
                 "the overlaps and some timeouts of SQL statements",
             ),
+            (
+                current.adds_round() && !options.adds_round(),
+                "the schedule with two rounds",
+            ),
         ];
         let schedules = schedules
             .into_iter()
@@ -132,10 +136,14 @@ impl Report {
             .filter(|it| !policy.knows(*it))
             .map(Property::name);
         let omitted = joined(kinds.map(|it| name_of(&it)).chain(schedules), ", ");
+        let omitted = match omitted.as_str() {
+            "" => omitted,
+            names => format!("the search omits {names}, and "),
+        };
         let (format, notes) = (Policy::CURRENT.format_line(), joined(notes, ", "));
         (policy != Policy::CURRENT).then(|| {
             format!(
-                "Warning: the expectations file has no `{format}`, so the search omits {omitted}, and these \
+                "Warning: the expectations file has no `{format}`, so {omitted}these \
                  properties are only notes: {notes}. Set that format, or run with --save-expect instead."
             )
         })
@@ -353,10 +361,12 @@ impl Report {
                 count(options.yields(), "yield")
             ),
         };
-        let [rounds, permits] = [
-            count(options.rounds(), "round"),
-            count(options.permits(), "permit"),
-        ];
+        let rounds = match &options.schedule {
+            Some(schedule) => count(options.rounds_in(schedule), "round"),
+            None if findings.has_added_round => "1 round, and 2 in one schedule".to_owned(),
+            None => count(options.rounds(), "round"),
+        };
+        let permits = count(options.permits(), "permit");
         format!("{scope}; {rounds}; {permits}")
     }
 

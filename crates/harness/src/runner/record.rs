@@ -307,6 +307,8 @@ pub(crate) struct Conduct {
     pub(crate) has_second_thread: bool,
     /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,
+    /// Whether that file has agreed to the rules of recovery.
+    pub(crate) promises_recovery: bool,
     pub(crate) errors: Vec<ReportedError>,
     /// A line that it has printed on standard error.
     pub(crate) logged_error: Option<String>,

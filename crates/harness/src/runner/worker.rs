@@ -368,7 +368,7 @@ impl Worker {
             .lines()
             .rev()
             .map(str::trim)
-            .filter(|it| !it.starts_with("fencepost "));
+            .filter(|it| !it.starts_with("fencepost ") && !it.starts_with("at "));
         let line = lines.find(|it| {
             it.contains("Error") || it.contains("Exception") || it.starts_with("ERROR:  ")
         });

@@ -20,7 +20,7 @@ mod with_servers {
     mod libraries;
     mod lifecycle;
     mod ownership;
-
+    mod recovery;
     mod released;
     mod released_clients;
     mod replicas;

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::common::{json, library_directory, parse, python, worker};
+use crate::common::{json, library_directory, parse, python, run, worker};
 
 /// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
 pub(super) fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
@@ -33,6 +33,11 @@ fn in_python(script: &str, library: &str) -> [Vec<String>; 2] {
             .map(String::from)
             .into()
     })
+}
+
+fn in_node<const N: usize>(script: &str, package: &str, releases: [&str; N]) -> [Vec<String>; N] {
+    let script = library_directory(&format!("node-redis-locks/{script}.mjs"));
+    releases.map(|it| vec!["node".into(), script.clone(), format!("{package}-{it}")])
 }
 
 fn in_java(class: &str, library: &str, releases: [&str; 2]) -> [Vec<String>; 2] {
@@ -100,6 +105,53 @@ fn node_redlock_5_counts_the_wait_as_a_part_of_the_lease() {
     let commands = ["redlock", "@sesamecare-oss/redlock"]
         .map(|it| ["node", &script, it].map(String::from).into());
     compare("--workload long", commands, "abandoned-work", 20);
+}
+
+#[test]
+#[ignore = "needs Redis, Node and pinned libraries"]
+fn redis_lock_0_0_4_notices_a_release_between_two_requests() {
+    let commands = in_node("redis_lock", "redis-lock", ["0.0.2", "0.0.4"]);
+    compare(
+        "--schedule short,short/B:2:delay-until-drop",
+        commands,
+        "needless-wait",
+        usize::MAX,
+    );
+}
+
+#[test]
+#[ignore = "needs Redis, Node and pinned libraries"]
+fn redis_semaphore_4_1_tells_its_caller_of_a_lost_lock() {
+    let commands = in_node("redis_semaphore", "redis-semaphore", ["3.2.1", "4.1.0"]);
+    compare(
+        "--schedule endless,short/A:4:pause-until-hold",
+        commands,
+        "fatal-exit",
+        usize::MAX,
+    );
+}
+
+#[test]
+#[ignore = "needs Redis, Node and pinned libraries"]
+fn a_renewal_by_the_hash_of_its_script_is_no_refusal() {
+    let [command] = in_node("redis_semaphore", "redis-semaphore", ["4.1.0"]);
+    let options = "--accept lease --schedule endless,short/A:4:pause";
+    let text = run(options, &Vec::from_iter(command.iter().map(String::as_str)))
+        .unwrap()
+        .text();
+    assert!(text.starts_with("Failed: unchecked-renewal."), "{text}");
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+fn pals_returns_its_connection_in_a_transaction() {
+    let options = "--fork --server postgres --workload short --faults 0 --yields 0 --threads 1";
+    compare(
+        options,
+        in_python("pals_pre_ping", "pals-0.4.0"),
+        "failed-reuse",
+        usize::MAX,
+    );
 }
 
 #[test]

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::contract::{self, FLUSH};
 use super::file_checks::check_reset;
+use super::judge::is_lock_request;
 use super::ledger::shortest_lease;
 use super::setup::Setup;
 use super::{Workers, probes};
 use crate::error::{Error, Result};
-use crate::findings::{Action, Traits};
+use crate::findings::{Action, Step, Traits};
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
@@ -30,6 +31,7 @@ struct SoloRun {
     stops_alone: bool,
     ignores_work: bool,
     reports_errors: bool,
+    promises_recovery: bool,
     accepts_threads: bool,
     usual_exchanges: Vec<String>,
     heartbeats: Vec<String>,
@@ -90,7 +92,6 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         ));
     }
     let traits = Traits {
-        promises_recovery: false,
         ends_with_connection,
         // A session whose end the probe has not seen may well wait for TCP.
         outlives_isolation: ends_with_connection && session.timeout.is_none(),
@@ -100,6 +101,7 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         stops_alone,
         has_threads,
         reports_errors: solos.iter().all(|it| it.reports_errors),
+        promises_recovery: solos.iter().all(|it| it.promises_recovery),
         ignores_work: solos.iter().any(|it| it.ignores_work),
         usual_exchanges: solos
             .iter()
@@ -212,9 +214,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
     }
     check_rounds(workers, lane, worker, &short)?;
     let is_silent = |hold: &Hold| endless.workers[worker].last_request <= hold.from.time;
-    // Later, a lock that does not renew properly gets refusals.
-    let first_lease = hold.from.time + shortest_lease(workers.options.lease);
-    let usual_steps = endless.steps.iter().filter(|it| it.time <= first_lease);
+    let usual_steps = usual_steps(&endless, hold.from.time, workers.options.lease);
     let usual_steps = usual_steps.chain(&short.steps[..hold.until.unwrap_or(hold.from).step]);
     let since_hold = |at: &Moment| {
         let hold = endless.holds.iter().find(|it| it.includes(*at))?;
@@ -233,6 +233,7 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         stops_alone: longest.is_some(),
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
         reports_errors: short.workers[worker].reports_errors,
+        promises_recovery: short.workers[worker].promises_recovery,
         accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
         setup_requests: setup_requests(&short, &hold),
@@ -248,6 +249,26 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
             .any(|it| it.until.is_none() && is_silent(it)),
         server: lane.nodes[1].version(),
     })
+}
+
+/// The steps of a lone holder up to the end of its first lease. Later, a lock that does not renew properly gets refusals,
+/// so a step counts only with the answer of the last renewal before. Its request may differ, as `EVALSHA` does from `EVAL`.
+fn usual_steps(record: &Record, held: Millis, lease: Millis) -> impl Iterator<Item = &Step> {
+    fn answer(step: &Step) -> Option<&str> {
+        let pattern = step.pattern.as_deref().filter(|_| is_lock_request(step))?;
+        Some(pattern.split_once(" → ")?.1)
+    }
+    let end = held + shortest_lease(lease);
+    let (first, later) = (record.steps).split_at(record.steps.partition_point(|it| it.time <= end));
+    let last_renewal = first
+        .iter()
+        .rev()
+        .take_while(|it| it.time > held)
+        .find_map(answer);
+    let renewals = later
+        .iter()
+        .filter(move |it| last_renewal.is_some() && answer(it) == last_renewal);
+    first.iter().chain(renewals)
 }
 
 /// The number of requests before the first that changes a key, or else before the last of the acquisition.

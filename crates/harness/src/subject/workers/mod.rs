@@ -3,6 +3,7 @@
 //! [`calibration`] learns what the workers do alone, and [`plan`] chooses the schedules. During a run, the [`driver`] lets
 //! the [`ledger`] turn what changed into a history, which the [`judge`] audits.
 
+mod added_round;
 mod added_worker;
 mod calibration;
 mod contract;
@@ -16,7 +17,7 @@ mod probes;
 mod setup;
 
 use self::added_worker::AddedWorker;
-use self::judge::{Judge, blame_clock};
+use self::judge::{Judge, Settings, blame_clock};
 use self::setup::Setup;
 use crate::error::Result;
 use crate::findings::{Findings, Traits};
@@ -47,6 +48,46 @@ impl Workers {
             traits: Traits::default(),
             ignored: ignored.unwrap_or_default(),
         }
+    }
+
+    /// Runs a schedule, and the control runs that its violations need.
+    fn examine(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
+        let (options, traits, schedule) = (&self.options, &self.traits, &trial.schedule);
+        let setup = Setup {
+            rounds: options.rounds_in(schedule),
+            lingers: traits.lingers,
+            lock_key: traits.lock_key.as_deref(),
+            ..Setup::ONE_ROUND
+        };
+        let record = self.run(lane, schedule, setup);
+        let record = record.map_err(|it| options.with_repeat_command(it, schedule))?;
+        let judge = Judge {
+            settings: Settings::new(options, schedule),
+            traits,
+            schedule,
+            record: &record,
+        };
+        let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
+            self.run(lane, schedule, Setup { silence, ..setup })
+        })?;
+        violations.retain(|it| trial.is_new(it, options.policy));
+        // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
+        let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
+        if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
+            && violations.iter().any(|it| it.cause != Cause::Lease)
+        {
+            let mut control = schedule.clone();
+            control.faults.retain(|it| !is_clock(it.kind));
+            let control = self.examine(lane, Trial::of(control))?;
+            blame_clock(&mut violations, &record, fault, &control.violations);
+            violations.retain(|it| trial.is_new(it, options.policy));
+        }
+        Ok(Outcome {
+            trial,
+            record,
+            violations,
+            observations,
+        })
     }
 }
 
@@ -83,6 +124,7 @@ impl Subject for Workers {
         let (ends, policy) = (record.triggers.len(), self.options.policy);
         record.triggers.retain(|it| policy.tries_end(*it));
         findings.has_untried_ends |= record.triggers.len() < ends;
+        findings.has_added_round |= schedule.adds_round && added_round::was_begun(record);
         // A worker that gives up after a fault of its own is like one that crashes.
         let has_given_up = |worker: &usize| {
             let is_struck = |it: &Fault| {
@@ -135,43 +177,10 @@ impl Subject for Workers {
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        let (options, traits, schedule) = (&self.options, &self.traits, &trial.schedule);
-        let setup = Setup {
-            rounds: options.rounds(),
-            lingers: traits.lingers,
-            lock_key: traits.lock_key.as_deref(),
-            ..Setup::ONE_ROUND
-        };
-        let record = self.run(lane, schedule, setup);
-        let record = record.map_err(|it| options.with_repeat_command(it, schedule))?;
-        let judge = Judge {
-            settings: options.into(),
-            traits,
-            schedule,
-            record: &record,
-        };
-        let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
-            let silence = Some(silence);
-            self.run(lane, schedule, Setup { silence, ..setup })
-        })?;
-        violations.retain(|it| trial.is_new(it, options.policy));
-        // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
-        let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
-        if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
-            && violations.iter().any(|it| it.cause != Cause::Lease)
-        {
-            let mut control = schedule.clone();
-            control.faults.retain(|it| !is_clock(it.kind));
-            let control = self.judge(lane, Trial::of(control))?;
-            blame_clock(&mut violations, &record, fault, &control.violations);
-            violations.retain(|it| trial.is_new(it, options.policy));
+        match trial.schedule.adds_round {
+            true => added_round::judge(self, lane, trial),
+            false => self.examine(lane, trial),
         }
-        Ok(Outcome {
-            trial,
-            record,
-            violations,
-            observations,
-        })
     }
 
     fn count_failures(&self, findings: &Findings) -> usize {

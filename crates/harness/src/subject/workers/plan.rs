@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::Workers;
+use super::{Workers, added_round};
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
 use crate::schedule::{Kind, Schedule, Work};
@@ -25,7 +25,8 @@ impl Workers {
             .map(Schedule::without_faults)
             .chain(rests)
             .chain(starts)
-            .chain(self.thread_schedules());
+            .chain(self.thread_schedules())
+            .chain(added_round::schedule(&self.options));
         roots.map(Trial::of).collect()
     }
 

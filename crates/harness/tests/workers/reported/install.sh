@@ -34,6 +34,11 @@ done
 npm install --silent --no-audit --no-fund --prefix "$libraries/node-consul" \
     consul-0.18.0@npm:consul@0.18.0 consul-0.18.1@npm:consul@0.18.1
 cp node_consul.mjs fencepost_job.mjs "$libraries/node-consul"
+pip install -q --target "$libraries/pals-0.4.0" pals==0.4.0 'psycopg[binary]==3.3.11' sqlalchemy==2.1.10
+npm install --silent --no-audit --no-fund --prefix "$libraries/node-redis-locks" ioredis@4.28.5 redis@3.1.2 \
+    redis-lock-0.0.2@npm:redis-lock@0.0.2 redis-lock-0.0.4@npm:redis-lock@0.0.4 \
+    redis-semaphore-3.2.1@npm:redis-semaphore@3.2.1 redis-semaphore-4.1.0@npm:redis-semaphore@4.1.0
+cp redis_lock.mjs redis_semaphore.mjs fencepost_job.mjs "$libraries/node-redis-locks"
 for release in 1.0.43 1.0.44; do
     module=$libraries/rueidis-$release
     mkdir -p "$module"

@@ -84,6 +84,7 @@ impl Run<'_, Rounds<'_>> {
             }
             ["accept", "threads"] => conduct.accepts_threads = true,
             ["fencepost", "reports", "errors"] => conduct.reports_errors = true,
+            ["fencepost", "promises", "recovery"] => conduct.promises_recovery = true,
             ["fencepost", "error", kind, ref text @ ..] => {
                 if let Ok(kind) = named(kind, "a kind of error") {
                     self.read_error(worker, is_second, kind, shortened(&text.join(" ")));

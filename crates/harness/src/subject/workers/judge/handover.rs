@@ -2,6 +2,7 @@
 
 use fencepost_audit::show_duration;
 
+use super::commands::is_subscription;
 use super::{Control, Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
 use crate::error::Result;
@@ -10,9 +11,6 @@ use crate::property::Property;
 use crate::runner::record::{End, Hold, Moment, Record, nanos};
 use crate::schedule::{Kind, Millis, Work, worker_name};
 use crate::subject::workers::setup::Silence;
-
-/// The words of requests that ask for notifications.
-const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
 
 /// The time from a `drop` to the end of its grant, if they come in that order.
 fn time_kept(record: &Record, hold: &Hold) -> Option<Millis> {
@@ -70,7 +68,7 @@ impl Judge<'_> {
             {
                 continue;
             }
-            let silent = control(self.schedule, Silence::AtDrop(index))?;
+            let silent = control(self.schedule, Some(Silence::AtDrop(index)))?;
             let position = self.record.holds.partition_point(|it| it.from < next.from);
             let rounding = self.settings.rounding();
             let takeover = silent.holds.get(position).map(|it| it.from.time);
@@ -123,7 +121,7 @@ impl Judge<'_> {
         } else {
             Work::Short
         };
-        let other = control(&schedule, Silence::AtDrop(index + 1))?;
+        let other = control(&schedule, Some(Silence::AtDrop(index + 1)))?;
         Ok(other
             .holds
             .get(index)
@@ -185,7 +183,7 @@ impl Judge<'_> {
             rival.is_some_and(|it| it.from.time < self.end(hold).time)
         };
         let renews = !is_taken_over(self.record)
-            && is_taken_over(&control(self.schedule, Silence::AtHold(0))?);
+            && is_taken_over(&control(self.schedule, Some(Silence::AtHold(0)))?);
         let name = worker_name(hold.worker);
         Ok(renews
             .then(|| format!("{name} keeps the lock by requests that the server file ignores")))
@@ -197,11 +195,10 @@ impl Judge<'_> {
             self.contacts(waiter, Moment::default(), at)
                 .map(|it| self.step(it))
         };
-        let mut words = steps().flat_map(|it| it.text.split([' ', '"']));
         steps()
             .rfind(|it| it.action != Action::Call)
             .is_some_and(|it| it.action == Action::Request)
-            || words.any(|it| SUBSCRIPTIONS.contains(&it.to_lowercase().as_str()))
+            || steps().any(is_subscription)
     }
 
     /// Whether the waiter repeats a request after the release, and still has to wait. Its heartbeats do not count.

@@ -2,10 +2,11 @@
 
 use super::{Judge, defect};
 use crate::defect::{Defect, Evidence};
+use crate::findings::Action;
 use crate::property::Property;
 use crate::runner::record::{Applied, Change, End, Grant, Hold, Moment};
 use crate::schedule::Kind;
-use crate::server::node::STORE;
+use crate::server::node::{PRIMARY, STORE};
 use crate::subject::workers::ledger::shortest_lease;
 
 /// Whether a running worker's requests to a lock server get no answer while the fault lasts.
@@ -91,11 +92,16 @@ impl Judge<'_> {
         !self.has_asked(hold) || self.sees_grants() && hold.grant.is_none()
     }
 
-    /// An error is the reason unless the server has answered as usual since.
+    /// An error is the reason unless the server has answered as usual since, or has refused a further attempt.
     pub(super) fn missing_grant(&self, hold: &Hold) -> Evidence {
-        let has_failed = self.faults_in_round(hold, hold.from).any(|it| {
+        // A fault at the first request of the hold has the same moment as the hold.
+        let faults = self.faults_in_round(hold, hold.from);
+        let has_failed = faults.filter(|it| it.from < hold.from).any(|it| {
             let has_timed_out = withholds_answers(it) && it.until > hold.from.time;
-            has_timed_out || causes_error(it) && !self.has_usual_answer(hold, it.from, hold.from)
+            has_timed_out
+                || causes_error(it)
+                    && !self.has_usual_answer(hold, it.from, hold.from)
+                    && !self.has_asked_again(hold, it)
         });
         let name = if has_failed {
             Defect::ErrorAsGrant
@@ -103,6 +109,21 @@ impl Judge<'_> {
             Defect::AssumedGrant
         };
         defect(name, hold.worker, hold.from)
+    }
+
+    /// Whether the server that failed has since answered a request of a lone worker. A former primary may go on failing.
+    fn has_asked_again(&self, hold: &Hold, fault: &Applied) -> bool {
+        let server = format!("{} ", fault.node.max(PRIMARY));
+        let mut contacts = self.contacts(hold.worker, fault.from, hold.from);
+        !fault.fault.kind.promotes_replica()
+            && contacts.any(|contact| {
+                let request = self.request(contact);
+                let mut usual = self.traits.usual_exchanges.iter();
+                *self.record.sendings.get(&contact).unwrap_or(&contact) > fault.from
+                    && self.step(contact).action == Action::Call
+                    && request.starts_with(&server)
+                    && usual.any(|it| it.split(" → ").next() == Some(request))
+            })
     }
 
     /// When and how it lost the lock. Without grants, a moment by which a whole lease had passed without a renewal.

@@ -1,10 +1,12 @@
 //! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
+mod commands;
 mod errors;
 mod excuses;
 mod handover;
 mod holder;
 mod progress;
+mod recovery;
 mod release;
 mod safety;
 mod settings;
@@ -13,8 +15,8 @@ mod tests;
 mod waiting;
 mod work;
 
-pub(super) use self::release::is_lock_request;
-use self::settings::Settings;
+pub(super) use self::commands::is_lock_request;
+pub(super) use self::settings::Settings;
 use super::setup::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
@@ -41,8 +43,8 @@ fn thread_name(worker: usize, is_second: bool) -> String {
     format!("{}{suffix}", worker_name(worker))
 }
 
-/// Runs a schedule in which a holder falls silent, to compare a run with it.
-type Control<'a> = dyn FnMut(&Schedule, Silence) -> Result<Record> + 'a;
+/// Runs a schedule, in which a holder may fall silent, to compare a run with it.
+type Control<'a> = dyn FnMut(&Schedule, Option<Silence>) -> Result<Record> + 'a;
 
 /// Who could have prevented a violation, and what shows it.
 type Blame = (Cause, Vec<Evidence>);
@@ -153,6 +155,7 @@ impl Judge<'_> {
                     .insert(Ambiguity::IgnoredRenewal, example);
             }
         }
+        found.extend(self.failures_to_recover(control)?);
         observations.takeover = self.takeover();
         let errors = self.workers().find_map(|it| self.ambiguous_error(it));
         let stop = (0..holds.len()).find_map(|it| self.early_stop(it));

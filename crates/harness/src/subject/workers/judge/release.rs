@@ -1,24 +1,11 @@
 //! What becomes of a grant that nobody uses: a release that does not work, and a leak.
 
+use super::commands::is_lock_request;
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
-use crate::findings::{Action, Step};
 use crate::property::Property;
 use crate::runner::record::{End, Grant, Hold, Moment};
 use crate::schedule::{Kind, worker_name};
-
-/// Requests that neither take a lock nor release one.
-const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
-
-/// Whether it is a request that may take, renew or release a lock.
-pub(crate) fn is_lock_request(step: &Step) -> bool {
-    let command = step
-        .pattern
-        .as_deref()
-        .and_then(|it| it.split(' ').nth(1))
-        .unwrap_or_default();
-    step.action != Action::Notice && !HOUSEKEEPING.contains(&command.to_lowercase().as_str())
-}
 
 impl Judge<'_> {
     pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {

@@ -1,7 +1,7 @@
 //! The judge's settings, and its thresholds with their reasons.
 
 use crate::options::Options;
-use crate::schedule::Millis;
+use crate::schedule::{Millis, Schedule};
 
 /// A waiter that adds connections in this many instants gets a longer wait. Short work leaves time for no more polls.
 pub(super) const SUSPECT_GROWTH: usize = 3;
@@ -27,12 +27,12 @@ pub(crate) struct Settings {
     pub(super) ignores_requests: bool,
 }
 
-impl From<&Options> for Settings {
-    fn from(options: &Options) -> Settings {
+impl Settings {
+    pub(crate) fn new(options: &Options, schedule: &Schedule) -> Settings {
         Settings {
             lease: options.lease,
             horizon: options.horizon,
-            rounds: options.rounds(),
+            rounds: options.rounds_in(schedule),
             permits: options.permits(),
             nodes: options.nodes,
             relies_on_keepalives: options.server.relies_on_keepalives(),
@@ -42,9 +42,7 @@ impl From<&Options> for Settings {
                 .is_some_and(|it| !it.ignored.names().is_empty()),
         }
     }
-}
 
-impl Settings {
     /// How long a worker may take to act on what it knows: two turns of a loop that polls as the support files do.
     pub(super) fn reaction_time(self) -> Millis {
         self.lease / 4
@@ -68,6 +66,11 @@ impl Settings {
     /// The part of a lease that no margin for drift takes away. Within it, a holder has no reason to stop or not to release.
     pub(super) fn fresh_lease(self) -> Millis {
         self.lease / 2
+    }
+
+    /// A longer wait is one for a lease. A waiter that sleeps until the end of a short holder's lease loses 0.7 of it.
+    pub(super) fn most_of_lease(self) -> Millis {
+        self.lease * 2 / 3
     }
 
     /// How much sooner than planned work may end, if a worker sleeps in slices.

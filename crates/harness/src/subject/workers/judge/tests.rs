@@ -1,6 +1,7 @@
 //! Feeds the ledger and the judge with written runs, without servers. The lease is 2 s.
 
 mod defects;
+mod recovery;
 mod working;
 
 use std::os::unix::process::ExitStatusExt;
@@ -53,7 +54,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
             verb,
             "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe" | "tries"
         ),
-        step.to_owned(),
+        format!("#1 server: {verb}"),
         format!("{node} {}", verb.replace("tries", "sets → nil")),
     );
     let request = Origin::Worker { worker, sent: now };
@@ -163,7 +164,7 @@ fn examine(setup: &str, steps: &str) -> (Vec<Violation>, Observations) {
     let record = record_of(steps);
     let schedule = Schedule::without_faults(options.workloads().remove(0));
     let judge = Judge {
-        settings: (&options).into(),
+        settings: Settings::new(&options, &schedule),
         traits: &traits,
         schedule: &schedule,
         record: &record,
@@ -433,6 +434,18 @@ fn a_failed_renewal_is_the_reason_until_a_later_one_succeeds() {
         let steps =
             format!("{A_HOLDS}; 700 A {fault}; {expiry} A expires; 4000 B sets 2000; 4000 B holds");
         assert_names(setup, &steps, "belief-overlap", name);
+    }
+}
+
+#[test]
+fn an_error_is_not_taken_for_a_grant_if_a_further_attempt_is_refused() {
+    for (after, name) in [
+        ("B tries", "assumed-grant"),
+        ("B tries@2", "error-as-grant"),
+        ("B deletes", "error-as-grant"),
+    ] {
+        let steps = format!("0 B lose-request; 9 {after}; 9 B holds");
+        assert_names("--nodes=3", &steps, "hold-without-grant", name);
     }
 }
 

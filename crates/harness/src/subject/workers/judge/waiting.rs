@@ -78,7 +78,7 @@ impl Judge<'_> {
         };
         let mut schedule = self.schedule.clone();
         schedule.workload.0.fill(Work::Endless);
-        let longest = control(&schedule, Silence::AtDrop(0))?;
+        let longest = control(&schedule, Some(Silence::AtDrop(0)))?;
         Ok(growth(&longest, worker, LEAKING_GROWTH).map(|(_, most)| {
             let message = format!(
                 "{} has {count} open connections while it waits, and {most} in the longest wait",

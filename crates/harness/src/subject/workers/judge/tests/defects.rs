@@ -132,6 +132,18 @@ fn each_defect_is_named_in_a_run_that_shows_it() {
             ),
             Defect::SpinningWaiter => ("", "waiting-cost", &format!("{A_HOLDS}; {spin}")),
             Defect::LeakedConnection => ("", "waiting-cost", &format!("{A_HOLDS}; {leak}|{leak}")),
+            Defect::FatalExit => (
+                "",
+                "worker-exit",
+                &format!("0 A reports-errors; {A_HOLDS}; 9 A reset; 9 A fails"),
+            ),
+            Defect::NeedlessWait => (
+                "",
+                "idle-lock",
+                "0 A lose-request; 2000 A sets 2000; 2000 A holds",
+            ),
+            // It renames what other rules find in a second round, which `with_servers::recovery` tests.
+            Defect::FailedReuse => continue,
             Defect::UnretriedError => (
                 "working",
                 "unfinished-work",

@@ -1,0 +1,153 @@
+//! The one schedule in which each worker uses its lock object a second time.
+//!
+//! A worker may be written for one round, so whatever only the second shows is a finding of its own, which can be
+//! accepted, and which is a warning under an older contract.
+
+use std::collections::BTreeSet;
+
+use super::Workers;
+use crate::defect::{Defect, Evidence, Reason};
+use crate::error::{Error, Result};
+use crate::findings::{Ambiguity, Observations, Violation};
+use crate::options::Options;
+use crate::property::{Cause, Property};
+use crate::runner::lane::Lane;
+use crate::runner::record::{ErrorKind, Record};
+use crate::runner::trial::{Outcome, Trial};
+use crate::schedule::{Schedule, Work, worker_name};
+
+pub(super) fn schedule(options: &Options) -> Option<Schedule> {
+    let mut workload = options
+        .adds_round()
+        .then(|| options.workloads().remove(0))?;
+    // Endless work has no second round.
+    for work in workload.0.iter_mut().filter(|it| **it == Work::Endless) {
+        *work = Work::Short;
+    }
+    Some(Schedule {
+        adds_round: true,
+        ..Schedule::without_faults(workload)
+    })
+}
+
+/// Without a support file that reports errors, a worker may ignore `FENCEPOST_ROUNDS`.
+pub(super) fn was_begun(record: &Record) -> bool {
+    record.workers.iter().enumerate().any(|(worker, conduct)| {
+        conduct.reports_errors
+            || record.holds_of(worker).count() > 1
+            || conduct.exit.is_some_and(|it| !it.1.success())
+    })
+}
+
+pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
+    let mut outcome = match workers.examine(lane, trial.clone()) {
+        // Such as a busy wait. It must not end a test that one round allows.
+        Err(Error::Failed(message)) if trial.schedule.faults.is_empty() => {
+            lane.workers.clear();
+            lane.listeners.clear();
+            let (record, message) = (
+                Record::default(),
+                message.lines().next().unwrap_or_default(),
+            );
+            return Ok(Outcome {
+                trial,
+                violations: vec![failed_reuse(&record, None, message, 0)],
+                record,
+                observations: Observations::default(),
+            });
+        }
+        result => result?,
+    };
+    let is_restless = outcome.record.early_end.take().is_some();
+    // The measurements are those of one round.
+    outcome.observations = Observations {
+        ambiguities: outcome.observations.ambiguities,
+        ..Observations::default()
+    };
+    let record = &outcome.record;
+    let undeclared = undeclared_error(record);
+    if outcome.violations.is_empty() && undeclared.is_none() && !is_restless {
+        return Ok(outcome);
+    }
+
+    let mut once = trial.schedule;
+    once.adds_round = false;
+    let once = workers.examine(lane, Trial::of(once))?;
+    // An error that means "taken" would also have met the waiter of a single round.
+    let ambiguities = &once.observations.ambiguities;
+    let undeclared = undeclared.filter(|_| !ambiguities.contains_key(&Ambiguity::UndeclaredError));
+    if undeclared.is_some() {
+        let ambiguities = &mut outcome.observations.ambiguities;
+        ambiguities.remove(&Ambiguity::UndeclaredError);
+    }
+    let restless = (is_restless && once.record.early_end.is_none()).then(|| {
+        let steps = record.holds.last().map_or(0, |it| it.from.step);
+        failed_reuse(record, None, "the workers never come to rest", steps)
+    });
+    let new = outcome
+        .violations
+        .iter()
+        .filter(|it| is_new_failure(it, &once.violations));
+    let new = new.map(|it| {
+        let worker = it.evidence.first().map(|it| it.worker);
+        failed_reuse(record, worker, &it.message, it.steps)
+    });
+    let first = new.chain(undeclared).min_by_key(|it| it.steps);
+    let first = first.or(restless).filter(|_| was_begun(record));
+    let classes = BTreeSet::from_iter(once.violations.iter().map(Violation::class));
+    outcome
+        .violations
+        .retain(|it| classes.contains(&it.class()));
+    outcome.violations.extend(first);
+    Ok(outcome)
+}
+
+/// A lock that is broken in one round can violate further properties in two, so a new failure needs a new defect.
+fn is_new_failure(violation: &Violation, known: &[Violation]) -> bool {
+    let known = Vec::from_iter(known.iter().filter(|it| is_failure(it)));
+    let defects = BTreeSet::from_iter(known.iter().flat_map(|it| it.defects()));
+    is_failure(violation) && (known.is_empty() || !violation.defects().is_subset(&defects))
+}
+
+/// Whether it is more than a correct lock may show.
+fn is_failure(violation: &Violation) -> bool {
+    let defects = violation.defects();
+    violation.cause != Cause::Lease
+        && (defects.is_empty() || defects.iter().any(|it| !it.is_note()))
+}
+
+/// An error in a second acquisition while nobody holds, of a worker that has not said which errors mean "taken".
+fn undeclared_error(record: &Record) -> Option<Violation> {
+    record.holds.iter().find_map(|hold| {
+        let mut errors = record.workers[hold.worker].errors.iter();
+        let error = errors.find(|it| it.kind == ErrorKind::Undeclared && it.at > hold.from)?;
+        if record.holds.iter().any(|it| it.includes(error.at)) {
+            return None;
+        }
+        let name = worker_name(hold.worker);
+        let message = format!("the acquisition by {name} fails: {}", error.text);
+        Some(failed_reuse(
+            record,
+            Some(hold.worker),
+            &message,
+            error.at.step,
+        ))
+    })
+}
+
+/// Without a `worker`, it is blamed on the first that has held.
+fn failed_reuse(record: &Record, worker: Option<usize>, message: &str, steps: usize) -> Violation {
+    let first_holder = record.holds.first().map_or(0, |it| it.worker);
+    Violation {
+        property: Property::SecondUse,
+        cause: Cause::Library,
+        evidence: vec![Evidence {
+            reason: Reason::Defect(Defect::FailedReuse),
+            worker: worker.unwrap_or(first_holder),
+            time: record.steps[..steps].last().map_or(0, |it| it.time),
+            steps,
+        }],
+        message: message.to_owned(),
+        steps,
+    }
+}

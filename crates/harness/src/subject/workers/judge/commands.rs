@@ -1,0 +1,83 @@
+//! The few commands that the judge knows by name. A key, a value or a comment with such a name is none of them.
+
+use crate::findings::{Action, Step};
+
+/// They neither take a lock nor release one.
+const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
+/// They ask for notifications.
+const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
+
+fn is_among(names: &[&str], word: &str) -> bool {
+    names.iter().any(|it| it.eq_ignore_ascii_case(word))
+}
+
+/// The first word of each command or statement in a step such as `#1 lock: PING; DEL job → PONG; 1`.
+fn commands(step: &Step) -> impl Iterator<Item = &str> {
+    let request = step.text.split(" → ").next().unwrap_or_default();
+    let request = request.split_once(": ").map_or("", |it| it.1);
+    let commands = request.split("; ");
+    commands.filter_map(|it| it.split([' ', '"']).find(|it| !it.is_empty()))
+}
+
+/// Whether it is a request that may take, renew or release a lock.
+pub(crate) fn is_lock_request(step: &Step) -> bool {
+    let pattern = step.pattern.as_deref().unwrap_or_default();
+    let request = pattern.split(" → ").next().unwrap_or_default();
+    // Unlike the text, the pattern has no data of an unknown protocol. It also shows the statement `-- ping` as one word.
+    let is_housekeeping = match Vec::from_iter(request.split_whitespace().skip(1))[..] {
+        [] => false,
+        [only] => is_among(&HOUSEKEEPING, only),
+        [first, ..] => {
+            is_among(&HOUSEKEEPING, first) && commands(step).all(|it| is_among(&HOUSEKEEPING, it))
+        }
+    };
+    step.action != Action::Notice && !is_housekeeping
+}
+
+/// PostgreSQL's answer names the statement, whatever comment precedes it.
+pub(super) fn is_subscription(step: &Step) -> bool {
+    let answer = step.text.split_once(" → ").map_or("", |it| it.1);
+    answer.split("; ").any(|it| it == "LISTEN")
+        || commands(step).any(|it| is_among(&SUBSCRIPTIONS, it))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn step(text: &str, pattern: &str) -> Step {
+        Step {
+            action: Action::Call,
+            text: format!("#1 lock: {text}"),
+            pattern: Some(format!("1 {pattern}")),
+            ..Step::default()
+        }
+    }
+
+    #[test]
+    fn a_ping_hides_no_other_command() {
+        for (text, pattern, expected) in [
+            ("PING → PONG", "PING  → PONG", false),
+            ("UNSUBSCRIBE a; PING b", "UNSUBSCRIBE aPING b", false),
+            (r#""-- ping""#, "ping", false),
+            ("PING; DEL job → PONG; 1", "PING DEL job → PONG; 1", true),
+            (r#""/* ping */ COMMIT""#, "ping COMMIT", true),
+            ("DEL ping → 1", "DEL ping → 1", true),
+            ("ping", "12", true),
+        ] {
+            assert_eq!(is_lock_request(&step(text, pattern)), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_key_is_no_subscription() {
+        for (text, expected) in [
+            ("GET job; SUBSCRIBE job → nil; [subscribe, job, 1]", true),
+            (r#""/* wake me */ LISTEN job" → LISTEN"#, true),
+            ("SET subscribe A NX → nil", false),
+            (r#""SELECT listen FROM locks" → 0"#, false),
+        ] {
+            assert_eq!(is_subscription(&step(text, "")), expected, "{text}");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! What a worker does after a fault and at its second use, with the current support file and with a released one.
+
+use fencepost_harness::{Report, Status};
+
+use crate::common::{json, run, test_each, with_habits, worker};
+
+const CURRENT: &str = "../../templates";
+const RELEASED: &str = "../released/format-4";
+const WITHOUT_FAULTS: &str = "--workload short --faults 0 --yields 0";
+
+fn test(support: &str, options: &str, defects: &str) -> Report {
+    let directory = tempfile::tempdir().unwrap();
+    for (from, name) in [(".", "recovery.py"), (support, "fencepost_job.py")] {
+        std::fs::copy(
+            worker(&format!("{from}/{name}")),
+            directory.path().join(name),
+        )
+        .unwrap();
+    }
+    let script = directory.path().join("recovery.py");
+    let mut command = vec!["python3", script.to_str().unwrap()];
+    command.extend(defects.split_whitespace());
+    run(
+        &format!("--fork --threads 1 --accept lease {options}"),
+        &command,
+    )
+    .unwrap()
+}
+
+#[track_caller]
+fn assert_verdict(report: &Report, status: Status, words: &str) {
+    let text = report.text();
+    assert_eq!(report.status(), status, "{text}");
+    assert!(text.lines().next().unwrap().contains(words), "{text}");
+}
+
+test_each! {
+    #[ignore = "needs Redis and Python"]
+    a_defect_fails_or_warns_and_its_fix_passes:
+    exits_at_loss("--schedule short,short/A:3:pause", "fatal-exit"),
+    exits_waiting("--schedule short,short/B:1:lose-request", "fatal-exit"),
+    oversleeps("--schedule short,short/B:2:delay-until-drop", "needless-wait"),
+    raises_at_reuse(super::WITHOUT_FAULTS, "failed-reuse"),
+}
+
+fn a_defect_fails_or_warns_and_its_fix_passes(defect: &str, options: &str, name: &str) {
+    let (defect, strict) = (
+        defect.replace('_', "-"),
+        format!("{options} --deny-warnings"),
+    );
+    let (failed, warned) = (format!("Failed: {name}."), format!("Warning: {name}."));
+    assert_verdict(&test(CURRENT, options, &defect), Status::Failed, &failed);
+    assert_verdict(&test(RELEASED, options, &defect), Status::Passed, &warned);
+    assert_verdict(&test(RELEASED, &strict, &defect), Status::Failed, &failed);
+    let accepted = test(CURRENT, &format!("{strict} --accept {name}"), &defect);
+    assert_verdict(&accepted, Status::Passed, &format!("Accepted: {name}."));
+    assert_verdict(&test(CURRENT, &strict, ""), Status::Passed, "Passed");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn whatever_only_the_second_round_shows_is_one_finding_that_can_be_repeated() {
+    for (defects, message) in [
+        ("raises-at-reuse declares-nothing", "still in use"),
+        ("remembers-grant", "was not granted"),
+        ("floods-at-reuse", "more than 4 MiB"),
+    ] {
+        let report = test(RELEASED, WITHOUT_FAULTS, defects);
+        assert_verdict(&report, Status::Passed, "Warning: failed-reuse.");
+        let json = json(&report);
+        assert!(
+            json["warnings"][0].as_str().unwrap().contains(message),
+            "{}",
+            report.text()
+        );
+        let schedule = json["defects"][0]["schedule"].as_str().unwrap();
+        let repeated = test(CURRENT, &format!("--schedule {schedule}"), defects);
+        assert_verdict(&repeated, Status::Failed, "Failed: failed-reuse.");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_stated_number_of_rounds_or_an_older_file_adds_none() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, "format = 4").unwrap();
+    let older = format!("--expect {}", file.path().display());
+    for (option, warning) in [
+        ("--rounds 1", "[]"),
+        (&older, "omits the schedule with two rounds"),
+    ] {
+        let report = test(
+            CURRENT,
+            &format!("{WITHOUT_FAULTS} {option}"),
+            "raises-at-reuse",
+        );
+        assert_verdict(&report, Status::Passed, "Passed");
+        assert!(report.scope().contains("; 1 round;"), "{}", report.scope());
+        let warnings = json(&report)["warnings"].to_string();
+        assert!(warnings.contains(warning), "{warnings}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
+    let scope = test(CURRENT, WITHOUT_FAULTS, "").scope();
+    assert!(scope.contains("1 round, and 2 in one schedule"), "{scope}");
+    let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
+    assert_verdict(&ignoring, Status::Passed, "Passed: nothing was found.");
+    assert!(
+        ignoring.scope().contains("; 1 round;"),
+        "{}",
+        ignoring.scope()
+    );
+}
