@@ -1,17 +1,20 @@
 //! A command that runs on a clock, by either mechanism.
 
-use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus};
+use std::time::{Duration, Instant};
+use std::{fs, io};
 
 use nix::sys::signal::{Signal, kill, killpg};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, getpgid};
 
 use super::tracer::Tracer;
 use super::{Clock, Mechanism, Timer, filter, sys};
-use crate::quiescence::Tree;
+use crate::quiescence::{REAL_TIME_LIMIT, Tree};
 
-/// Dropping it kills the command and its descendants.
+const NAP: Duration = Duration::from_micros(200);
+
+/// Dropping it kills the command and its descendants at once, and waits until they have closed their files.
 pub enum Process {
     /// With [`Mechanism::Library`].
     Preloaded(Child),
@@ -70,22 +73,64 @@ impl Process {
             .min()
     }
 
-    /// Kills all of its tree but the command itself.
+    /// Kills all of its tree but the command itself, and waits until those processes have closed their files.
     pub fn kill_descendants(&self) {
-        for process in &Tree::of(self.id()).processes[1..] {
-            let _ = kill(*process, Signal::SIGKILL); // It may have ended.
+        self.end(&Tree::of(self.id()).processes[1..]);
+    }
+
+    /// Parents must come before their children.
+    fn end(&self, processes: &[Pid]) {
+        // Otherwise one could react to the end of another. The tracer takes SIGSTOP for its own.
+        if let Process::Preloaded(_) = self {
+            signal_all(processes, Signal::SIGSTOP);
         }
+        wait_for_end(&signal_all(processes, Signal::SIGKILL));
     }
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
-        if let Ok(None) = self.try_wait() {
-            self.kill_descendants();
-        }
-        let _ = killpg(self.id(), Signal::SIGKILL);
+        let group = self.id();
+        let tree = match self.try_wait() {
+            Ok(None) => Tree::of(group).processes,
+            _ => Vec::new(),
+        };
+        let _ = killpg(group, Signal::SIGKILL); // It may be empty.
+        self.end(&tree);
         if let Process::Preloaded(child) = self {
             let _ = child.wait();
+            // A process whose parent has exited is no longer in the tree.
+            if killpg(group, None).is_ok() {
+                self.end(&members(group));
+            }
+        }
+    }
+}
+
+/// Returns those that got the signal. The others have ended, or belong to another user.
+fn signal_all(processes: &[Pid], signal: Signal) -> Vec<Pid> {
+    let reached = processes.iter().filter(|it| kill(**it, signal).is_ok());
+    reached.copied().collect()
+}
+
+fn members(group: Pid) -> Vec<Pid> {
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let processes = entries.filter_map(|it| it.file_name().to_str()?.parse().ok());
+    let processes = processes.map(Pid::from_raw);
+    processes
+        .filter(|it| getpgid(Some(*it)) == Ok(group))
+        .collect()
+}
+
+/// A process closes its files after it has freed its memory, and before its last thread becomes a zombie.
+fn wait_for_end(processes: &[Pid]) {
+    let start = Instant::now();
+    for process in processes {
+        while fs::read_to_string(format!("/proc/{process}/status"))
+            .is_ok_and(|it| !(it.contains("\nState:\tZ") && it.contains("\nThreads:\t1\n")))
+            && start.elapsed() < REAL_TIME_LIMIT
+        {
+            std::thread::sleep(NAP);
         }
     }
 }

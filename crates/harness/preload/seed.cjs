@@ -1,4 +1,5 @@
-// Makes Math.random repeatable in a Node worker. V8 seeds it from a source that the virtual clock cannot replace.
+// Makes Math.random and randomUUID repeatable in a Node worker. V8 seeds the first from a source that the virtual clock
+// cannot replace.
 "use strict";
 
 let state = Number(process.env.FENCEPOST_SEED);
@@ -13,3 +14,25 @@ Math.random = () => {
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
   return ((bits ^ (bits >>> 16)) >>> 0) / 2 ** 32;
 };
+
+// OpenSSL mixes the process id into its generator. The device follows the seed, and differs for each process of a worker.
+const crypto = require("node:crypto");
+const fs = require("node:fs");
+
+/** @returns {`${string}-${string}-${string}-${string}-${string}`} */
+function randomUUID() {
+  const bytes = Buffer.alloc(16);
+  const device = fs.openSync("/dev/urandom", "r");
+  fs.readSync(device, bytes);
+  fs.closeSync(device);
+  // Version 4, and the variant of RFC 4122.
+  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
+  bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
+  const hex = bytes.toString("hex");
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
+}
+
+Object.assign(crypto, { randomUUID });
+if (crypto.webcrypto) {
+  Object.assign(crypto.webcrypto, { randomUUID });
+}

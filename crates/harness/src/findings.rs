@@ -361,8 +361,10 @@ pub(crate) struct Findings {
     pub(crate) longer_recovery: Option<Millis>,
     /// The schedule because of which it has done so, and how long the copies needed there.
     pub(crate) slow_recovery: Option<(Schedule, Millis)>,
-    /// Whether a timeout or Ctrl-C ended the search.
+    /// Whether a timeout, Ctrl-C or an error ended the search.
     pub(crate) was_stopped: bool,
+    /// That error, which came after a finding.
+    pub(crate) error: Option<String>,
     pub(crate) single_run: Option<SingleRun>,
 }
 

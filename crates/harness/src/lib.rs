@@ -47,6 +47,7 @@ pub use server_file::SERVER_TEMPLATE;
 ///
 /// # Errors
 /// If the options or the expectations are invalid, a server does not start, or a worker breaks its contract.
+/// An error after a confirmed failure is a warning in the report instead.
 pub fn run(
     options: &Options,
     stop: &Arc<AtomicBool>,
@@ -62,7 +63,7 @@ pub fn run(
             .map_or(policy, |_| policy.of_application());
     }
     let findings = test(&mut options, stop, progress)?;
-    Ok(Report { options, findings })
+    Report { options, findings }.unless_aborted()
 }
 
 #[cfg(virtual_time)]

@@ -193,13 +193,17 @@ fn check(entry: &Entry, errors: &mut Errors) -> Option<Check> {
     let is_bare_key = name
         .chars()
         .all(|it| it.is_ascii_alphanumeric() || "-_".contains(it));
-    if name.is_empty()
-        || !is_bare_key
-        || RESERVED_CHECKS.contains(&name)
-        || entry.node.table().is_none()
-    {
+    let help = if entry.node.table().is_none() {
+        Some("give each check a table, such as `[checks.billed-once]`, with `run` in it")
+    } else if name.is_empty() || !is_bare_key {
+        Some("use only ASCII letters, digits, `-` and `_`, as in `[checks.billed-once]`")
+    } else {
+        let help =
+            "an expectations file has another use for that name; choose one such as `billed-once`";
+        RESERVED_CHECKS.contains(&name).then_some(help)
+    };
+    if let Some(help) = help {
         let title = format!("{} cannot be the name of a check", quoted(name));
-        let help = "give each check a table, such as `[checks.billed-once]`, with `run` in it";
         errors.push(SpecError::at(&entry.key_place, title, "").help([help]));
         return None;
     }
@@ -256,7 +260,12 @@ mod tests {
             ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),
             ("REDIS_URL =", "DATABASE =", "would share"),
             ("REDIS_URL =", "recovery =", "belongs above"),
-            ("checks.billed-once", "checks.format", "name of a check"),
+            ("checks.billed-once", "checks.format", "another use"),
+            (
+                "checks.billed-once",
+                "checks.'billed once'",
+                "letters, digits",
+            ),
         ] {
             let error = changed(from, to).unwrap_err().to_string();
             assert!(error.contains(message) && error.contains('^'), "{error}");

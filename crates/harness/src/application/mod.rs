@@ -124,12 +124,26 @@ pub(crate) struct LoneRequest {
     pub(crate) of_others: Vec<Vec<ExpectedRequest>>,
 }
 
+/// What identifies a request whose pattern holds a process id or a random value.
+#[derive(Clone, Debug)]
+pub(crate) struct Variation {
+    pub(crate) node: usize,
+    /// The words of its pattern that stay the same.
+    pub(crate) words: BTreeSet<String>,
+    /// The patterns of other requests that have those words too, but do not vary.
+    pub(crate) others: BTreeSet<String>,
+    /// How many requests like it a lone copy has sent, up to this one.
+    pub(crate) count: usize,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct ExpectedRequest {
     pub(crate) pattern: String,
     pub(crate) text: String,
     /// The words that it shares with A's request, and that must recur besides the pattern.
     pub(crate) words: BTreeSet<String>,
+    /// Only if its pattern differs between lone runs.
+    pub(crate) variation: Option<Variation>,
     /// When it should long have been sent.
     pub(crate) due: Millis,
 }

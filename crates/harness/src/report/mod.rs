@@ -1,5 +1,6 @@
 //! The result of a test, and its reports. `verdict` decides whether it passes.
 
+mod aborted;
 mod application;
 pub(crate) mod closing;
 mod conclusion;

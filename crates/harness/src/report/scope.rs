@@ -201,7 +201,13 @@ impl Report {
             )
         });
         let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
-            "Warning: the last findings before the stop were not run a second time.".to_owned()
+            match &findings.error {
+                Some(error) => format!(
+                    "Warning: an error ended the search, so there may be more findings: {error}"
+                ),
+                None => "Warning: the last findings before the stop were not run a second time."
+                    .to_owned(),
+            }
         });
         let early_end = self.early_end().filter(|_| findings.was_stopped);
         let early_end = early_end.map(|it| format!("Warning: {it}."));

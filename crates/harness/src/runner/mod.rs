@@ -4,6 +4,7 @@
 //! delivers one message through the [`proxy`] or ends one timer, waits until all processes are at rest, and adds to its
 //! [`record`]. The [`search`] enumerates the schedules on a [`pool`] of lanes.
 
+mod blocking;
 mod commands;
 mod confirmation;
 pub(crate) mod faults;

@@ -12,7 +12,8 @@ use crate::findings::Progress;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
-type Job = Box<dyn FnOnce(Result<&mut Lane>) + Send>;
+/// Returns whether it has failed.
+type Job = Box<dyn FnOnce(Result<&mut Lane>) -> bool + Send>;
 
 pub(crate) struct Pool<'a> {
     pub(super) settings: &'a Settings,
@@ -38,8 +39,11 @@ pub(crate) fn with_pool<T>(
             scope.spawn(|| {
                 let mut lane = None;
                 while let Some(job) = next_job() {
-                    let lane = lane.get_or_insert_with(|| Lane::start(settings, stop));
-                    job(lane.as_mut().map_err(|error| error.clone()));
+                    let started = lane.get_or_insert_with(|| Lane::start(settings, stop));
+                    // An error leaves the lane in the middle of a run.
+                    if job(started.as_mut().map_err(|error| error.clone())) {
+                        lane.take_if(|it| it.is_ok());
+                    }
                 }
             });
         }
@@ -66,8 +70,12 @@ impl Pool<'_> {
     ) -> Result<Vec<T>> {
         let subject = subject.clone();
         let job = move |lane: &mut Lane, item: &I| job(&subject, lane, item);
-        let results = self.map_until_stopped(items, 0, job)?;
-        check_stop(self.stop).map(|()| results)
+        let (results, end) = self.map_until_stopped(items, 0, job);
+        end.and(check_stop(self.stop)).map(|()| results)
+    }
+
+    pub(super) fn check_stop(&self) -> Result<()> {
+        check_stop(self.stop)
     }
 
     /// Runs one job on any lane.
@@ -80,24 +88,27 @@ impl Pool<'_> {
         Ok(results.remove(0))
     }
 
-    /// Like [`Pool::map`], but a stop returns the results so far. Each adds `weight` to the progress.
+    /// Like [`Pool::map`], but a stop or an error keeps the results so far. Each adds `weight` to the progress.
     pub(crate) fn map_until_stopped<I: Send + 'static, T: Send + 'static>(
         &mut self,
         items: Vec<I>,
         weight: usize,
         job: impl Fn(&mut Lane, &I) -> Result<T> + Send + Sync + 'static,
-    ) -> Result<Vec<T>> {
+    ) -> (Vec<T>, Result<()>) {
         let (sender, receiver) = mpsc::channel();
         let (count, shared) = (items.len(), Arc::new((job, AtomicBool::new(false))));
         for (index, item) in items.into_iter().enumerate() {
             let (sender, shared) = (sender.clone(), Arc::clone(&shared));
             let job: Job = Box::new(move |lane| {
                 let (job, has_failed) = &*shared;
-                if !has_failed.load(Ordering::Relaxed) {
-                    let result = lane.and_then(|lane| job(lane, &item));
-                    has_failed.fetch_or(result.is_err(), Ordering::Relaxed);
-                    let _ = sender.send((index, result)); // The receiver waits for all senders.
+                if has_failed.load(Ordering::Relaxed) {
+                    return false;
                 }
+                let result = lane.and_then(|lane| job(lane, &item));
+                let is_error = result.is_err();
+                has_failed.fetch_or(is_error, Ordering::Relaxed);
+                let _ = sender.send((index, result)); // The receiver waits for all senders.
+                is_error
             });
             let _ = self.jobs.send(job); // If all threads have panicked, the count below is short.
         }
@@ -118,16 +129,15 @@ impl Pool<'_> {
             (self.show_progress)(self.progress);
         }
         results.sort_by_key(|it| it.0);
-        if check_stop(self.stop).is_err() {
-            return Ok(results.into_iter().filter_map(|it| it.1.ok()).collect());
-        }
-        let results = results
-            .into_iter()
-            .map(|it| it.1)
-            .collect::<Result<Vec<_>>>()?;
-        match results.len() == count {
-            true => Ok(results),
-            false => Err(Error::new("a thread of the test has failed")),
-        }
+        let end = match results.iter().find_map(|it| it.1.as_ref().err()) {
+            _ if check_stop(self.stop).is_err() => Ok(()),
+            Some(error) => Err(error.clone()),
+            None if results.len() == count => Ok(()),
+            None => Err(Error::new("a thread of the test has failed")),
+        };
+        (
+            results.into_iter().filter_map(|it| it.1.ok()).collect(),
+            end,
+        )
     }
 }

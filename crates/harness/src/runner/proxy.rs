@@ -1,8 +1,9 @@
 //! One connection of a worker, held at the proxy: nothing passes until the run says so.
 
 use std::collections::VecDeque;
-use std::net::{Ipv4Addr, TcpStream};
+use std::net::TcpStream;
 
+use super::blocking::Blocking;
 use super::record::Moment;
 use crate::error::Result;
 use crate::ignored_requests::IgnoredRequests;
@@ -11,6 +12,7 @@ use crate::server::codec::http::{Api, Http};
 use crate::server::codec::opaque::Opaque;
 use crate::server::codec::text::list;
 use crate::server::codec::{Codec, Effect, Message, Reply};
+use crate::server::node::Node;
 use crate::server::socket::Peer;
 use crate::server_file::{Protocol, ServerFile};
 
@@ -132,6 +134,7 @@ pub(crate) struct Connection {
     pub(crate) reply: Vec<u8>,
     /// Whether the server has said nothing since the last request, as during a blocking command.
     pub(crate) is_unanswered: bool,
+    pub(crate) blocking: Blocking,
     /// Whether a fault has broken it, which the worker has yet to see.
     pub(crate) is_broken: bool,
 }
@@ -158,6 +161,7 @@ impl Connection {
             requests: VecDeque::new(),
             reply: Vec::new(),
             is_unanswered: false,
+            blocking: Blocking::default(),
             is_broken: false,
         })
     }
@@ -223,22 +227,41 @@ impl Connection {
         self.reply.extend(&bytes);
         let is_heartbeat = self.is_unused || !self.is_unanswered && self.ignored.matches(&bytes);
         self.is_unanswered = false;
-        Some(self.codec.replies(&bytes)).filter(|_| !is_heartbeat)
+        let reply = self.codec.replies(&bytes);
+        self.blocking.answer(reply.answers);
+        Some(reply).filter(|_| !is_heartbeat)
     }
 
     /// Returns whether the connection to the server is new.
-    pub(crate) fn connect(&mut self, port: u16) -> Result<bool> {
+    pub(crate) fn connect(&mut self, node: &Node) -> Result<bool> {
         if self.server.is_some() {
             return Ok(false);
         }
-        self.server_port = port;
-        self.server = Some(Peer::new(TcpStream::connect((Ipv4Addr::LOCALHOST, port))?)?);
+        self.server_port = node.port;
+        self.server = Some(node.connect_for(&self.client)?);
         Ok(true)
     }
 
-    pub(crate) fn forward_request(&mut self, bytes: &[u8]) -> Result<()> {
+    pub(crate) fn forward_request(&mut self, request: &Request, bytes: &[u8]) {
+        // In RESP 3, only pushed messages confirm a subscription.
+        let commands = request
+            .messages
+            .iter()
+            .filter(|it| !it.name.ends_with("SUBSCRIBE"));
+        self.blocking.send(commands.map(|it| it.timeout));
         self.is_unanswered = true;
-        self.server.as_mut().map_or(Ok(()), |it| it.send(bytes))
+        if let Some(server) = &mut self.server {
+            server.send(bytes);
+        }
+    }
+
+    /// See [`Peer::transfer`].
+    pub(crate) fn transfer_with_worker(&mut self) -> Result<bool> {
+        self.client.transfer()
+    }
+
+    pub(crate) fn transfer_with_server(&mut self) -> Result<bool> {
+        self.server.as_mut().map_or(Ok(false), Peer::transfer)
     }
 
     /// Breaks it, so that the worker gets nothing more from the server.
@@ -246,22 +269,27 @@ impl Connection {
         (self.server, self.is_broken) = (None, true);
     }
 
-    pub(crate) fn forward_reply(&mut self) -> Result<()> {
-        self.client.send(&std::mem::take(&mut self.reply))
+    pub(crate) fn forward_reply(&mut self) {
+        self.client.send(&std::mem::take(&mut self.reply));
     }
 
     /// Whether one side has closed, and all that it sent has been delivered.
     pub(crate) fn is_finished(&self) -> bool {
+        let server = self.server.as_ref();
         self.is_broken
-            || self.client.has_closed && self.requests.is_empty()
-            || self.server.as_ref().is_some_and(|it| it.has_closed) && self.reply.is_empty()
+            || self.client.has_closed
+                && self.requests.is_empty()
+                && server.is_none_or(Peer::has_sent_all)
+            || server.is_some_and(|it| it.has_closed)
+                && self.reply.is_empty()
+                && self.client.has_sent_all()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use std::io::Read;
-    use std::net::TcpListener;
+    use std::net::{Ipv4Addr, TcpListener};
     use std::time::Duration;
 
     use super::*;

@@ -48,6 +48,9 @@ pub(crate) fn search(
     });
     match result {
         Err(Error::Interrupted) => findings.was_stopped = true,
+        Err(error) if !(findings.examples.is_empty() && findings.unconfirmed.is_empty()) => {
+            (findings.was_stopped, findings.error) = (true, Some(error.to_string()));
+        }
         result => result?,
     }
     Ok(findings)
@@ -75,9 +78,10 @@ impl<S: Subject> Search<'_, '_, S> {
     fn try_all(&mut self, trials: Vec<Trial>) -> Result<Vec<Outcome>> {
         let subject = self.subject.clone();
         let job = move |lane: &mut Lane, trial: &Trial| attempt(&subject, lane, trial);
-        let mut outcomes = self.pool.map_until_stopped(trials, 1, job)?;
+        let (mut outcomes, end) = self.pool.map_until_stopped(trials, 1, job);
         outcomes.iter_mut().for_each(|it| self.count(it));
         let confirmed = self.confirm_new_violations(&outcomes);
+        end?;
         if confirmed == Err(Error::Interrupted) {
             for outcome in &outcomes {
                 self.keep_shortest(outcome.examples());
@@ -237,9 +241,16 @@ impl<S: Subject> Search<'_, '_, S> {
         for ((class, _), (_, schedule)) in shortest {
             wanted.entry(schedule.clone()).or_default().push(class);
         }
+        let subject = self.subject.clone();
+        let job = move |lane: &mut Lane, item: &(Schedule, Vec<_>)| {
+            Ok((item.0.clone(), confirm(&subject, lane, item)?))
+        };
         let items = Vec::from_iter(wanted.clone());
-        let confirmed = self.pool.map(self.subject, items, confirm)?;
-        for ((schedule, classes), examples) in wanted.into_iter().zip(confirmed) {
+        let (confirmed, end) = self.pool.map_until_stopped(items, 0, job);
+        self.pool.check_stop()?;
+        let mut confirmed = BTreeMap::from_iter(confirmed);
+        for (schedule, classes) in wanted {
+            let examples = confirmed.remove(&schedule).unwrap_or_default();
             for class in classes.into_iter().filter(|it| !examples.contains_key(it)) {
                 self.findings
                     .unconfirmed
@@ -248,7 +259,7 @@ impl<S: Subject> Search<'_, '_, S> {
             }
             self.keep_shortest(examples);
         }
-        Ok(())
+        end
     }
 
     fn keep_shortest(&mut self, examples: Examples) {

@@ -13,7 +13,10 @@ pub mod postgres;
 pub mod redis;
 #[cfg(virtual_time)]
 pub(crate) mod service;
+#[cfg(virtual_time)]
 pub(crate) mod socket;
+#[cfg(virtual_time)]
+mod socket_table;
 pub mod zookeeper;
 
 use std::fs::{self, File};

@@ -4,7 +4,8 @@ mod commands;
 mod replication;
 mod waiting;
 
-use std::convert::Infallible;
+use std::net::{Ipv4Addr, TcpStream};
+use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitStatus};
@@ -15,12 +16,13 @@ use std::time::Duration;
 
 use fencepost_clock::quiescence::Tree;
 use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles, Timer, quiescence};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, geteuid};
 
 use self::commands::FileState;
 use self::replication::Replica;
 use super::codec::Session;
 use super::service::{self, Environment, Keys, Profile, Service, Start};
+use super::socket::Peer;
 use super::{Server, free_ports, tail};
 use crate::error::{Error, Result, check_stop};
 use crate::schedule::Millis;
@@ -91,12 +93,6 @@ fn wait_for(
         check_stop(stop)?;
         Ok(process.map_or(Ok(false), Process::allow_preemption)?)
     })
-}
-
-impl Drop for Node {
-    fn drop(&mut self) {
-        self.kill();
-    }
 }
 
 impl Node {
@@ -291,6 +287,11 @@ impl Node {
         self.start + self.now
     }
 
+    /// The time of its wall clock, from the start of the run.
+    pub(crate) fn wall_time(&self) -> i64 {
+        self.now.cast_signed() + self.wall_offset
+    }
+
     pub(crate) fn set_wall_offset(&mut self, offset: i64) -> Result<()> {
         self.wall_offset = offset;
         Ok(self.clock.set_wall_offset(offset - self.lead)?)
@@ -314,7 +315,31 @@ impl Node {
         self.wait()?;
         self.expire_due_timers()?;
         self.ask(|service, _| service.reset())?;
+        if self.service.is_spoiled() {
+            self.restart(false)?;
+        }
         self.settle()
+    }
+
+    /// See [`Service::set_privileged`].
+    pub(crate) fn set_privileged(&mut self, is_privileged: bool) -> Result<()> {
+        match self.service.set_privileged(is_privileged)? {
+            true => self.settle(),
+            false => Ok(()),
+        }
+    }
+
+    /// Opens the proxy's connection for a client. Any user of the machine can reach the proxy, and a superuser of PostgreSQL
+    /// can run programs. So only the user of the test, and that of the server, get to its private socket.
+    pub(crate) fn connect_for(&self, client: &Peer) -> Result<Peer> {
+        let directory = self.server.directory();
+        if let Some(name) = self.service.private_socket(self.port)
+            && let Some(user) = client.user()
+            && (user == geteuid().as_raw() || user == directory.metadata()?.uid())
+        {
+            return Peer::local(directory, &name);
+        }
+        Peer::new(TcpStream::connect((Ipv4Addr::LOCALHOST, self.port))?)
     }
 
     /// Makes this time of the run its start.
@@ -337,6 +362,9 @@ impl Node {
         self.launch()?;
         if !keeps_data {
             self.ask(|service, _| service.reset())?;
+        }
+        if self.service.is_spoiled() {
+            self.launch()?;
         }
         self.replicas = replicas;
         self.synchronise_replicas()
@@ -450,17 +478,6 @@ impl Node {
             None => Ok(()),
         }
     }
-
-    /// Kills a shell's children first, and waits for them, so that their files and ports are free afterwards.
-    fn kill(&mut self) {
-        if let Some(mut process @ Process::Preloaded(_)) = self.process.take()
-            && let Ok(None) = process.try_wait()
-        {
-            process.kill_descendants();
-            let Ok(_) =
-                quiescence::wait::<Infallible>(process.id(), &mut self.thread_files, || Ok(false));
-        }
-    }
 }
 
 #[cfg(test)]
@@ -476,6 +493,29 @@ mod with_servers {
         let delay = "echo 'post_auth_delay = 1' >> data/postgresql.conf";
         node.server.run_script(delay).unwrap();
         assert_eq!(node.restart(true), Ok(()));
+    }
+
+    #[test]
+    #[ignore = "needs PostgreSQL"]
+    fn an_unknown_user_needs_a_password() {
+        use std::io::{Read, Write};
+
+        let node = Node::start(ServerKind::Postgres, 10_000, &Arc::default()).unwrap();
+        let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let _own = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let known = Peer::new(listener.accept().unwrap().0).unwrap();
+        let trusted = node.connect_for(&known).unwrap();
+        // The other end of a Unix socket has no known user.
+        let untrusted = node.connect_for(&trusted).unwrap();
+        for (peer, asks_for_password) in [(trusted, 0), (untrusted, 3)] {
+            let (mut stream, mut reply) = (&peer.stream, [0; 9]);
+            stream.set_nonblocking(false).unwrap();
+            stream
+                .write_all(b"\0\0\0\x17\0\x03\0\0user\0postgres\0\0")
+                .unwrap();
+            stream.read_exact(&mut reply).unwrap();
+            assert_eq!((reply[0], reply[8]), (b'R', asks_for_password));
+        }
     }
 
     /// The schedules of a test add up to hours of virtual time.

@@ -19,12 +19,17 @@ pub const SUPERUSER: &str = "admin";
 #[derive(Clone)]
 pub struct Cluster {
     initdb: PathBuf,
+    superuser: &'static str,
     password: String,
 }
 
 impl Cluster {
     /// Runs `initdb`.
     pub fn create(server: &Server) -> Result<Cluster> {
+        Cluster::with_superuser(server, SUPERUSER)
+    }
+
+    pub(crate) fn with_superuser(server: &Server, superuser: &'static str) -> Result<Cluster> {
         let versions = std::fs::read_dir("/usr/lib/postgresql")
             .into_iter()
             .flatten()
@@ -37,14 +42,40 @@ impl Cluster {
         let mut secret = [0; 16];
         File::open("/dev/urandom")?.read_exact(&mut secret)?;
         let password = format!("{:032x}", u128::from_ne_bytes(secret));
-        server.write_file("password", &password)?;
-        server.prepare(command(
-            &initdb,
-            &format!(
-                "-D data -U {SUPERUSER} -A password --pwfile password --no-sync --no-locale -E UTF8"
-            ),
-        ))?;
-        Ok(Cluster { initdb, password })
+        let cluster = Cluster {
+            initdb,
+            superuser,
+            password,
+        };
+        cluster.initialise(server, "data")?;
+        Ok(cluster)
+    }
+
+    fn initialise(&self, server: &Server, directory: &str) -> Result<()> {
+        server.write_file("password", &self.password)?;
+        let arguments = format!(
+            "-D {directory} -U {} -A password --pwfile password --no-sync --no-locale -E UTF8",
+            self.superuser
+        );
+        server.prepare(command(&self.initdb, &arguments))
+    }
+
+    /// Replaces the data of a stopped server with that of a new cluster.
+    pub(crate) fn renew(&self, server: &Server) -> Result<()> {
+        if !server.directory().join("new").exists() {
+            self.initialise(server, "new")?;
+        }
+        server.run_script("rm -rf data; cp -a new data")
+    }
+
+    /// Whether this library is installed, as far as the usual layouts show.
+    pub(crate) fn has_library(&self, name: &str) -> bool {
+        let mut directories = ["lib", "lib64", "lib/postgresql", "lib64/pgsql"].into_iter();
+        directories.any(|it| {
+            self.initdb
+                .with_file_name(format!("../{it}/{name}.so"))
+                .exists()
+        })
     }
 
     /// The superuser's password.
@@ -60,11 +91,12 @@ impl Cluster {
         )
     }
 
-    /// Lets `role` log in without a password, from the next start on.
-    pub(crate) fn trust(&self, server: &Server, role: &str) -> Result<()> {
+    /// From the next start on, lets all roles but the first superuser log in without a password through a Unix socket.
+    pub(crate) fn trust_local_socket(&self, server: &Server) -> Result<()> {
         let rules = format!(
-            "host all {role} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 password\n\
-             host replication all 127.0.0.1/32 password\n"
+            "local all {} password\nlocal all all trust\nhost all all 127.0.0.1/32 password\n\
+             host replication all 127.0.0.1/32 password\n",
+            self.superuser
         );
         server.write_file("data/pg_hba.conf", rules).map(drop)
     }

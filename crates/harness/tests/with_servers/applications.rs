@@ -185,7 +185,7 @@ fn a_pass_needs_evidence() {
 }
 
 /// A shell script that must count to 1, with `$get` and `$count` for its requests.
-fn script(setup: &str, lines: &str) -> String {
+pub(super) fn script(setup: &str, lines: &str) -> String {
     format!(
         "format = 1\nlease = '5s'\nevery = '10s'\nsetup = '{setup}'\nrun = '''\n\
          redis=\"redis-cli -u $REDIS_URL\"; get=\"$redis GET n\"; count=\"$redis INCR n\"\n{lines}'''\n\
@@ -235,6 +235,16 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
         script(
             ":",
             "$redis SET n 1; mkdir $FENCEPOST_DIR/marker && amount=10 || amount=0; $redis RPUSH paid $amount $HOSTNAME $$",
+        ),
+        // B skips one of the requests with a process id in their keys.
+        script(
+            ":",
+            "$redis SET n 1; flock -n $FENCEPOST_DIR/lock $redis SET item:$$:$(sh -c 'echo $$') 1 || :; $redis SET item:$$ 1; $redis SET item:last 1",
+        ),
+        // B sends another amount to such a key.
+        script(
+            ":",
+            "$redis SET n 1; mkdir $FENCEPOST_DIR/marker && amount=10 || amount=0; $redis RPUSH paid:$$ $amount",
         ),
         // B skips the one request that names it.
         script(

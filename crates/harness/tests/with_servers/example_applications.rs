@@ -10,10 +10,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use fencepost_harness::{Options, Report, Result, Status};
 
 use super::confirmed;
-use crate::common::{json, library_directory, parse};
+use crate::common::{json, library_directory, parse, test_each};
 
 fn load(file: &str, options: &str) -> Options {
-    let path = library_directory(&format!("applications/{file}.toml"));
+    let is_queue = ["bullmq/", "celery/", "rq/"]
+        .iter()
+        .any(|it| file.starts_with(it));
+    let installation = if is_queue { "queues" } else { "applications" };
+    let path = library_directory(&format!("{installation}/{file}.toml"));
     // The file replaces the command.
     let options = parse(options, &["unused"]).with_application(Path::new(&path));
     options.unwrap()
@@ -140,6 +144,22 @@ fn rq_scheduler_enqueues_a_job_twice() {
     for options in ["--schedule A:8:pause", "--schedule A:9:crash"] {
         assert_result("rq-scheduler/rq-scheduler", options, Some("2"));
     }
+}
+
+/// The worker dies after the charge, and before it has told the queue.
+fn a_queue_needs_an_idempotency_key(queue: &str, schedule: &str) {
+    let options = format!("--schedule {schedule}");
+    assert_result(&format!("{queue}/plain"), &options, Some("2"));
+    let text = assert_result(&format!("{queue}/key"), &options, None).text();
+    assert_eq!(text.matches("POST /charge/1").count(), 2, "{text}");
+}
+
+test_each! {
+    #[ignore = "needs servers and the built examples"]
+    a_queue_needs_an_idempotency_key:
+    bullmq("A:3:crash"),
+    celery("A:50:crash"),
+    rq("B:22:crash"),
 }
 
 /// Runs the rows of `models/confirmed.csv` for a directory. `seen` has the wrong value of each file that fails.

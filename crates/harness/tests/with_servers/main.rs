@@ -19,6 +19,7 @@ mod with_servers {
     mod features;
     mod libraries;
     mod lifecycle;
+    mod ordinary_programs;
     mod ownership;
     mod recovery;
     mod released;

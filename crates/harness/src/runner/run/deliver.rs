@@ -22,7 +22,7 @@ impl<D: Driver> Run<'_, D> {
         let faults = &self.faults;
         let has_reply = |it: &&mut Connection| !it.reply.is_empty() && !faults.holds_reply(it);
         if let Some(connection) = self.connections.iter_mut().find(has_reply) {
-            connection.forward_reply()?;
+            connection.forward_reply();
             let worker = connection.worker;
             return self.observe_worker(worker).map(|()| true);
         }
@@ -123,7 +123,7 @@ impl<D: Driver> Run<'_, D> {
             return Ok(());
         };
         // Otherwise the harness's own question could overtake a request on a connection that is not yet accepted.
-        let is_new = connection.connect(server.port);
+        let is_new = connection.connect(server);
         if is_new.map_err(|why| server.error(&format!("the server no longer listens: {why}")))? {
             server.settle()?;
         }
@@ -145,8 +145,12 @@ impl<D: Driver> Run<'_, D> {
             },
         };
         if !delivery.request.is_empty() {
-            server.unblock_in_order(|_| connection.forward_request(&delivery.request))?;
+            server.unblock_in_order(|_| {
+                connection.forward_request(request, &delivery.request);
+                Ok(())
+            })?;
             server.settle()?;
+            self.transfer_with_server(self.connections[index].node)?;
         }
         Ok(Sent { delivery, backlog })
     }

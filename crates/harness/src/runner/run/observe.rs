@@ -10,18 +10,13 @@ use crate::server::node::STORE;
 impl<D: Driver> Run<'_, D> {
     /// Waits for a worker, and takes in its lines, its end, its new connections and its requests.
     pub(crate) fn observe_worker(&mut self, worker: usize) -> Result<()> {
-        self.lane.workers[worker].settle()?;
-        D::observe_worker(self, worker)?;
-        for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
-            while let Ok((stream, _)) = listener.accept() {
-                self.counter += 1;
-                let server = &self.lane.nodes[node];
-                let codec = (server.profile.codec)();
-                let mut connection = Connection::new(self.counter, worker, node, codec, stream)?;
-                if let Some(file) = server.file() {
-                    connection.apply_file(file, self.driver.ignored(file), self.record.moment());
-                }
-                self.connections.push(connection);
+        let mut is_streaming = true;
+        while std::mem::take(&mut is_streaming) {
+            self.lane.workers[worker].settle()?;
+            D::observe_worker(self, worker)?;
+            self.accept_connections(worker)?;
+            for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
+                is_streaming |= connection.transfer_with_worker()?;
             }
         }
         // Threads may have connected in any order.
@@ -43,6 +38,37 @@ impl<D: Driver> Run<'_, D> {
         Ok(())
     }
 
+    fn accept_connections(&mut self, worker: usize) -> Result<()> {
+        for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
+            while let Ok((stream, _)) = listener.accept() {
+                self.counter += 1;
+                let server = &self.lane.nodes[node];
+                let codec = (server.profile.codec)();
+                let mut connection = Connection::new(self.counter, worker, node, codec, stream)?;
+                if let Some(file) = server.file() {
+                    connection.apply_file(file, self.driver.ignored(file), self.record.moment());
+                }
+                self.connections.push(connection);
+            }
+        }
+        Ok(())
+    }
+
+    /// Completes the large messages to and from a server that is at rest.
+    pub(super) fn transfer_with_server(&mut self, node: usize) -> Result<()> {
+        loop {
+            let (nodes, mut is_streaming) = (&self.lane.nodes, false);
+            let connections = self.connections.iter_mut();
+            for connection in connections.filter(|it| nodes.host(it.node) == nodes.host(node)) {
+                is_streaming |= connection.transfer_with_server()?;
+            }
+            if !is_streaming {
+                return Ok(());
+            }
+            self.lane.nodes[node].settle()?;
+        }
+    }
+
     /// Waits for a server that has no new request, and takes in what it has done.
     pub(crate) fn observe_node(&mut self, node: usize, origin: Origin) -> Result<()> {
         self.lane.nodes[node].settle()?;
@@ -51,6 +77,7 @@ impl<D: Driver> Run<'_, D> {
 
     /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
     pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) -> Result<()> {
+        self.transfer_with_server(node)?;
         let (nodes, mut replies, mut waiting) = (&self.lane.nodes, Vec::new(), Vec::new());
         let host = nodes.host(node);
         for connection in self
@@ -62,6 +89,7 @@ impl<D: Driver> Run<'_, D> {
             let reply = connection
                 .receive_reply(&[])
                 .filter(|it| !it.text.is_empty());
+            connection.blocking.observe(nodes[host].wall_time());
             replies.extend(reply.map(|it| (worker, node, it.text)));
             let sessions = connection.codec.sessions().iter().copied();
             waiting.extend(sessions.filter(|_| connection.is_unanswered));

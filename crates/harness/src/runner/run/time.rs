@@ -2,8 +2,10 @@
 
 use super::{Driver, Run};
 use crate::error::Result;
+use crate::runner::proxy::Connection;
 use crate::runner::record::Origin;
 use crate::schedule::Millis;
+use crate::server::codec::Timeout;
 use crate::server::node::Node;
 
 impl<D: Driver> Run<'_, D> {
@@ -53,6 +55,21 @@ impl<D: Driver> Run<'_, D> {
         }
     }
 
+    /// The server without timers that owes a connection an answer, and when to ask it. That is at `poll` if no timeout
+    /// says when, as during `CLIENT PAUSE`.
+    fn end_of_silence(&self, connection: &Connection, poll: Millis) -> Option<(usize, Millis)> {
+        let host = self.lane.nodes.host(connection.node);
+        let (server, blocking) = (&self.lane.nodes[host], &connection.blocking);
+        if server.profile.has_timers || !(connection.is_unanswered || blocking.is_waiting()) {
+            return None;
+        }
+        match blocking.time_left(server.wall_time()) {
+            Some(Timeout::After(time)) => Some((host, self.record.now.saturating_add(time))),
+            Some(Timeout::Never) => None,
+            None => Some((host, poll)),
+        }
+    }
+
     /// Moves the clock to the next deadline. Returns false if the run is over.
     pub(super) fn advance(&mut self) -> Result<bool> {
         let now = self.record.now;
@@ -60,17 +77,11 @@ impl<D: Driver> Run<'_, D> {
         if now >= self.horizon {
             return Ok(false);
         }
-        // Redis does not publish when a blocking command times out, so it is asked at short intervals.
         let nodes = &self.lane.nodes;
-        let is_blocked = |node: usize| {
-            !nodes[node].profile.has_timers
-                && self
-                    .connections
-                    .iter()
-                    .any(|it| it.node == node && it.is_unanswered)
-        };
-        let must_poll =
-            nodes.hosts().any(is_blocked) || self.traffic.iter().any(|it| it.must_wait(D::BURST));
+        let poll = now + self.lane.settings.lease / 20;
+        let silences = self.connections.iter();
+        let silences = Vec::from_iter(silences.filter_map(|it| self.end_of_silence(it, poll)));
+        let must_poll = self.traffic.iter().any(|it| it.must_wait(D::BURST));
         let timers = self
             .running_workers()
             .filter_map(|it| self.lane.workers[it].next_timer);
@@ -80,13 +91,18 @@ impl<D: Driver> Run<'_, D> {
             .chain(nodes.iter().filter_map(Node::next_expiry))
             .chain(self.faults.next_end())
             .chain(D::next_start(self).map(|(time, _)| time))
-            .chain(must_poll.then_some(now + self.lane.settings.lease / 20))
+            .chain(silences.iter().map(|(_, time)| *time))
+            .chain(must_poll.then_some(poll))
             .fold(self.horizon, Millis::min)
             .max(now + 1);
         let has_expiry = |node: usize| nodes[node].next_expiry().is_some_and(|it| it <= next);
+        let may_answer = |node: usize| {
+            let mut times = silences.iter().filter(|it| it.0 == node);
+            times.any(|(_, time)| *time <= next.max(poll))
+        };
         let affected: Vec<_> = nodes
             .hosts()
-            .filter(|it| is_blocked(*it) || has_expiry(*it))
+            .filter(|it| may_answer(*it) || has_expiry(*it))
             .collect();
 
         self.record.now = next;

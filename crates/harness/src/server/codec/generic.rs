@@ -7,30 +7,37 @@ use super::text::without_identifiers;
 use super::{Codec, Message, Reply};
 
 const LONGEST_TEXT: usize = 100;
+/// That text is looked for only at the start of a large message.
+const SEARCHED_BYTES: usize = 64 << 10;
 /// Shorter runs of printable bytes are mostly parts of binary numbers.
 const SHORTEST_RUN: usize = 3;
 /// Times and checksums hardly ever have so many in a row.
 const LONG_RUN: usize = 8;
 
-fn runs(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    bytes
-        .split(|it| !it.is_ascii_graphic() && *it != b' ')
-        .map(<[u8]>::trim_ascii)
-}
-
 /// The text within the bytes that is not there by chance.
 pub(crate) fn long_runs(bytes: &[u8]) -> String {
-    let runs = runs(bytes).filter(|it| it.len() >= LONG_RUN);
+    let runs = bytes.split(|it| !it.is_ascii_graphic() && *it != b' ');
+    let runs = runs
+        .map(<[u8]>::trim_ascii)
+        .filter(|it| it.len() >= LONG_RUN);
     Vec::from_iter(runs.map(String::from_utf8_lossy)).join(" ")
 }
 
-/// The text within the bytes, as `strings` finds it.
+/// The text within the bytes, as `strings` finds it in UTF-8.
 fn printable(bytes: &[u8]) -> String {
-    let is_number = |run: &[u8]| !run.is_empty() && run.iter().all(u8::is_ascii_digit);
-    let runs = runs(bytes).filter(|it| {
-        it.len() >= SHORTEST_RUN || it.len() == bytes.trim_ascii().len() || is_number(it)
+    let is_number = |run: &str| !run.is_empty() && run.bytes().all(|it| it.is_ascii_digit());
+    let chunks = bytes[..bytes.len().min(SEARCHED_BYTES)].utf8_chunks();
+    let runs = chunks.flat_map(|it| it.valid().split(char::is_control));
+    let runs = runs.map(str::trim_ascii).filter(|it| {
+        it.chars().count() >= SHORTEST_RUN || it.len() == bytes.trim_ascii().len() || is_number(it)
     });
-    let text = Vec::from_iter(runs.map(String::from_utf8_lossy)).join(" ");
+    // Invisible characters, and those that reorder a line, are escaped.
+    let shown = |it: char| match it.is_ascii() {
+        true => it.to_string(),
+        false => it.escape_debug().to_string(),
+    };
+    let text = Vec::from_iter(runs).join(" ");
+    let text: String = text.chars().take(LONGEST_TEXT + 1).map(shown).collect();
     match text.is_empty() && !bytes.is_empty() {
         true => format!("{} bytes", bytes.len()),
         false => truncated(&text, LONGEST_TEXT),
@@ -93,6 +100,16 @@ mod tests {
         assert_eq!(printable(b"\x01\0"), "2 bytes");
         assert_eq!(printable(b"OK\r\n"), "OK");
         assert_eq!(long_runs(b"\x01k7$\0SELECT 1\xfe5"), "SELECT 1");
+    }
+
+    #[test]
+    fn a_timeline_shows_text_in_any_script() {
+        assert_eq!(
+            printable("{\"name\": \"Zoë 李\"}".as_bytes()),
+            "{\"name\": \"Zoë 李\"}"
+        );
+        assert_eq!(printable(b"\xff\x04Zo\xc3\xab\0"), "Zoë");
+        assert_eq!(printable("a\u{202e}b".as_bytes()), r"a\u{202e}b");
     }
 
     #[test]

@@ -79,6 +79,16 @@ fn chunk(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     Some((chunk, &rest[end..]))
 }
 
+/// The headers that follow the last chunk of a body.
+fn trailers(mut bytes: &[u8]) -> Option<Vec<Header<'_>>> {
+    while let ([_, ..], rest) = chunk(bytes)? {
+        bytes = rest;
+    }
+    let (start, _) = complete(httparse::parse_chunk_size(bytes))?;
+    let mut headers = [EMPTY_HEADER; MOST_HEADERS];
+    complete(httparse::parse_headers(&bytes[start..], &mut headers)).map(|it| it.1.into())
+}
+
 pub(crate) struct Request<'a> {
     pub(crate) method: &'a str,
     pub(crate) path: &'a str,
@@ -100,13 +110,17 @@ impl<'a> Request<'a> {
         };
         let (target, mut rest) = (head.path.unwrap_or_default(), &bytes[length..]);
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let (body, is_complete) = Framing::of(head.headers).take(&mut rest);
+        let (framing, mut headers) = (Framing::of(head.headers), head.headers.to_vec());
+        if let Framing::Chunked = framing {
+            headers.extend(trailers(rest).unwrap_or_default());
+        }
+        let (body, is_complete) = framing.take(&mut rest);
         Ok(Some(Request {
             method: head.method.unwrap_or_default(),
             path,
             query,
             minor_version: head.version,
-            headers: head.headers.into(),
+            headers,
             body,
             rest: is_complete.then_some(rest),
         }))
@@ -327,12 +341,11 @@ impl Codec for Http {
             is_error |= status >= 400 && status != 404;
         }
         Reply {
-            is_in_transaction: false,
             changes_nothing: matches!(&texts[..], [only] if only.starts_with('4')),
             text: list(texts.into_iter(), "; "),
             pattern: Some(pattern),
             is_error,
-            asks_to_resend: false,
+            ..Reply::default()
         }
     }
 }

@@ -9,8 +9,11 @@ pub(crate) mod kubernetes;
 pub(crate) mod opaque;
 pub(crate) mod postgres;
 pub(crate) mod resp;
+mod resp_timeout;
 mod sql;
 pub(crate) mod text;
+
+use crate::schedule::Millis;
 
 /// The key of the store that workers read and write.
 pub(crate) const DATA_KEY: &[u8] = b"data";
@@ -39,6 +42,13 @@ impl Effect {
     }
 }
 
+/// When a command that waits for other clients gives up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Timeout {
+    After(Millis),
+    Never,
+}
+
 /// One command, statement or operation.
 #[derive(Debug, Default)]
 pub(crate) struct Message {
@@ -50,6 +60,8 @@ pub(crate) struct Message {
     /// A longer text, for the timeline of an application.
     pub(crate) whole_text: Option<String>,
     pub(crate) effect: Effect,
+    /// Only for a blocking command of Redis.
+    pub(crate) timeout: Option<Timeout>,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.
     pub(crate) is_setup: bool,
     /// Whether it inspects or affects other clients. Timelines then show it even without a number.
@@ -83,6 +95,8 @@ pub(crate) struct Reply {
     pub(crate) text: String,
     /// What it shares with its repetitions, if that is not the text without its counters.
     pub(crate) pattern: Option<String>,
+    /// How many commands it answers. Only the codec of Redis counts them.
+    pub(crate) answers: usize,
     pub(crate) is_error: bool,
     /// Whether it shows that the request has written nothing.
     pub(crate) changes_nothing: bool,

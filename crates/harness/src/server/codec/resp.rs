@@ -7,6 +7,7 @@ use redis_protocol::resp2::types::{OwnedFrame as Frame, Resp2Frame};
 use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
+use super::resp_timeout::timeout;
 use super::text::{list, word};
 use super::{
     Codec, DATA_KEY, Delivery, Effect, Message, Reply, UNKNOWN_NAME, mentions_unknown_name,
@@ -80,8 +81,10 @@ impl Codec for Resp {
     }
 
     fn replies(&mut self, bytes: &[u8]) -> Reply {
+        let (text, answers) = replies_text(bytes);
         Reply {
-            text: replies_text(bytes),
+            text,
+            answers,
             is_error: matches!(bytes.first(), Some(b'-' | b'!')),
             asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),
             ..Reply::default()
@@ -99,6 +102,7 @@ fn message(words: &[Vec<u8>]) -> Message {
         pattern: format!("{name} {}", text(1)),
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
         whole_text: None,
+        timeout: timeout(&name, words.get(1..).unwrap_or_default()),
         // The server's count of changes tells reads from writes.
         effect: if name.ends_with("PUBLISH") {
             Effect::UncountedWrite
@@ -154,10 +158,11 @@ fn strings(frame: Frame) -> Vec<Vec<u8>> {
     }
 }
 
-/// The replies in `bytes`, for a timeline.
-fn replies_text(mut bytes: &[u8]) -> String {
-    let mut replies = Vec::new();
-    while !bytes.is_empty() {
+/// The replies in `bytes`, for a timeline, and how many of them are no pushed messages.
+fn replies_text(mut bytes: &[u8]) -> (String, usize) {
+    let (mut replies, mut answers) = (Vec::new(), 0);
+    while let Some(first) = bytes.first() {
+        answers += usize::from(*first != b'>');
         let (text, size) = if let Ok(Some((frame, size))) = resp2::decode::decode(bytes) {
             (text(&frame), size)
         } else if let Ok(Some((frame, size))) = resp3::decode::complete::decode(bytes) {
@@ -168,7 +173,7 @@ fn replies_text(mut bytes: &[u8]) -> String {
         replies.push(text);
         bytes = &bytes[size..];
     }
-    list(replies.into_iter(), "; ")
+    (list(replies.into_iter(), "; "), answers)
 }
 
 fn text(frame: &Frame) -> String {
@@ -319,11 +324,11 @@ mod tests {
     fn replies_of_both_versions_are_worded() {
         assert_eq!(
             replies_text(b"+OK\r\n$-1\r\n*2\r\n:1\r\n$0\r\n\r\n"),
-            "OK; nil; [1, \"\"]"
+            ("OK; nil; [1, \"\"]".to_owned(), 3)
         );
         assert_eq!(
             replies_text(b"_\r\n#t\r\n%1\r\n+a\r\n,1.5\r\n>2\r\n+message\r\n_\r\n"),
-            "nil; true; {a: 1.5}; [message, nil]"
+            ("nil; true; {a: 1.5}; [message, nil]".to_owned(), 3)
         );
     }
 

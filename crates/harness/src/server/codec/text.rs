@@ -16,11 +16,9 @@ pub(crate) fn excerpt(bytes: &[u8], longest: usize) -> String {
         .split(u8::is_ascii_whitespace)
         .filter(|it| !it.is_empty())
         .collect();
-    let mut text = parts
-        .join(&b' ')
-        .escape_ascii()
-        .to_string()
-        .replace("\\'", "'");
+    let mut joined = parts.join(&b' ');
+    joined.truncate(longest + 1);
+    let mut text = joined.escape_ascii().to_string().replace("\\'", "'");
     if text.len() > longest {
         let is_hash = bytes.iter().all(u8::is_ascii_hexdigit);
         text = truncated(&text, if is_hash { 8 } else { longest });

@@ -111,7 +111,7 @@ impl Node {
     pub(super) fn start_empty(&mut self, file: &ServerFile) -> Result<()> {
         let mut is_prepared = self.port != 0;
         with_free_ports(|| {
-            self.kill();
+            self.process = None;
             // A configuration file may name the ports, so new ones need another `prepare`.
             match std::mem::take(&mut is_prepared) {
                 true => self.server.run_script("rm -rf data; cp -a prepared data")?,
@@ -138,7 +138,7 @@ impl Node {
             }
             self.await_exit("the server did not exit after SIGTERM")?;
         }
-        self.kill();
+        self.process = None;
         self.start = start.saturating_sub(self.file_state.start_duration);
         self.set_time(self.now)?;
         match keeps_data {
@@ -162,7 +162,7 @@ impl Node {
             if !status.success() {
                 return Err(self.error(&failure(file, "prepare", status)));
             }
-            self.kill();
+            self.process = None;
         }
         self.server.run_script("cp -a data prepared")
     }

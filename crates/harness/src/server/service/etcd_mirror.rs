@@ -10,6 +10,8 @@ use crate::server::codec::etcd::messages::{
 };
 use crate::server::codec::grpc::Client;
 
+const NO_SUCH_LEASE: &str = "requested lease not found";
+
 pub(super) type Items = BTreeMap<Vec<u8>, KeyValue>;
 
 pub(super) struct Mirror {
@@ -102,9 +104,33 @@ impl Mirror {
 
     pub(super) fn revoke_leases(&mut self) -> Result<()> {
         let leases: Leases = self.call("Lease/LeaseLeases", &())?;
-        leases
-            .ids
-            .iter()
-            .try_for_each(|it| self.call("Lease/LeaseRevoke", it))
+        leases.ids.iter().try_for_each(|it| self.revoke(it))
+    }
+
+    /// The lease may have expired since it was listed.
+    fn revoke(&mut self, lease: &Number) -> Result<()> {
+        match self.call("Lease/LeaseRevoke", lease) {
+            Err(Error::Failed(message)) if message.ends_with(NO_SUCH_LEASE) => Ok(()),
+            result => result,
+        }
+    }
+}
+
+#[cfg(test)]
+mod with_servers {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::server::node::Node;
+    use crate::server_kind::ServerKind;
+
+    #[test]
+    #[ignore = "needs etcd"]
+    fn a_lease_that_has_just_expired_is_no_error() {
+        let node = Node::start(ServerKind::Etcd, 10_000, &Arc::default()).unwrap();
+        let mut mirror = Mirror::connect(node.port).unwrap();
+        assert_eq!(mirror.revoke(&Number { value: 7 }), Ok(()));
+        assert_eq!(mirror.term(7), Ok(0));
+        assert_eq!(mirror.delete(b"gone".into()), Ok(()));
     }
 }

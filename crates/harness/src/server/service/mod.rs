@@ -71,6 +71,21 @@ pub(crate) trait Service {
     /// Deletes all data, and what clients have left.
     fn reset(&mut self) -> Result<()>;
 
+    /// Whether the last [`Service::reset`] has left something. Its next start then has new data.
+    fn is_spoiled(&self) -> bool {
+        false
+    }
+
+    /// The Unix socket in its directory at which it trusts clients. Its port then needs a password.
+    fn private_socket(&self, _port: u16) -> Option<String> {
+        None
+    }
+
+    /// Gives clients the rights of an administrator, or takes them back. Returns whether that needed a request.
+    fn set_privileged(&mut self, _is_privileged: bool) -> Result<bool> {
+        Ok(false)
+    }
+
     /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.
     fn delete(&mut self, _name: &[u8], _key: &Key) -> Result<()> {
         Err(Error::new("delete-key is not supported on this server"))

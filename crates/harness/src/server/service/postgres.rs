@@ -27,21 +27,51 @@ pub(super) const PROFILE: Profile = Profile {
     // After a crash, until its checkpointer has started.
     start: Start::Sleeping,
     create: |server, _| {
-        let cluster = Cluster::create(server)?;
-        cluster.trust(server, ROLE)?;
+        let cluster = Cluster::with_superuser(server, SUPERUSER)?;
+        cluster.trust_local_socket(server)?;
         Ok(Box::new(Postgres {
             cluster,
             stream: None,
             is_store: false,
             has_role: false,
             lists_locks: true,
+            clean_state: Rows::new(),
+            is_spoiled: false,
         }))
     },
     codec: || Box::<codec::Postgres>::default(),
 };
 
-/// Workers log in under the usual name, but not as a superuser.
+/// Programs log in under the usual name. It is a superuser only for the `setup` and the checks of an application.
 const ROLE: &str = "postgres";
+/// The harness's own role, with a name that no `setup` wants.
+const SUPERUSER: &str = "fencepost_harness";
+/// These outweigh what `setup` sets for the database, or for all roles.
+const SESSION: [(&str, &str); 7] = [
+    ("user", SUPERUSER),
+    ("database", "postgres"),
+    ("default_transaction_read_only", "off"),
+    ("search_path", "public"),
+    ("statement_timeout", "0"),
+    ("synchronous_commit", "local"),
+    ("client_encoding", "UTF8"),
+];
+const STATISTICS: &str = "pg_stat_statements";
+
+/// Shows whatever a superuser has left that dropping the objects of [`ROLE`] does not remove. Each object in a schema has a
+/// row in `pg_depend`. The objects of `template1` cannot be seen from here, so any session there counts.
+const STATE: &str = "
+    SELECT (oid, datname, datdba, datacl, datconnlimit, datallowconn, datistemplate)::text FROM pg_database
+    UNION ALL SELECT it::text FROM pg_authid it
+    UNION ALL SELECT it::text FROM pg_auth_members it
+    UNION ALL SELECT it::text FROM pg_db_role_setting it
+    UNION ALL SELECT it::text FROM pg_namespace it WHERE nspname !~ '^pg_(toast_)?temp_'
+    UNION ALL SELECT it::text FROM pg_tablespace it
+    UNION ALL SELECT it::text FROM pg_shdescription it
+    UNION ALL SELECT slot_name::text FROM pg_replication_slots
+    UNION ALL SELECT (SELECT count(*) FROM pg_depend) || ' ' || (SELECT count(*) FROM pg_shdepend)
+    UNION ALL SELECT datname::text FROM pg_stat_database it WHERE datname = 'template1' AND to_jsonb(it)->>'sessions' <> '0'
+    ORDER BY 1";
 
 /// The name and session of each lock. Those that are shared or have no name, such as row locks, get that of their session.
 const LOCKS: &str = "
@@ -88,7 +118,11 @@ struct Postgres {
     stream: Option<TcpStream>,
     is_store: bool,
     has_role: bool,
+    /// False for an application.
     lists_locks: bool,
+    /// The [`STATE`] of a new cluster.
+    clean_state: Rows,
+    is_spoiled: bool,
 }
 
 impl Postgres {
@@ -97,6 +131,37 @@ impl Postgres {
         frontend::query(sql, &mut request)?;
         self.send(&request)
             .map_err(|error| Error::new(format!("{error}, for {}", word(sql.as_bytes()))))
+    }
+
+    fn drop_objects(&mut self) -> Result<()> {
+        self.query(&format!(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
+                 WHERE backend_type = 'client backend' AND pid <> pg_backend_pid(); \
+             DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} NOSUPERUSER; ALTER ROLE {ROLE} RESET ALL; \
+             GRANT ALL ON SCHEMA public TO {ROLE}; GRANT ALL ON DATABASE postgres TO {ROLE}"
+        ))
+        .map(drop)
+    }
+
+    /// Drops the objects of an application, and returns whether that has left the server as good as new.
+    fn clean_up(&mut self) -> Result<bool> {
+        // Statistics outlive their extension.
+        let statistics = self.query(&format!(
+            "SELECT 1 FROM pg_extension WHERE extname = '{STATISTICS}'"
+        ))?;
+        let file = self
+            .query("SELECT pg_read_file('postgresql.auto.conf')")?
+            .concat()
+            .concat();
+        let is_own = |line: &str| {
+            let name = line.split(' ').next();
+            line.starts_with('#') || REPLICATION.iter().any(|it| it.split(' ').next() == name)
+        };
+        if !statistics.is_empty() || !String::from_utf8_lossy(&file).lines().all(is_own) {
+            return Ok(false);
+        }
+        self.drop_objects()?;
+        Ok(self.query(STATE)? == self.clean_state)
     }
 
     fn is_replica(&mut self) -> Result<bool> {
@@ -145,6 +210,8 @@ impl Replication for Postgres {
             is_store: false,
             has_role: true,
             lists_locks: self.lists_locks,
+            clean_state: self.clean_state.clone(),
+            is_spoiled: false,
         })
     }
 
@@ -162,8 +229,7 @@ impl Replication for Postgres {
         let source = primary.directory().join("data").display().to_string();
         let source = shlex::try_quote(&source).map_err(Error::new)?;
         let setting = format!(
-            "primary_conninfo = 'host=127.0.0.1 port={port} user={} password={} sslmode=disable gssencmode=disable'\n",
-            postgres::SUPERUSER,
+            "primary_conninfo = 'host=127.0.0.1 port={port} user={SUPERUSER} password={} sslmode=disable gssencmode=disable'\n",
             self.cluster.password()
         );
         server.write_file("primary.conf", setting)?;
@@ -184,8 +250,17 @@ impl Replication for Postgres {
 }
 
 impl Service for Postgres {
-    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
+    fn command(&mut self, server: &Server, port: u16) -> Result<Command> {
+        if std::mem::take(&mut self.is_spoiled) {
+            self.cluster.renew(server)?;
+            self.cluster.trust_local_socket(server)?;
+            self.has_role = false;
+        }
         let mut command = self.cluster.command(port);
+        command.args(["-c", "unix_socket_directories=.."]);
+        if self.cluster.has_library(STATISTICS) {
+            command.args(["-c", &format!("shared_preload_libraries={STATISTICS}")]);
+        }
         // Background work would only add timers.
         for setting in [
             "autovacuum=off",
@@ -201,19 +276,14 @@ impl Service for Postgres {
     fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
         self.stream = Some(connect(port)?);
         let mut request = BytesMut::new();
-        frontend::startup_message(
-            [
-                ("user", postgres::SUPERUSER),
-                ("database", "postgres"),
-                ("synchronous_commit", "local"),
-            ],
-            &mut request,
-        )?;
+        frontend::startup_message(SESSION, &mut request)?;
         self.send(&request.split())?;
         frontend::password_message(self.cluster.password().as_bytes(), &mut request)?;
         self.send(&request)?;
         if !std::mem::replace(&mut self.has_role, true) {
             self.query(&format!("CREATE ROLE {ROLE} LOGIN"))?;
+            self.drop_objects()?;
+            self.clean_state = self.query(STATE)?;
         }
         self.query(LOCKS).map(drop)
     }
@@ -226,11 +296,11 @@ impl Service for Postgres {
         if self.is_replica()? {
             return Ok(());
         }
-        self.query(&format!(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
-             DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \
-             GRANT ALL ON DATABASE postgres TO {ROLE}"
-        ))?;
+        match self.lists_locks {
+            true => self.drop_objects()?,
+            // It fails if other roles' objects depend on them.
+            false => self.is_spoiled = self.clean_up() != Ok(true),
+        }
         if self.is_store {
             // Not TRIGGER, by which a worker could make the superuser run its code.
             self.query(&format!(
@@ -274,6 +344,20 @@ impl Service for Postgres {
         Ok(rows
             .map(|it| format!("the unlogged {} {}", word(&it[0]), word(&it[1])))
             .collect())
+    }
+
+    fn is_spoiled(&self) -> bool {
+        self.is_spoiled
+    }
+
+    fn private_socket(&self, port: u16) -> Option<String> {
+        Some(format!(".s.PGSQL.{port}"))
+    }
+
+    fn set_privileged(&mut self, is_privileged: bool) -> Result<bool> {
+        let prefix = if is_privileged { "" } else { "NO" };
+        self.query(&format!("ALTER ROLE {ROLE} {prefix}SUPERUSER"))
+            .map(|_| true)
     }
 
     fn become_store(&mut self) -> Result<()> {

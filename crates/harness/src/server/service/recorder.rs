@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::Write;
+use std::io::{Read, Write};
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
+use flate2::read::{MultiGzDecoder, ZlibDecoder};
 use serde_json::json;
 
 use super::{Keys, Profile, Service, Start, connected};
@@ -53,21 +55,56 @@ struct Recorder {
     clients: Vec<(Peer, Vec<u8>)>,
 }
 
+/// A byte that is not part of UTF-8 becomes `\xNN`, so that different values stay different.
+fn text(bytes: &[u8]) -> String {
+    let chunks = bytes.utf8_chunks();
+    chunks
+        .map(|it| format!("{}{}", it.valid(), it.invalid().escape_ascii()))
+        .collect()
+}
+
+/// `None` unless the body is compressed as its header says.
+fn decompressed(request: &Request<'_>) -> Option<Vec<u8>> {
+    let (sent, mut body) = (&request.body[..], Vec::new());
+    let result = match &request.header("content-encoding")?.to_ascii_lowercase()[..] {
+        b"gzip" | b"x-gzip" => MultiGzDecoder::new(sent).read_to_end(&mut body),
+        b"deflate" => ZlibDecoder::new(sent).read_to_end(&mut body),
+        _ => return None,
+    };
+    result.ok().map(|_| body)
+}
+
 /// Without `Host`, whose port differs between copies, equal requests have equal lines.
 fn log_line(request: &Request<'_>) -> String {
-    let headers = request
-        .headers
-        .iter()
-        .map(|it| (it.name.to_lowercase(), String::from_utf8_lossy(it.value)));
-    let headers = BTreeMap::from_iter(headers.filter(|(name, _)| name != "host"));
-    let line = json!({
-        "body": String::from_utf8_lossy(&request.body),
-        "headers": headers,
-        "method": request.method,
-        "path": request.path,
-        "query": request.query,
-    });
-    format!("{line}\n")
+    let mut headers = BTreeMap::<_, String>::new();
+    for header in &request.headers {
+        let value = text(header.value);
+        let entry = headers.entry(header.name.to_lowercase());
+        entry
+            .and_modify(|it| *it = format!("{it}, {value}"))
+            .or_insert(value);
+    }
+    headers.remove("host");
+    let body = text(decompressed(request).as_ref().unwrap_or(&request.body));
+    // In alphabetical order.
+    let mut line = serde_json::Map::new();
+    let is_exact = body.as_bytes() == request.body;
+    line.insert("body".into(), body.into());
+    if !is_exact {
+        line.insert(
+            "body_base64".into(),
+            BASE64_STANDARD.encode(&request.body).into(),
+        );
+    }
+    line.insert("headers".into(), json!(headers));
+    for (name, value) in [
+        ("method", request.method),
+        ("path", request.path),
+        ("query", request.query),
+    ] {
+        line.insert(name.into(), value.into());
+    }
+    format!("{}\n", serde_json::Value::Object(line))
 }
 
 /// Answers the complete requests of one client.
@@ -94,7 +131,7 @@ fn serve(client: &mut Peer, unread: &mut Vec<u8>, log: &Path) -> Result<()> {
         let reply = format!(
             "HTTP/1.1 200 OK\r\nConnection: {connection}\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{body}"
         );
-        client.send(reply.as_bytes())?;
+        client.send(reply.as_bytes());
         client.has_closed |= request.is_last();
         *unread = rest.to_vec();
     }
@@ -129,5 +166,63 @@ impl Service for Recorder {
 
     fn request_log(&self) -> Option<&Path> {
         Some(&self.log)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use flate2::Compression;
+    use flate2::read::GzEncoder;
+    use serde_json::Value;
+
+    use super::*;
+
+    fn record(headers: &[u8], body: &[u8]) -> Value {
+        let start = format!(
+            "POST /a?b HTTP/1.1\r\nHost: c\r\nContent-Length: {}\r\n",
+            body.len()
+        );
+        let bytes = [start.as_bytes(), headers, b"\r\n", body].concat();
+        serde_json::from_str(&log_line(&Request::parse(&bytes).unwrap().unwrap())).unwrap()
+    }
+
+    #[test]
+    fn text_is_recorded_as_it_is() {
+        let headers = json!({"content-length": "4"});
+        let line = json!({"body": "Zoë", "headers": headers, "method": "POST", "path": "/a", "query": "b"});
+        assert_eq!(record(b"", "Zoë".as_bytes()), line);
+    }
+
+    #[test]
+    fn no_byte_or_header_is_lost() {
+        let line = record(b"X-To: a\r\nx-to: \xeb\r\n", b"a\xff\xfe");
+        assert_eq!(line["headers"]["x-to"], r"a, \xeb");
+        assert_eq!(line["body"], r"a\xff\xfe");
+        assert_eq!(line["body_base64"], "Yf/+");
+    }
+
+    #[test]
+    fn a_trailer_is_a_header() {
+        let line = record(
+            b"Transfer-Encoding: chunked\r\n",
+            b"1\r\na\r\n0\r\nX-Sum: 7\r\n\r\n",
+        );
+        assert_eq!(line["body"], "a");
+        assert_eq!(line["headers"]["x-sum"], "7");
+    }
+
+    #[test]
+    fn a_compressed_body_is_readable() {
+        let mut sent = Vec::new();
+        GzEncoder::new(&b"invoice"[..], Compression::fast())
+            .read_to_end(&mut sent)
+            .unwrap();
+        let line = record(b"Content-Encoding: gzip\r\n", &sent);
+        assert_eq!(line["body"], "invoice");
+        assert_eq!(line["body_base64"], BASE64_STANDARD.encode(sent));
+        assert_eq!(
+            record(b"Content-Encoding: gzip\r\n", b"plain")["body"],
+            "plain"
+        );
     }
 }

@@ -24,6 +24,7 @@ pub(super) const PROFILE: Profile = Profile {
 
 /// Lists the name, type, value, entries and time to live of each key, and the shortest time to live of its fields.
 /// SCAN, unlike KEYS, deletes the keys that have expired, and HRANDFIELD does so for fields. HPTTL needs Redis 7.4.
+/// With the argument `times`, it reads no more than it needs for the times to live.
 const SNAPSHOT: &str = "
     local function times_to_live(key, kind, items)
         local whole, fields = redis.call('PTTL', key), {}
@@ -45,18 +46,20 @@ const SNAPSHOT: &str = "
             cursor = page[1]
             for _, key in ipairs(page[2]) do
                 local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
+                if ARGV[1] == 'times' and kind ~= 'hash' then kind = 'unread' end
                 if kind == 'string' then items = {redis.call('GET', key)} end
                 if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
                 if kind == 'set' then items = redis.call('SMEMBERS', key) end
                 if kind == 'hash' then redis.pcall('HRANDFIELD', key) end
                 if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
                 if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
-                for i = 1, #items, width do
+                local shown = ARGV[1] == 'times' and {} or items
+                for i = 1, #shown, width do
                     entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
                 end
                 if kind ~= 'hash' or #items > 0 then
                     rows[#rows + 1] =
-                        {prefix .. key, kind, table.concat(items), table.concat(entries), times_to_live(key, kind, items)}
+                        {prefix .. key, kind, table.concat(shown), table.concat(entries), times_to_live(key, kind, items)}
                 end
             end
         until cursor == '0'
@@ -80,6 +83,7 @@ struct Redis {
     client: Option<Client>,
     /// The port of its primary, if it is a replica.
     primary: Option<u16>,
+    ignores_values: bool,
 }
 
 impl Redis {
@@ -112,7 +116,10 @@ impl Redis {
 
 impl Replication for Redis {
     fn new_replica(&self) -> Box<dyn Service> {
-        Box::<Redis>::default()
+        Box::new(Redis {
+            ignores_values: self.ignores_values,
+            ..Redis::default()
+        })
     }
 
     fn lead(&mut self) -> Result<()> {
@@ -179,6 +186,10 @@ impl Service for Redis {
         Ok(self)
     }
 
+    fn ignore_keys(&mut self) {
+        self.ignores_values = true;
+    }
+
     fn write_count(&mut self) -> Result<Option<u64>> {
         let info = self.call(&["INFO", "persistence"])?.concat();
         let info = String::from_utf8_lossy(&info);
@@ -196,7 +207,12 @@ impl Service for Redis {
     fn keys(&mut self, now: Millis) -> Result<Keys> {
         // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
         self.call(&["PING"])?;
-        let rows = self.call(&["EVAL", SNAPSHOT, "0"])?;
+        let detail = if self.ignores_values {
+            "times"
+        } else {
+            "values"
+        };
+        let rows = self.call(&["EVAL", SNAPSHOT, "0", detail])?;
         // The snapshot can expire keys. Redis may answer it before it notifies other clients, but does both in one turn.
         self.call(&["PING"])?;
         let expiry = |time_to_live: &[u8]| {

@@ -94,6 +94,10 @@ impl Zookeeper {
         let path = if parent.is_empty() { b"/" } else { parent };
         let reply = self.request(GET_CHILDREN, &[&sized(path), &[0]])?;
         let mut paths = Vec::new();
+        // The node may have ended with its session since it was listed.
+        if reply.is_empty() && !parent.is_empty() {
+            return Ok(paths);
+        }
         for name in jute::children(Fields(&reply)).ok_or_else(malformed)? {
             let child = [parent, b"/", name].concat();
             if child != b"/zookeeper" {
@@ -115,6 +119,9 @@ impl Zookeeper {
         let mut keys = Keys::new();
         for mut path in self.descendants(b"")? {
             let reply = self.request(GET_DATA, &[&sized(&path), &[0]])?;
+            if reply.is_empty() {
+                continue;
+            }
             let key = node(Fields(&reply)).ok_or_else(malformed)?;
             if key.session.is_some() && sequence_number(&path).is_some() {
                 path.truncate(path.iter().rposition(|it| *it == b'/').unwrap_or(0));
@@ -190,5 +197,21 @@ impl Service for Zookeeper {
             self.snapshot = (self.transaction, self.read_tree()?);
         }
         Ok(self.snapshot.1.clone())
+    }
+}
+
+#[cfg(test)]
+mod with_servers {
+    use std::sync::Arc;
+
+    use super::*;
+    use crate::server::node::Node;
+    use crate::server_kind::ServerKind;
+
+    #[test]
+    #[ignore = "needs ZooKeeper"]
+    fn a_node_that_has_just_vanished_is_no_error() {
+        let mut node = Node::start(ServerKind::Zookeeper, 10_000, &Arc::default()).unwrap();
+        assert_eq!(node.service.delete(b"/gone", &Key::default()), Ok(()));
     }
 }

@@ -132,7 +132,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
     let exchanges = records[1].exchanges.iter();
     let idle = exchanges.filter(|it| it.point.at.time >= work);
     baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
-    baseline.lone_requests = second_copy::lone_requests(&records, work);
+    baseline.lone_requests = second_copy::lone_requests(test, lane, &records)?;
 
     let together = test.run_copies(lane, &all, test.timing(None), None)?;
     let writes = together

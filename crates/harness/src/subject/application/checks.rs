@@ -95,6 +95,11 @@ fn run_command(
     })
 }
 
+fn set_privileged(lane: &mut Lane, is_privileged: bool) -> Result<()> {
+    let mut nodes = lane.nodes.iter_mut();
+    nodes.try_for_each(|it| it.set_privileged(is_privileged))
+}
+
 /// Empties the servers and runs the set-up command. The time is zero afterwards.
 pub(super) fn set_up(test: &ApplicationTest, lane: &mut Lane) -> Result<()> {
     lane.provide_workers(test.options.most_workers(), |lane, it| test.copy(lane, it))?;
@@ -109,8 +114,12 @@ pub(super) fn set_up(test: &ApplicationTest, lane: &mut Lane) -> Result<()> {
     let Some(script) = &test.application.setup else {
         return Ok(());
     };
+    set_privileged(lane, true)?;
     match run_command(test, lane, "`setup`".to_owned(), script, 0)? {
-        Finished { code: 0, at, .. } => lane.move_start(at),
+        Finished { code: 0, at, .. } => {
+            lane.move_start(at)?;
+            set_privileged(lane, false)
+        }
         Finished { code, output, .. } => Err(Error::new(format!(
             "`setup` exited with code {code}.{output}"
         ))),
@@ -123,6 +132,7 @@ pub(super) fn run(
     check: &'static Check,
     now: Millis,
 ) -> Result<CheckResult> {
+    set_privileged(lane, true)?;
     let title = format!("the check `{}`", check.name);
     Ok(CheckResult::of(
         check,

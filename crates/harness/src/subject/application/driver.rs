@@ -327,7 +327,13 @@ impl Run<'_, Copies> {
     }
 
     /// Adds a request that a server has executed, and whose step is the last.
-    fn add_exchange(&mut self, index: usize, point: FaultPoint, request: Request, reply: &Reply) {
+    fn add_exchange(
+        &mut self,
+        index: usize,
+        point: FaultPoint,
+        mut request: Request,
+        reply: &Reply,
+    ) {
         let (id, writers) = (self.connections[index].id, &mut self.driver.writers);
         let is_write = match request.effect() {
             Effect::Preparation | Effect::Read => false,
@@ -361,6 +367,10 @@ impl Run<'_, Copies> {
             self.note_open_request(index, request.subscribes());
             let operations = request.operations().filter(|_| !reply.is_error);
             let operations = operations.map(|it| (point.node, it.clone())).collect();
+            // The record keeps the request, which may be large.
+            if !is_opaque {
+                request.bytes = Vec::new();
+            }
             self.record.exchanges.push(Exchange {
                 point,
                 pattern: format!("{pattern} {}", reply.is_in_transaction),

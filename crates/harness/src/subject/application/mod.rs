@@ -9,6 +9,7 @@ mod checks;
 mod diagnosis;
 mod driver;
 mod environment;
+mod expected_request;
 mod healing;
 mod loose_matches;
 mod plan;

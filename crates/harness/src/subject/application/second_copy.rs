@@ -6,6 +6,7 @@
 
 use super::driver::Copies;
 use super::environment::share_files;
+use super::expected_request::{LoneRuns, patterns};
 use super::plan::distinct_exchanges;
 use super::runs::conduct;
 use super::{ApplicationTest, checks};
@@ -20,35 +21,51 @@ use crate::schedule::{Millis, Schedule, worker_name};
 
 /// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
 /// names the copy, any of its requests may.
-fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<ExpectedRequest> {
-    let expected = |it: &Exchange| ExpectedRequest {
-        pattern: it.pattern.clone(),
-        text: it.text.clone(),
-        words: &*it.words & &*request.words,
-        due: it.point.at.time + work,
-    };
+fn counterparts<'a>(request: &Exchange, lone: &'a Record, work: Millis) -> Vec<&'a Exchange> {
     let exchanges = lone.exchanges.iter();
-    let counterparts =
-        match request.most_alike(exchanges.filter(|it| it.pattern == request.pattern)) {
-            Some(most_alike) => vec![most_alike],
-            None => distinct_exchanges(&Vec::from_iter(&lone.exchanges), work),
-        };
-    counterparts.into_iter().map(expected).collect()
+    match request.most_alike(exchanges.filter(|it| it.pattern == request.pattern)) {
+        Some(most_alike) => vec![most_alike],
+        None => distinct_exchanges(&Vec::from_iter(&lone.exchanges), work),
+    }
 }
 
 /// The distinct requests of A, from a lone run of each copy.
-pub(super) fn lone_requests(records: &[Record], work: Millis) -> Vec<LoneRequest> {
-    let lone_request = |request: &Exchange| LoneRequest {
+pub(super) fn lone_requests(
+    test: &ApplicationTest,
+    lane: &mut Lane,
+    records: &[Record],
+) -> Result<Vec<LoneRequest>> {
+    let (work, all) = (test.baseline.work, Schedule::of_copies(records.len()));
+    let requests = distinct_exchanges(&Vec::from_iter(&records[0].exchanges), work);
+    let lone_request = |request: &&Exchange| LoneRequest {
         number: request.point.request,
         is_write: request.is_write,
-        of_others: Vec::from_iter(
-            records[1..]
-                .iter()
-                .map(|it| counterparts(request, it, work)),
-        ),
+        of_others: Vec::new(),
     };
-    let requests = distinct_exchanges(&Vec::from_iter(&records[0].exchanges), work).into_iter();
-    requests.map(lone_request).collect()
+    let mut lone_requests = Vec::from_iter(requests.iter().map(lone_request));
+    for (copy, lone) in records.iter().enumerate().skip(1) {
+        // A pattern that two copies share does not vary. The second run comes before any copy is frozen, which could
+        // leave a marker, and so make a difference seem to be chance.
+        let known = patterns(lone);
+        let again = match requests.iter().all(|it| known.contains(&it.pattern[..])) {
+            true => None,
+            false => Some(lane.with_spares(copy, |_, spares| {
+                test.run_copies(
+                    &mut spares[copy - 1],
+                    &all,
+                    test.longest_timing(None),
+                    Some(copy),
+                )
+            })?),
+        };
+        let runs = LoneRuns::new(lone, again.as_ref().unwrap_or(lone));
+        for (request, lone_request) in requests.iter().zip(&mut lone_requests) {
+            let counterparts = counterparts(request, lone, work).into_iter();
+            let expected = counterparts.map(|it| runs.expect(it, &request.words, work));
+            lone_request.of_others.push(expected.collect());
+        }
+    }
+    Ok(lone_requests)
 }
 
 /// Fails unless all copies can be at each of these requests at once.
@@ -72,10 +89,7 @@ fn first_missing<'a>(
     expected: &'a [ExpectedRequest],
     record: &Record,
 ) -> Option<&'a ExpectedRequest> {
-    expected.iter().find(|request| {
-        let mut sent = record.exchanges.iter();
-        !sent.any(|it| it.pattern == request.pattern && it.words.is_superset(&request.words))
-    })
+    expected.iter().find(|it| !it.is_in(record))
 }
 
 fn compare(

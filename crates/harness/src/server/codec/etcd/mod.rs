@@ -212,6 +212,7 @@ impl Codec for Etcd {
         });
         let text = list(texts, "; ");
         Reply {
+            answers: 0,
             is_in_transaction: false,
             changes_nothing: false,
             pattern: Some(without_identifiers(&text)),
