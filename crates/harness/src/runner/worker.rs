@@ -76,7 +76,7 @@ pub(crate) struct Worker {
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
-    /// The last line of standard error in this run.
+    /// The last line of standard error in this run, without single words and stack frames after it.
     last_logged: Option<String>,
     pub(crate) status: Option<ExitStatus>,
     pub(crate) next_timer: Option<Timer>,
@@ -277,12 +277,14 @@ impl Worker {
         let _ = (&process.stderr)
             .take(OUTPUT_LIMIT as u64)
             .read_to_end(&mut self.output);
-        if let Some(line) = String::from_utf8_lossy(&self.output[logged..])
-            .trim()
+        for line in String::from_utf8_lossy(&self.output[logged..])
             .lines()
-            .last()
+            .map(str::trim)
         {
-            self.last_logged = Some(shortened(line));
+            let is_sentence = line.contains(' ') && !line.starts_with("at ");
+            if is_sentence || self.last_logged.is_none() && !line.is_empty() {
+                self.last_logged = Some(shortened(line));
+            }
         }
         match self.output.len() > OUTPUT_LIMIT {
             true => Err(self.error(&format!(

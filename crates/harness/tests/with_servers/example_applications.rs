@@ -13,7 +13,7 @@ use super::confirmed;
 use crate::common::{json, library_directory, parse, test_each};
 
 fn load(file: &str, options: &str) -> Options {
-    let is_queue = ["bullmq/", "celery/", "rq/"]
+    let is_queue = ["bullmq", "celery/", "knex", "rq/"]
         .iter()
         .any(|it| file.starts_with(it));
     let installation = if is_queue { "queues" } else { "applications" };
@@ -160,6 +160,43 @@ test_each! {
     bullmq("A:3:crash"),
     celery("A:50:crash"),
     rq("B:22:crash"),
+}
+
+/// The checks hold in both releases.
+fn assert_fixed(buggy: &str, fixed: &str, schedule: &str, defect: &str, evidence: &str) {
+    let options = format!("--schedule {schedule}");
+    let report = run(buggy, &options).unwrap();
+    assert_eq!(report.result(), format!("{defect}."), "{}", report.text());
+    assert!(
+        report.diagnoses()[0].cause.contains(evidence),
+        "{}",
+        report.text()
+    );
+    assert_result(fixed, &options, None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn knex_0_95_12_no_longer_inserts_two_lock_rows() {
+    assert_fixed(
+        "knex@0.95.11/knex",
+        "knex@0.95.12/knex",
+        "A:8:pause",
+        "crash-loop",
+        "already locked",
+    );
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn bullmq_6_3_3_takes_jobs_again_after_an_outage() {
+    assert_fixed(
+        "bullmq@6.3.2/key",
+        "bullmq@6.3.3/key",
+        "B:2:refuse",
+        "stalled-copy",
+        "BZPOPMIN",
+    );
 }
 
 /// Runs the rows of `models/confirmed.csv` for a directory. `seen` has the wrong value of each file that fails.

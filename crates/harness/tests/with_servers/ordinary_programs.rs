@@ -2,7 +2,7 @@
 
 use fencepost_harness::{Report, Status};
 
-use super::applications::{run, script};
+use super::applications::script;
 use crate::common::{json, library_directory, run_application as run, test_each, worker};
 
 /// An application with these `servers`, whose check is that a copy has written `expect` to the file `$FENCEPOST_DIR/result`.

@@ -119,7 +119,12 @@ impl AddedWorker {
                     Some(it.at.time) <= takeover
                         && record.holds_of(it.worker).all(|hold| it.at < hold.from)
                 });
-                further.extend(races.take(RACING_REQUESTS).map(|it| (*it, Kind::Yield)));
+                for point in races.take(RACING_REQUESTS) {
+                    further.push((*point, Kind::Yield));
+                    if options.policy.tries(Kind::Overlap) && point.admits(Kind::Overlap) {
+                        further.push((*point, Kind::Overlap));
+                    }
+                }
             }
             _ => {}
         }
