@@ -363,6 +363,13 @@ impl Worker {
         String::from_utf8_lossy(&self.unread)
     }
 
+    /// Keeps only the end of its output, so that a long run stays within the limit.
+    pub(crate) fn forget_old_output(&mut self) {
+        for output in [&mut self.output, &mut self.unread] {
+            output.drain(..output.len().saturating_sub(OUTPUT_LIMIT / 4));
+        }
+    }
+
     /// The last line of the output that names an error.
     pub(crate) fn last_error(&self) -> Option<String> {
         let output = self.output();

@@ -11,6 +11,7 @@ use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
 use crate::runner::record::{Exchange, Exit, FaultPoint, OpenRequest, Origin, Record, Words};
 use crate::runner::run::{Driver, Run};
+use crate::runner::worker::Worker;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
 use crate::server::codec::generic::long_runs;
 use crate::server::codec::text::word;
@@ -234,6 +235,10 @@ impl Driver for Copies {
             open.any(|it| request.is_subscription || request.is_last && it.is_unanswered)
         });
         if let Some(extension) = &mut run.driver.extension {
+            run.lane
+                .workers
+                .iter_mut()
+                .for_each(Worker::forget_old_output);
             extension.instants += 1;
             if extension.instants == MOST_EXTRA_INSTANTS {
                 extension.end = extension
