@@ -103,9 +103,9 @@ fn an_unknown_name_gets_a_suggestion() {
         &["did you mean `lost-update`?"],
     );
     shows(
-        &run("explain overlap"),
+        &run("explain clock"),
         2,
-        &["`grant-overlap` or `belief-overlap`?"],
+        &["`wall-clock`, `clock-jump`"],
     );
     let output = fencepost(&["explain", "\u{1b}[2J"]);
     shows(&output, 2, &["`fencepost explain` lists them"]);
