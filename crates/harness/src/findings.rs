@@ -126,6 +126,8 @@ pub(crate) struct Failure {
 pub(crate) enum Sequel {
     /// It still fails after this long.
     Persists(Millis),
+    /// It passes in the end, but the search was stopped before it knew why.
+    Unmeasured,
     /// A write of the program makes it pass, and a run with this `recovery` would include that.
     Heals { after: Millis, recovery: Millis },
 }
@@ -357,6 +359,8 @@ pub(crate) struct Findings {
     pub(crate) loose_match_warning: Option<String>,
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
+    /// The first schedule with a commit that could not be delayed.
+    pub(crate) undelayed_commit: Option<Schedule>,
     /// Ends the search, so that it can start again with this `recovery`.
     pub(crate) longer_recovery: Option<Millis>,
     /// The schedule because of which it has done so, and how long the copies needed there.

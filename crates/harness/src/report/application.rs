@@ -46,6 +46,7 @@ impl Failure {
         self.cause.clone()
             + &match self.sequel {
                 None => String::new(),
+                Some(Sequel::Unmeasured) => " The check holds after a longer run.".to_owned(),
                 Some(Sequel::Persists(time)) => {
                     format!(
                         " The check still fails after another {}.",
@@ -263,14 +264,25 @@ impl Report {
         }
     }
 
+    /// A further sentence on the requests by which a stalled copy is recognised.
+    pub(super) fn stall_bound(&self) -> String {
+        let baseline = &self.findings.baseline;
+        let idle = (baseline.pause + baseline.recovery).saturating_sub(baseline.work);
+        format!(
+            " A copy can stop a request unnoticed if it is rarer than every {}.",
+            shown_duration(idle / 2)
+        )
+    }
+
     pub(super) fn application_bounds(&self) -> String {
         let baseline = &self.findings.baseline;
         let mut text = format!("Bounds: {}.", self.application_schedules());
         if self.schedules() > 0 {
             text += &format!(
-                " A pause lasts up to {}. The checks run {} after the last fault, so they miss harm that heals.",
+                " A pause lasts up to {}. The checks run {} after the last fault, so they miss harm that heals.{}",
                 shown_duration(baseline.pause),
-                shown_duration(baseline.recovery)
+                shown_duration(baseline.recovery),
+                self.stall_bound()
             );
         }
         text + " Races between a copy's threads are not explored." + &self.server_bounds()

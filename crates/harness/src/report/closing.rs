@@ -59,7 +59,8 @@ impl Report {
     pub fn scope(&self) -> String {
         let caveat = match (self.status(), self.options.application) {
             (Status::Passed, Some(_)) => {
-                " The copies shared this machine's files and processes. A test is no proof."
+                &(self.stall_bound()
+                    + " The copies shared this machine's files and processes. A test is no proof.")
             }
             (Status::Passed, None) => " A test is no proof.",
             _ => "",

@@ -40,10 +40,14 @@ impl Report {
         let sentences = servers.iter().enumerate().filter_map(|(index, server)| {
             Some(match server.file() {
                 Some(file) => format!(" {} ran each request atomically.", file.name),
-                None if *server != ServerKind::Postgres || options.schedule.is_some() => return None,
-                None if !options.overlaps_statements(index == 0) => " PostgreSQL ran each statement atomically.".to_owned(),
-                None => " A PostgreSQL statement overlapped with others only before its commit, and not if it was \
-                         unlogged or asynchronous.".to_owned(),
+                None if *server != ServerKind::Postgres || options.schedule.is_some() => {
+                    return None;
+                }
+                None if !options.overlaps_statements(index == 0) => {
+                    " PostgreSQL ran each statement atomically.".to_owned()
+                }
+                None => " A PostgreSQL statement overlapped with others only before its commit."
+                    .to_owned(),
             })
         });
         joined(BTreeSet::from_iter(sentences), "")
@@ -205,6 +209,9 @@ impl Report {
                 Some(error) => format!(
                     "Warning: an error ended the search, so there may be more findings: {error}"
                 ),
+                None if self.options.application.is_some() => {
+                    "Warning: the last findings before the stop were not run a second time, nor for longer.".to_owned()
+                }
                 None => "Warning: the last findings before the stop were not run a second time."
                     .to_owned(),
             }
@@ -221,7 +228,13 @@ impl Report {
         };
         warnings.splice(..0, self.recovery_warnings());
         let loose_matches = findings.loose_match_warning.clone();
-        let shared = [diverged, loose_matches, stopped, early_end];
+        let undelayed = findings.undelayed_commit.as_ref().map(|schedule| {
+            format!(
+                "Warning: PostgreSQL could not delay a commit, first in {schedule}, so a race within that statement would \
+                 not be found. For the test, leave `synchronous_commit` as it is, and use no unlogged table."
+            )
+        });
+        let shared = [undelayed, diverged, loose_matches, stopped, early_end];
         warnings.extend(shared.into_iter().flatten().chain(undecoded));
         warnings
     }

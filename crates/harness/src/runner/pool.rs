@@ -74,7 +74,7 @@ impl Pool<'_> {
         end.and(check_stop(self.stop)).map(|()| results)
     }
 
-    pub(super) fn check_stop(&self) -> Result<()> {
+    pub(crate) fn check_stop(&self) -> Result<()> {
         check_stop(self.stop)
     }
 

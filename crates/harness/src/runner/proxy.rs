@@ -53,14 +53,22 @@ impl Request {
     }
 
     pub(crate) fn subscribes(&self) -> bool {
-        self.messages.iter().any(|it| it.subscribes)
+        self.messages.iter().any(|it| !it.channels.is_empty())
     }
 
-    /// The name and the pattern of each message that does more than prepare others.
-    pub(crate) fn operations(&self) -> impl Iterator<Item = &String> {
+    /// The name and the pattern of each message that does more than prepare others. A client can regroup its subscriptions
+    /// after a reconnection, so those have their channels instead.
+    pub(crate) fn operations(&self) -> impl Iterator<Item = String> {
         let messages = self.messages.iter();
         let executed = messages.filter(|it| !it.is_setup && it.effect != Effect::Preparation);
-        executed.flat_map(|it| [&it.name, &it.pattern])
+        executed.flat_map(|message| match &message.channels[..] {
+            [] => vec![message.name.clone(), message.pattern.clone()],
+            channels => channels
+                .iter()
+                .chain([&String::new()])
+                .map(|it| format!("subscription {it}"))
+                .collect(),
+        })
     }
 
     pub(crate) fn reads_data(&self) -> bool {
@@ -81,7 +89,12 @@ impl Request {
     pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> String {
         let arrow = if reply.text.is_empty() { "" } else { " → " };
         let answer = reply.pattern.clone();
-        let answer = answer.unwrap_or_else(|| without_counters(&reply.text));
+        let is_random = self.messages.iter().any(|it| it.has_random_reply) && !reply.is_error;
+        let answer = answer.unwrap_or_else(|| match &reply.text[..] {
+            "nil" | "[]" | "{}" => reply.text.clone(),
+            _ if is_random => "…".to_owned(),
+            text => without_counters(text),
+        });
         format!("{node} {}{arrow}{answer}", self.pattern())
     }
 

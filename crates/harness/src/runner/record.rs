@@ -376,6 +376,8 @@ pub(crate) struct Record {
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(crate) undecoded: BTreeSet<&'static str>,
     pub(crate) has_ordered_waiters: bool,
+    /// Whether a statement has committed at once, although the schedule delays that.
+    pub(crate) has_undelayed_commit: bool,
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) exchanges: Vec<Exchange>,
     /// As of the end of the last instant.

@@ -82,7 +82,7 @@ fn each_kind_of_bug_fails_its_check() {
     ] {
         let report = test(options, habits, ONCE);
         let text = report.text();
-        assert!(text.starts_with("Failed: mailed.\n"), "{habits}: {text}");
+        assert!(text.starts_with("Failed: mailed."), "{habits}: {text}");
         let finding = &findings(&report, "mailed")[0];
         assert!(
             finding["schedule"].as_str().unwrap().starts_with(schedule),

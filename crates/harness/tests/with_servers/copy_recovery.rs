@@ -42,7 +42,7 @@ fn a_copy_that_does_not_recover_fails_although_the_checks_hold() {
             "retries",
         ),
         (
-            "--schedule A:2:lose-reply",
+            "--schedule A:3:lose-reply",
             "subscribes-once",
             "stalled-copy",
             "`SUBSCRIBE jobs`",
@@ -78,10 +78,11 @@ fn a_released_file_only_gets_a_warning() {
 
 #[test]
 #[ignore = "needs Redis and Python"]
-fn a_copy_may_back_off_or_lose_to_its_rival() {
+fn a_copy_may_back_off_lose_to_its_rival_or_run_out_of_work() {
     for (options, program) in [
         ("--schedule A:1:refuse", "backs-off"),
         ("--kinds pause,crash", "exits-if-taken"),
+        ("--schedule A:1:lose-reply --recovery 1m", "drains-backlog"),
     ] {
         let report = test(options, "format = 2", program);
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
@@ -136,6 +137,14 @@ fn a_slow_recovery_is_measured_and_gets_its_time() {
             .unwrap()
             .contains("`recovery = \"3m\"`")
     );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn any_write_can_complete_a_recovery() {
+    let report = test("--schedule A:2:crash", "format = 2", "locks-for-long");
+    assert_first_line(&report, "Passed", "");
+    assert!(report.result().contains("need 50 s"), "{}", report.text());
 }
 
 #[test]

@@ -136,3 +136,26 @@ fn a_function_can_time_out_unless_the_expectations_are_older() {
         assert_eq!(report.status(), status, "{}", report.text());
     }
 }
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_commit_that_cannot_be_delayed_gets_a_warning() {
+    let insert = "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs)";
+    for (statements, has_warning) in [
+        (["SET synchronous_commit = local", insert], true),
+        ([insert, "SELECT pg_advisory_unlock_all()"], false),
+    ] {
+        let report = test(
+            "--schedule A:3:overlap",
+            "CREATE TABLE runs (id int)",
+            &statements,
+            "SELECT count(*) FROM runs",
+        );
+        let text = report.text();
+        assert_eq!(
+            text.contains("could not delay a commit"),
+            has_warning,
+            "{text}"
+        );
+    }
+}

@@ -58,12 +58,16 @@ def poll(most_failures, backoff=1):
 def listen(subscribes_again):
     while not attempt("SMOVE todo done 1"):
         time.sleep(1)
+    commands = ["SUBSCRIBE config", "SUBSCRIBE jobs"]
     while True:
         try:
             redis = Redis()
-            redis("SUBSCRIBE jobs")
-            redis.read()
+            for command in commands:
+                redis(command)
+            while True:
+                redis.read()
         except OSError:
+            commands = ["SUBSCRIBE config jobs"]
             time.sleep(1 if subscribes_again else 1e6)
 
 
@@ -72,6 +76,24 @@ def exit_if_taken():
     if not redis("SET lock 1 NX EX 5"):
         sys.exit("the lock is taken")
     redis("SMOVE todo done 1")
+
+
+def drain_backlog():
+    """Two copies finish it within a run, and a lone one does not."""
+    redis = Redis()
+    redis("SMOVE todo done 1")
+    if redis("SET filled 1 NX"):
+        redis("SADD backlog " + " ".join(map(str, range(3, 17))))
+    if member := redis("SRANDMEMBER backlog"):
+        redis(f"SREM backlog {member}")
+
+
+def lock_for_long():
+    """Its work looks like what it does when it is idle."""
+    redis = Redis()
+    if redis("SET lock 1 NX EX 45"):
+        redis("SUNIONSTORE done todo")
+        redis("DEL lock")
 
 
 def sweep_rarely():
@@ -103,6 +125,8 @@ def raise_alarm():
     "subscribes-once": lambda: listen(False),
     "subscribes-again": lambda: listen(True),
     "exits-if-taken": exit_if_taken,
+    "drains-backlog": drain_backlog,
+    "locks-for-long": lock_for_long,
     "sweeps-rarely": sweep_rarely,
     "raises-alarm": raise_alarm,
 }[sys.argv[1]]()

@@ -62,10 +62,7 @@ impl<D: Driver> Run<'_, D> {
             | Kind::Cancel
             | Kind::Shutdown => self.forward(index)?,
             Kind::DelayCommit | Kind::Overlap => {
-                self.lane.nodes[node].set_commits(Commits::NewOnesWait)?;
-                self.forward(index)?;
-                self.lane.nodes[node].set_commits(Commits::OldOnesWait)?;
-                if !self.connections[index].is_unanswered {
+                if !self.forward_without_commit(index)? {
                     beginning = format!("#{} has no commit that could wait", fault.request);
                 }
             }
@@ -125,6 +122,20 @@ impl<D: Driver> Run<'_, D> {
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
+    }
+
+    /// Returns false if the server answers all the same.
+    fn forward_without_commit(&mut self, index: usize) -> Result<bool> {
+        let node = self.connections[index].node;
+        let before = self.lane.nodes[node].service.last_transaction()?;
+        self.lane.nodes[node].set_commits(Commits::NewOnesWait)?;
+        self.forward(index)?;
+        let (server, waits) = (
+            &mut self.lane.nodes[node],
+            self.connections[index].is_unanswered,
+        );
+        self.record.has_undelayed_commit |= !waits && server.service.last_transaction()? != before;
+        server.set_commits(Commits::OldOnesWait).map(|()| waits)
     }
 
     /// Lets the commits end that no fault delays any longer. Returns false if there are none.

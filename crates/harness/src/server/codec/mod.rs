@@ -72,8 +72,10 @@ pub(crate) struct Message {
     pub(crate) can_be_rejected: bool,
     /// Whether that error is the timeout of a statement that cannot conflict with another.
     pub(crate) can_only_time_out: bool,
-    /// Whether it asks for notifications for as long as its connection lasts.
-    pub(crate) subscribes: bool,
+    /// The channels whose notifications it asks for, for as long as its connection lasts.
+    pub(crate) channels: Vec<String>,
+    /// Whether the server chooses its reply at random, which no seed controls.
+    pub(crate) has_random_reply: bool,
 }
 
 impl Message {

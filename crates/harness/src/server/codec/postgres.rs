@@ -86,7 +86,7 @@ fn statement(verb: &str, source: &[u8], sql: &Sql, parameters: &[&[u8]]) -> Mess
         effect,
         can_be_rejected: risk != Risk::None,
         can_only_time_out: risk == Risk::Timeout,
-        subscribes: verb.is_empty() && sql.listens(),
+        channels: sql.channels().filter(|_| verb.is_empty()).collect(),
         reads_data: verb.is_empty()
             && pattern
                 .split(' ')

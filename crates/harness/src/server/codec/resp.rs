@@ -48,6 +48,13 @@ const NEVER_REJECTED: [&str; 23] = [
     "UNWATCH",
     "WATCH",
 ];
+const RANDOM: [&str; 5] = [
+    "HRANDFIELD",
+    "RANDOMKEY",
+    "SPOP",
+    "SRANDMEMBER",
+    "ZRANDMEMBER",
+];
 const LOADING: &[u8] = b"-LOADING Redis is loading the dataset in memory\r\n";
 
 pub(crate) struct Resp;
@@ -115,7 +122,13 @@ fn message(words: &[Vec<u8>]) -> Message {
             && !NEVER_REJECTED.contains(&name.as_str())
             && !name.ends_with("SUBSCRIBE"),
         can_only_time_out: false,
-        subscribes: matches!(name.as_str(), "SUBSCRIBE" | "PSUBSCRIBE" | "SSUBSCRIBE"),
+        channels: match name.as_str() {
+            "SUBSCRIBE" | "PSUBSCRIBE" | "SSUBSCRIBE" => {
+                (1..words.len()).map(|it| text(it).into()).collect()
+            }
+            _ => Vec::new(),
+        },
+        has_random_reply: RANDOM.contains(&name.as_str()),
         reads_data: name != "WATCH" && words.iter().any(|it| it == DATA_KEY),
         name,
     }

@@ -136,8 +136,10 @@ impl Sql {
             .collect()
     }
 
-    pub(super) fn listens(&self) -> bool {
-        self.0.iter().any(|it| it.keyword() == "listen")
+    /// Those that it listens to.
+    pub(super) fn channels(&self) -> impl Iterator<Item = String> {
+        let statements = self.0.iter().filter(|it| it.keyword() == "listen");
+        statements.filter_map(|it| Some(it.words.get(1)?.replace('"', "")))
     }
 
     /// Whether it sets an isolation level at which a write can fail to serialize.

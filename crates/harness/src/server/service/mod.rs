@@ -99,6 +99,11 @@ pub(crate) trait Service {
         false
     }
 
+    /// A value that changes when a transaction that has written ends, if it [can delay commits](Service::can_delay_commits).
+    fn last_transaction(&mut self) -> Result<Vec<u8>> {
+        Ok(Vec::new())
+    }
+
     /// It takes effect when the server is next at rest.
     fn set_commits(&mut self, _: Commits) -> Result<()> {
         Err(Error::new("this server cannot delay a commit"))

@@ -323,6 +323,11 @@ impl Service for Postgres {
         true
     }
 
+    fn last_transaction(&mut self) -> Result<Vec<u8>> {
+        let rows = self.query("SELECT txid_snapshot_xmax(txid_current_snapshot())")?;
+        Ok(rows.concat().concat())
+    }
+
     /// A commit waits for a standby that does not exist. The server itself then holds it where a slow disk would.
     fn set_commits(&mut self, commits: Commits) -> Result<()> {
         let changes: &[_] = match commits {

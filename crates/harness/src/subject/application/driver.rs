@@ -371,7 +371,7 @@ impl Run<'_, Copies> {
             let pattern = pattern.unwrap_or_default();
             self.note_open_request(index, request.subscribes());
             let operations = request.operations().filter(|_| !reply.is_error);
-            let operations = operations.map(|it| (point.node, it.clone())).collect();
+            let operations = operations.map(|it| (point.node, it)).collect();
             // The record keeps the request, which may be large.
             if !is_opaque {
                 request.bytes = Vec::new();

@@ -1,9 +1,11 @@
 //! Lets a run go on after which a check has failed, because the copies may only need more time.
 
+use std::ops::Range;
+
 use super::driver::end_of_faults;
 use super::{ApplicationTest, checks};
 use crate::application::{Check, DURATIONS};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::findings::{Example, Sequel};
 use crate::property::Property;
 use crate::runner::lane::{Lane, SECOND};
@@ -37,44 +39,58 @@ impl ApplicationTest {
         if !checks::run(self, lane, check, record.now)?.has_passed {
             return Ok(Some(Sequel::Persists(record.now - faults_end)));
         }
-        let Some(&last_write) = self.work_times(&record, usual_end).last() else {
-            return Ok(None);
-        };
-        let mut run_until = |end| -> Result<(bool, Record)> {
-            let mut timing = self.timing(Some(end));
+        match self.time_of_healing(lane, schedule, check, usual_end..record.now) {
+            Err(Error::Interrupted) => Ok(Some(Sequel::Unmeasured)),
+            time => Ok(time?.and_then(|it| self.healing(it - faults_end))),
+        }
+    }
+
+    /// The time of the write that makes the check pass, in a run that leaves out no start. `None` if no write does.
+    fn time_of_healing(
+        &self,
+        lane: &mut Lane,
+        schedule: &Schedule,
+        check: &'static Check,
+        span: Range<Millis>,
+    ) -> Result<Option<Millis>> {
+        // The copies stop `early`, just before the check.
+        let mut run_until = |end: Millis, early: Millis| -> Result<(bool, Record)> {
+            let mut timing = self.timing(Some(end - early));
             timing.recovery = end + 1;
             let record = self.run_copies(lane, schedule, timing, None)?;
+            lane.set_time(end)?;
             Ok((checks::run(self, lane, check, end)?.has_passed, record))
         };
-        // The extension has left out starts, so an ordinary run may heal sooner.
-        let (has_passed, record) = run_until(last_write + self.baseline.pause)?;
-        let times = self.work_times(&record, usual_end);
-        let (mut low, mut high) = (0, if has_passed { times.len() } else { 0 });
+        let (mut failing, mut length) = (span.start, self.baseline.recovery);
+        let record = loop {
+            match run_until(span.start + length, 0)? {
+                (true, record) => break record,
+                (_, record) if record.now >= span.end || record.early_end.is_some() => {
+                    return Ok(None);
+                }
+                (_, record) => (failing, length) = (record.now, 2 * length),
+            }
+        };
+        let writes = record.exchanges.iter().filter(|it| it.is_write);
+        let mut times = Vec::from_iter(
+            writes
+                .map(|it| it.point.at.time)
+                .filter(|it| *it >= failing),
+        );
+        times.dedup();
+        let (mut low, mut high) = (0, times.len());
         while low < high {
             let middle = low.midpoint(high);
-            match run_until(times[middle])?.0 {
+            match run_until(times[middle], 0)?.0 {
                 true => high = middle,
                 false => low = middle + 1,
             }
         }
-        // If it passes before that write, its evidence has only expired.
-        let healed = times.get(low).filter(|_| has_passed);
-        match healed {
-            Some(&time) if !run_until(time - 1)?.0 => Ok(self.healing(time - faults_end)),
+        // If it passes without that write, its evidence has only expired.
+        match times.get(low) {
+            Some(&time) if !run_until(time, 1)?.0 => Ok(Some(time)),
             _ => Ok(None),
         }
-    }
-
-    /// The times after `start` with a write that a lone copy does not repeat when it is idle.
-    fn work_times(&self, record: &Record, start: Millis) -> Vec<Millis> {
-        let writes = record.exchanges.iter().filter(|it| {
-            it.is_write
-                && it.point.at.time >= start
-                && !self.baseline.idle_patterns.contains(&it.pattern)
-        });
-        let mut times = Vec::from_iter(writes.map(|it| it.point.at.time));
-        times.dedup();
-        times
     }
 
     /// The recovery has a margin for the schedules that take a little longer.

@@ -199,22 +199,38 @@ impl Subject for ApplicationTest {
             }
         }
         let examples = self.examples_to_review(findings);
-        let reviewed = pool.map(self, examples, |test, lane, example| {
+        let test = self.clone();
+        let (reviewed, end) = pool.map_until_stopped(examples, 0, move |lane, example| {
             let example = test.shortened(lane, example)?;
             test.with_sequel(lane, example)
-        })?;
+        });
         for example in reviewed {
-            if let Some(Sequel::Heals { after, recovery }) =
-                example.failure.as_ref().and_then(|it| it.sequel)
-                && self.can_lengthen_recovery
-                && findings.longer_recovery < Some(recovery)
+            let failure = example.failure.as_ref();
+            let known = findings
+                .examples
+                .entry(example.violation.class())
+                .or_default();
+            known.insert(example.schedule.kinds(), example.clone());
+            match failure
+                .and_then(|it| it.sequel)
+                .filter(|_| self.can_lengthen_recovery)
             {
-                findings.longer_recovery = Some(recovery);
-                findings.slow_recovery = Some((example.schedule.clone(), after));
+                Some(Sequel::Heals { after, recovery })
+                    if findings.longer_recovery < Some(recovery) =>
+                {
+                    findings.longer_recovery = Some(recovery);
+                    findings.slow_recovery = Some((example.schedule, after));
+                }
+                // It may be no failure at all.
+                Some(Sequel::Unmeasured) => {
+                    known.retain(|_, it| {
+                        it.failure.as_ref().map(|it| &it.seen) != failure.map(|it| &it.seen)
+                    });
+                    findings.examples.retain(|_, it| !it.is_empty());
+                }
+                _ => {}
             }
-            let known = findings.examples.entry(example.violation.class());
-            known.or_default().insert(example.schedule.kinds(), example);
         }
-        Ok(())
+        end.and(pool.check_stop())
     }
 }

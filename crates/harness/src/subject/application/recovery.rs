@@ -160,6 +160,14 @@ impl ApplicationTest {
             let has_recovered = missing.is_empty() && !self.has_failed(&record, copy);
             return Ok((!has_recovered).then_some((Defect::CrashLoop, message)));
         }
+        if !missing.is_empty() {
+            // The copies may have finished a backlog together. A lone one then does so in this longer run.
+            let mut timing = self.longest_timing(None);
+            timing.recovery *= schedule.workload.0.len() as Millis + 1;
+            let healthy =
+                self.run_copies(lane, &Schedule::of_copies(copy + 1), timing, Some(copy))?;
+            missing = &missing - &self.usual.overdue(&healthy, copy);
+        }
         let requests = missing.iter().map(|it| &self.usual.requests[it]);
         Ok(requests.min_by_key(|it| it.interval).map(|request| {
             let text = request.text.rsplit_once(" → ").map_or(&*request.text, |it| it.0);
