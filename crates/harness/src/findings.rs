@@ -121,14 +121,14 @@ pub(crate) struct Failure {
     pub(crate) sequel: Option<Sequel>,
 }
 
-/// What a check sees if its failing run goes on. The times count from the end of the last fault.
+/// What a check sees if its failing run goes on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Sequel {
-    /// It still fails after this long.
+    /// It still fails this much later.
     Persists(Millis),
     /// It passes in the end, but the search was stopped before it knew why.
     Unmeasured,
-    /// A write of the program makes it pass, and a run with this `recovery` would include that.
+    /// A write of the program makes it pass, this long `after` the faults end, and a run with this `recovery` would include that.
     Heals { after: Millis, recovery: Millis },
 }
 

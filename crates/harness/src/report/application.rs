@@ -49,7 +49,7 @@ impl Failure {
                 Some(Sequel::Unmeasured) => " The check holds after a longer run.".to_owned(),
                 Some(Sequel::Persists(time)) => {
                     format!(
-                        " The check still fails after another {}.",
+                        " The check still fails if the run goes on for another {}.",
                         duration_literal(time / 1000 * 1000)
                     )
                 }

@@ -122,7 +122,7 @@ impl Report {
             ),
             (!policy.adds_worker(), "the schedules with an added worker"),
             (
-                !policy.tries_timeouts(),
+                !policy.tries_timeouts() && options.supports(Kind::Overlap),
                 "the overlaps and some timeouts of SQL statements",
             ),
             (

@@ -37,7 +37,7 @@ impl ApplicationTest {
         let record = run.finish()?;
         let faults_end = end_of_faults(&record, self.application.lease);
         if !checks::run(self, lane, check, record.now)?.has_passed {
-            return Ok(Some(Sequel::Persists(record.now - faults_end)));
+            return Ok(Some(Sequel::Persists(record.now - usual_end)));
         }
         match self.time_of_healing(lane, schedule, check, usual_end..record.now) {
             Err(Error::Interrupted) => Ok(Some(Sequel::Unmeasured)),
