@@ -102,11 +102,7 @@ fn an_unknown_name_gets_a_suggestion() {
         2,
         &["did you mean `lost-update`?"],
     );
-    shows(
-        &run("explain clock"),
-        2,
-        &["`wall-clock`, `clock-jump`"],
-    );
+    shows(&run("explain clock"), 2, &["`wall-clock`, `clock-jump`"]);
     let output = fencepost(&["explain", "\u{1b}[2J"]);
     shows(&output, 2, &["`fencepost explain` lists them"]);
     assert!(!stderr(&output).contains('\u{1b}'));
