@@ -71,6 +71,10 @@ impl Request {
         })
     }
 
+    pub(crate) fn has_random_reply(&self) -> bool {
+        self.messages.iter().any(|it| it.has_random_reply)
+    }
+
     pub(crate) fn reads_data(&self) -> bool {
         self.messages.iter().any(|it| it.reads_data)
     }
@@ -89,7 +93,7 @@ impl Request {
     pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> String {
         let arrow = if reply.text.is_empty() { "" } else { " → " };
         let answer = reply.pattern.clone();
-        let is_random = self.messages.iter().any(|it| it.has_random_reply) && !reply.is_error;
+        let is_random = self.has_random_reply() && !reply.is_error;
         let answer = answer.unwrap_or_else(|| match &reply.text[..] {
             "nil" | "[]" | "{}" => reply.text.clone(),
             _ if is_random => "…".to_owned(),

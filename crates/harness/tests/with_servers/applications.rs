@@ -315,6 +315,18 @@ fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
     }
 }
 
+/// Two lone runs often get the same member, and a third then need not.
+#[test]
+#[ignore = "needs Redis"]
+fn a_random_reply_need_not_recur() {
+    let file = script(
+        "redis-cli -u $REDIS_URL SADD items a b",
+        "$redis SET n 1; for key in p q r s t u; do $redis SET $key $($redis SRANDMEMBER items); done",
+    );
+    let report = run("--schedule none", &file).unwrap();
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+}
+
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_refused_connection_is_reported_with_its_address() {

@@ -2,6 +2,7 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::ApplicationTest;
 use crate::error::Result;
@@ -63,6 +64,8 @@ pub(super) struct Copies {
     writers: BTreeSet<usize>,
     /// The keys that can expire, each with its server.
     leases: BTreeSet<(usize, Vec<u8>)>,
+    /// The words of the replies that a server has chosen at random. Two runs share them only by chance.
+    random_words: Arc<Words>,
 }
 
 impl Copies {
@@ -372,6 +375,10 @@ impl Run<'_, Copies> {
             self.note_open_request(index, request.subscribes());
             let operations = request.operations().filter(|_| !reply.is_error);
             let operations = operations.map(|it| (point.node, it)).collect();
+            let random = Arc::clone(&self.driver.random_words);
+            if request.has_random_reply() {
+                Arc::make_mut(&mut self.driver.random_words).extend(split_words(&reply.text));
+            }
             // The record keeps the request, which may be large.
             if !is_opaque {
                 request.bytes = Vec::new();
@@ -380,7 +387,9 @@ impl Run<'_, Copies> {
                 point,
                 pattern: format!("{pattern} {}", reply.is_in_transaction),
                 text: format!("{} → {}", request.whole_text(), reply.text),
-                words: LazyCell::new(Box::new(move || words(&request, is_opaque, has_file))),
+                words: LazyCell::new(Box::new(move || {
+                    &words(&request, is_opaque, has_file) - &random
+                })),
                 is_write,
                 has_other_connection: own_connections > 1,
                 operations,
@@ -397,7 +406,11 @@ fn words(request: &Request, is_opaque: bool, has_file: bool) -> Words {
         true => long_runs(&request.bytes),
         false => request.whole_text(),
     };
+    let words = split_words(&text).filter(|it| !(has_file && it.contains(char::is_numeric)));
+    words.collect()
+}
+
+fn split_words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|it: char| !it.is_alphanumeric());
-    let words = words.filter(|it| !(it.is_empty() || has_file && it.contains(char::is_numeric)));
-    words.map(String::from).collect()
+    words.filter(|it| !it.is_empty()).map(String::from)
 }
