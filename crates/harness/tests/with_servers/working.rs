@@ -164,9 +164,14 @@ fn portalocker_has_no_renewal_and_no_lease() {
             "B:4:pause-reply",
             "Failed: belief-overlap",
         ),
-        ("portalocker-4.2.0", "B:21:pause", "Passed"),
+        // It reports the loss by KeyboardInterrupt, which ends the worker.
+        (
+            "portalocker-4.2.0",
+            "B:21:pause",
+            "Passed, with --accept. Accepted: fatal-exit.",
+        ),
     ] {
-        let options = format!("--accept lease --schedule long,short/{fault}");
+        let options = format!("--accept lease,fatal-exit --schedule long,short/{fault}");
         let report = python(&options, &[release], "reported/portalocker_wait.py", &[]);
         assert_starts(&report, line);
         assert!(report.text().contains("both act as holder"));
