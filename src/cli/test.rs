@@ -46,7 +46,8 @@ const WORKER_ARGUMENTS: [&str; 11] = [
 
 Examples:
   fencepost new billing --application
-  fencepost test billing.toml
+  fencepost test billing.toml --fail-fast
+  fencepost test billing.toml --partition 2/8
   fencepost new worker --worker python
   fencepost test --fork -- python3 worker.py
   fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
@@ -62,7 +63,7 @@ pub(super) struct Test {
     #[command(flatten)]
     options: Options,
     /// Write the findings to this file, for --expect
-    #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["schedule", "fail_fast", "partition"])]
     save_expect: Option<PathBuf>,
     /// Write the run of --schedule to this file, for `fencepost audit`
     #[arg(long, value_name = "FILE", requires = "schedule")]
@@ -88,15 +89,15 @@ impl Test {
         self.check_files()?;
         let (began, stop) = (Instant::now(), Arc::default());
         ctrl_c::register(Arc::clone(&stop), Some(STOPPING));
-        let mut progress = Progress::new();
         let options = match &self.application {
             Some(file) => self.options.with_application(file),
             None => Ok(self.options.clone()),
         };
-        let result = options.and_then(|options| {
-            fencepost_harness::run(&options, &stop, &mut |it| progress.show(it))
+        let result = options.and_then(|mut options| {
+            options.ends_at_failure_without_fault = self.save_expect.is_none();
+            let mut progress = Progress::new(options.could_fork());
+            fencepost_harness::run_with_updates(&options, &stop, &mut |it| progress.show(it))
         });
-        drop(progress);
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;
         self.outputs.write_each(|format, to_file| {

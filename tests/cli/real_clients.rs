@@ -35,10 +35,16 @@ fn bad_options_are_refused_before_a_server_starts() {
         ("--schedule A:1:pause", "starts with its workload"),
         ("--lease 1ms", "from 100ms"),
         ("--server postgres --nodes 3", "only Redis"),
-        ("--fork", "needs a Python script"),
+        ("--fork", "needs one command that runs Python"),
         ("--workers 3 --workload long,short", "does not have 3"),
         ("--expect missing.toml", "cannot be read\n--> missing.toml"),
         ("--history run.jsonl", "--schedule"),
+        ("--partition 0/8", "from 1/N to N/N"),
+        (
+            "--partition 1/8 --save-expect e.toml",
+            "cannot be used with",
+        ),
+        ("--fail-fast --save-expect e.toml", "cannot be used with"),
     ] {
         let arguments = format!("test {options} -- worker");
         let output = fencepost(&arguments.split(' ').collect::<Vec<_>>());

@@ -4,11 +4,16 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::os::fd::{AsRawFd, RawFd};
 use std::os::unix::fs::FileExt;
+use std::sync::LazyLock;
 
+use nix::sys::resource::{Resource, getrlimit};
 use nix::unistd::Pid;
 
-/// Half of the usual limit of open files. A file with a higher descriptor is not kept.
-const HIGHEST_DESCRIPTOR: RawFd = 512;
+/// Half of the limit of open files. A file with a higher descriptor is not kept.
+static HIGHEST_DESCRIPTOR: LazyLock<RawFd> = LazyLock::new(|| {
+    let limit = getrlimit(Resource::RLIMIT_NOFILE).map_or(0, |(soft, _)| soft);
+    RawFd::try_from(limit / 2).unwrap_or(RawFd::MAX)
+});
 
 /// The open files of one process tree.
 #[derive(Default)]
@@ -23,7 +28,7 @@ impl ThreadFiles {
             Some(file) => file.read_at(&mut bytes, 0),
             None => File::open(path()).and_then(|file| {
                 let length = file.read_at(&mut bytes, 0);
-                if file.as_raw_fd() <= HIGHEST_DESCRIPTOR {
+                if file.as_raw_fd() <= *HIGHEST_DESCRIPTOR {
                     self.0.insert((thread, name), file);
                 }
                 length

@@ -304,6 +304,22 @@ pub struct Progress {
     pub violated: usize,
 }
 
+/// News of a running test.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Update {
+    /// Sent several times a second.
+    Progress(Progress),
+    /// The first confirmed failure of a defect, property or check. The report may show a shorter schedule.
+    #[non_exhaustive]
+    Failure {
+        /// What has failed.
+        name: String,
+        /// As `--schedule` takes it.
+        schedule: String,
+    },
+}
+
 /// The whole run of `--schedule`.
 #[derive(Clone, Debug)]
 pub(crate) struct SingleRun {
@@ -365,8 +381,11 @@ pub(crate) struct Findings {
     pub(crate) longer_recovery: Option<Millis>,
     /// The schedule because of which it has done so, and how long the copies needed there.
     pub(crate) slow_recovery: Option<(Schedule, Millis)>,
-    /// Whether a timeout, Ctrl-C or an error ended the search.
+    /// The kinds of fault that were planned, but belong to other parts of the search.
+    pub(crate) kinds_of_other_parts: BTreeSet<Kind>,
+    /// Whether a timeout, Ctrl-C, an error or a failure ended the search.
     pub(crate) was_stopped: bool,
+    pub(crate) has_ended_at_failure: bool,
     /// That error, which came after a finding.
     pub(crate) error: Option<String>,
     pub(crate) single_run: Option<SingleRun>,
@@ -386,7 +405,6 @@ impl Findings {
                  Match handshakes and heartbeats from their start, with `^` in `ignored-patterns`.",
                 self.shown_loose_matches()
             )
-})
-;
+        });
     }
 }

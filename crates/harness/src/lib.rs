@@ -13,8 +13,10 @@ mod defect;
 mod error;
 mod expectations;
 mod findings;
+mod fork;
 mod ignored_requests;
 mod options;
+mod partition;
 mod policy;
 mod property;
 mod report;
@@ -35,7 +37,7 @@ use std::sync::atomic::AtomicBool;
 pub use application::APPLICATION_TEMPLATE;
 pub use defect::{DefectText, defects};
 pub use error::{Error, Result};
-pub use findings::{Action, Progress};
+pub use findings::{Action, Progress, Update};
 pub use options::Options;
 pub use report::closing::Diagnosis;
 pub use report::rows::Row;
@@ -53,6 +55,22 @@ pub fn run(
     stop: &Arc<AtomicBool>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Report> {
+    run_with_updates(options, stop, &mut |update| {
+        if let Update::Progress(it) = update {
+            progress(it);
+        }
+    })
+}
+
+/// Like [`run`], but also tells of each failure when it is found.
+///
+/// # Errors
+/// As for [`run`].
+pub fn run_with_updates(
+    options: &Options,
+    stop: &Arc<AtomicBool>,
+    show: &mut dyn FnMut(Update),
+) -> Result<Report> {
     options.validate()?;
     let mut options = options.clone();
     if let Some(file) = &options.expect {
@@ -62,7 +80,7 @@ pub fn run(
             .application
             .map_or(policy, |_| policy.of_application());
     }
-    let findings = test(&mut options, stop, progress)?;
+    let findings = test(&mut options, stop, show)?;
     Report { options, findings }.unless_aborted()
 }
 
@@ -73,7 +91,7 @@ use subject::test;
 fn test(
     _: &mut Options,
     _: &Arc<AtomicBool>,
-    _: &mut dyn FnMut(Progress),
+    _: &mut dyn FnMut(Update),
 ) -> Result<findings::Findings> {
     Err(Error::new(
         "`fencepost test` needs Linux with glibc 2.30 or later on x86-64 or AArch64, because it preloads a virtual clock \

@@ -14,6 +14,8 @@ use crate::application::{Application, DURATIONS};
 use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
+use crate::fork::{FORK_ADVICE, ForkedCommand};
+use crate::partition::Partition;
 use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{
@@ -132,7 +134,7 @@ pub struct Options {
     #[arg(long, value_name = "WORK", help_heading = "Workers")]
     workload: Vec<Workload>,
 
-    /// Start a Python worker faster: run its leading imports once, and fork it for each schedule
+    /// Start a Python script, module or console script faster: run its imports once, and fork it for each start
     #[arg(long, help_heading = "Workers")]
     pub(crate) fork: bool,
 
@@ -173,6 +175,23 @@ pub struct Options {
     /// Run only this schedule, as in `short,short/A:3:pause`, and print its whole timeline
     #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "yields", "budget", "expect"], help_heading = "Schedules")]
     pub(crate) schedule: Option<Schedule>,
+
+    /// Stop at the first confirmed failure that is not accepted or expected
+    #[arg(long, conflicts_with = "schedule", help_heading = "Schedules")]
+    pub(crate) fail_fast: bool,
+
+    /// Run only part K of N of the search, as in `2/8`; the test passes if all N parts do
+    #[arg(
+        long,
+        value_name = "K/N",
+        conflicts_with = "schedule",
+        help_heading = "Schedules"
+    )]
+    partition: Option<Partition>,
+
+    /// Whether a failure without any fault ends the search of an application that has no expectations.
+    #[arg(skip)]
+    pub ends_at_failure_without_fault: bool,
 
     /// Schedules to run at once; the result does not depend on it [default: the number of cores, at most 8]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=64), help_heading = "Schedules")]
@@ -281,9 +300,6 @@ impl Options {
             (false, _) if is_application => "this --schedule is one of workers; write `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
             (false, _) => "this --schedule is one of an application. That of workers starts with its workload, as in short,short/A:3:pause-until-hold".into(),
             (true, Some(kind)) => format!("`{}` is a fault only for {other}; leave it out", name_of(&kind)),
-            (true, None) if self.fork && self.application.is_some_and(|it| it.split_at_script().is_none()) => {
-                r#"--fork needs one command that runs a Python script, as in `run = "python3 job.py"`"#.into()
-            }
             (true, None) if self.recovery.is_some() && !is_application => {
                 "--recovery is for an application; workers have --horizon".into()
             }
@@ -356,10 +372,8 @@ impl Options {
                 "--budget limits the schedules with two faults; add --faults 2",
             ));
         }
-        if self.fork && self.application.is_none() && self.script_position().is_none() {
-            return Err(Error::new(
-                "--fork needs a Python script, as in `fencepost test --fork -- python worker.py`",
-            ));
+        if self.fork && self.forked_command().is_none() {
+            return Err(Error::new(FORK_ADVICE));
         }
         if let Some(order) = self.kinds.iter().find(|it| it.is_order()) {
             let name = name_of(order);
@@ -425,10 +439,28 @@ impl Options {
         self.store != StoreKind::Redis && self.store.server() == self.server
     }
 
-    /// Where the command names a Python script.
-    pub(crate) fn script_position(&self) -> Option<usize> {
-        let position = self.command.iter().position(|it| it.ends_with(".py"));
-        position.filter(|it| *it > 0)
+    /// `None` unless the program is one command that runs Python.
+    pub(crate) fn forked_command(&self) -> Option<ForkedCommand<'_>> {
+        let Some(application) = self.application else {
+            let words = Vec::from_iter(self.command.iter().map(String::as_str));
+            return ForkedCommand::of(&words, Path::new(""));
+        };
+        let run =
+            Some(application.run.trim()).filter(|it| !it.contains([';', '&', '|', '<', '\n']))?;
+        ForkedCommand::of(&Vec::from_iter(run.split(' ')), &application.directory)
+    }
+
+    /// Whether `--fork` is not given, although it would be accepted.
+    pub fn could_fork(&self) -> bool {
+        !self.fork && self.forked_command().is_some()
+    }
+
+    pub(crate) fn partition(&self) -> Partition {
+        self.partition.unwrap_or(Partition::WHOLE)
+    }
+
+    pub(crate) fn is_part(&self) -> bool {
+        self.partition() != Partition::WHOLE
     }
 
     pub(crate) fn workloads(&self) -> Vec<Workload> {

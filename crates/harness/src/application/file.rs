@@ -272,22 +272,4 @@ mod tests {
             assert_eq!(error.matches("a.toml:").count(), 1, "{error}");
         }
     }
-
-    #[test]
-    fn only_one_python_command_can_be_forked() {
-        for (run, parts) in [
-            (
-                "A=1 python3 -B job.py x.py",
-                Some(("A=1 python3 -B ", "job.py x.py")),
-            ),
-            ("./job.py", None),
-            ("cd src && python3 job.py", None),
-            ("node job.js", None),
-        ] {
-            assert_eq!(
-                changed("python3 job.py", run).unwrap().split_at_script(),
-                parts
-            );
-        }
-    }
 }

@@ -53,17 +53,6 @@ pub(crate) struct Check {
     pub(crate) expect: Option<String>,
 }
 
-impl Application {
-    /// `run` up to the name of its Python script, and from there on. `None` unless it is one such command.
-    pub(crate) fn split_at_script(&self) -> Option<(&str, &str)> {
-        let run = self.run.trim();
-        let mut words = run.split(' ');
-        let script = words.position(|it| it.trim_end_matches(['"', '\'']).ends_with(".py"))?;
-        let offset = run.split(' ').take(script).map(|it| it.len() + 1).sum();
-        (script > 0 && !run.contains([';', '&', '|', '<', '\n'])).then(|| run.split_at(offset))
-    }
-}
-
 impl Server {
     /// What the names of its other variables start with.
     pub(crate) fn prefix(&self) -> &str {

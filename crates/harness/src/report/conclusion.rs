@@ -34,10 +34,17 @@ impl Report {
     /// It starts with the status, and has all names, so it is never wrapped.
     pub(super) fn first_line(&self) -> String {
         let rules = self.rules();
-        let stopped = if self.findings.was_stopped {
-            " The search was stopped early."
-        } else {
-            ""
+        let stopped = match (
+            self.findings.was_stopped,
+            self.findings.has_ended_at_failure,
+        ) {
+            (_, true) => " The search ended at its first failure.",
+            (true, _) => " The search was stopped early.",
+            _ => "",
+        };
+        let part = match self.options.is_part() {
+            true => format!(" This is only {} of the search.", self.options.partition()),
+            false => String::new(),
         };
         let uncontested = match self.findings.gave_up.len() {
             count if count > 0 && count == self.schedules() && self.status() == Status::Passed => {
@@ -54,7 +61,7 @@ impl Report {
         let mut notes = rules.defects_with(Standing::Note);
         notes.retain(|it| !warned.contains(it));
         format!(
-            "{}{}{}{}{uncontested}{stopped}{refused}{}",
+            "{}{part}{}{}{}{uncontested}{stopped}{refused}{}",
             self.outcome(),
             labelled("Warning", warned),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
@@ -99,6 +106,9 @@ impl Report {
                 "Passed: nothing was found but notes.".to_owned()
             }
             (Status::Passed, None) => "Passed, with --accept.".to_owned(),
+            (Status::Passed, Some(file)) if self.options.is_part() => {
+                format!("Passed: no finding is missing from {}.", file.display())
+            }
             (Status::Passed, Some(file)) => format!(
                 "Passed: the findings are those of {}.{}",
                 file.display(),

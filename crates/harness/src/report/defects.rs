@@ -62,7 +62,7 @@ impl Report {
             .expectations
             .defects
             .as_ref()
-            .filter(|_| self.is_complete());
+            .filter(|_| self.is_complete() && !self.options.is_part());
         let mut gone = listed
             .map(|it| &it.0 - &self.rules().defects())
             .unwrap_or_default();

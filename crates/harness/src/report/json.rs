@@ -69,6 +69,7 @@ impl Report {
                 "permits": options.permits(),
                 "horizon_leases": options.horizon,
                 "seed": options.seed,
+                "partition": { "number": options.partition().number, "count": options.partition().count },
                 "text": self.bounds(),
             },
             "schedules": {

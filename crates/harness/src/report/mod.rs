@@ -172,7 +172,7 @@ impl Report {
             .collect()
     }
 
-    /// An expectations file that lists the findings, unless the search was stopped.
+    /// An expectations file that lists the findings, unless the search was stopped or is only a part.
     pub fn expectations(&self) -> Option<String> {
         let mut header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n".to_owned();
         let policy = self.options.policy;
@@ -196,7 +196,8 @@ impl Report {
                 toml_list(kinds(&self.examples_of(it)))
             )
         });
-        (!self.findings.was_stopped).then(|| std::iter::once(header).chain(lines).collect())
+        (!self.findings.was_stopped && !self.options.is_part())
+            .then(|| std::iter::once(header).chain(lines).collect())
     }
 
     fn properties(&self) -> impl Iterator<Item = Property> {

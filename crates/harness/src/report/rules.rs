@@ -9,6 +9,7 @@ use crate::expectations::Expected;
 use crate::findings::{Class, Example, Findings};
 use crate::options::Options;
 use crate::property::{Cause, Property};
+use crate::schedule::Schedule;
 
 /// What a defect that was found means for the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -203,19 +204,25 @@ impl<'a> Rules<'a> {
         examples
     }
 
-    /// The defects that fail the test, and then the properties whose failures fit no defect.
-    pub(crate) fn failing_names(self) -> Vec<String> {
-        let mut names = Vec::from_iter(
-            self.defects_with(Standing::Failed)
-                .iter()
-                .map(Defect::to_string),
-        );
-        names.extend(
-            self.unnamed_failures()
-                .iter()
-                .map(|it| it.violation.property.name().to_owned()),
-        );
-        names.dedup();
-        names
+    /// The defects that fail the test, and then the properties whose failures fit no defect, each with its simplest schedule.
+    pub(crate) fn failures(self) -> Vec<(String, Schedule)> {
+        let named = self.defects().into_iter().filter_map(|defect| {
+            let mut examples = self.examples(|it| it.defects.contains(&defect));
+            examples.retain(|it| self.failing_defects(it).contains(&defect));
+            let simplest = examples
+                .into_iter()
+                .min_by_key(|it| it.schedule.complexity())?;
+            Some((defect.to_string(), simplest.schedule.clone()))
+        });
+        let unnamed = self.unnamed_failures().into_iter();
+        let unnamed =
+            unnamed.map(|it| (it.violation.property.name().to_owned(), it.schedule.clone()));
+        let mut failures = Vec::from_iter(named.chain(unnamed));
+        failures.dedup_by(|a, b| a.0 == b.0);
+        failures
+    }
+
+    pub(super) fn failing_names(self) -> Vec<String> {
+        self.failures().into_iter().map(|it| it.0).collect()
     }
 }

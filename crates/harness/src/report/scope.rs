@@ -86,7 +86,10 @@ impl Report {
         let (options, findings) = (&self.options, &self.findings);
         let has_searched = options.schedule.is_none() && options.faults > 0 && self.schedules() > 0;
         let kinds = Kind::faults().filter(|it| {
-            has_searched && options.tries(*it) && !findings.applied_kinds.contains(it)
+            has_searched
+                && options.tries(*it)
+                && !findings.applied_kinds.contains(it)
+                && !findings.kinds_of_other_parts.contains(it)
         });
         let with_reason = |kind: Kind| {
             let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
@@ -204,7 +207,8 @@ impl Report {
                  session that it opens have no known owner."
             )
         });
-        let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
+        let is_interrupted = findings.was_stopped && !findings.has_ended_at_failure;
+        let stopped = (is_interrupted && !findings.examples.is_empty()).then(|| {
             match &findings.error {
                 Some(error) => format!(
                     "Warning: an error ended the search, so there may be more findings: {error}"
@@ -304,7 +308,7 @@ impl Report {
 
     pub(super) fn fault_bound(&self) -> String {
         let (options, findings) = (&self.options, &self.findings);
-        match (options.faults, findings.over_budget) {
+        let faults = match (options.faults, findings.over_budget) {
             (0, _) => "no faults".to_owned(),
             (1, _) => "one fault".to_owned(),
             (_, 0) => "up to two faults".to_owned(),
@@ -313,6 +317,10 @@ impl Report {
                 findings.schedules[2],
                 findings.schedules[2] + left
             ),
+        };
+        match options.is_part() {
+            true => format!("{} of the schedules with {faults}", options.partition()),
+            false => faults,
         }
     }
 

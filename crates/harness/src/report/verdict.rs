@@ -108,8 +108,11 @@ impl Report {
         })
     }
 
-    /// The kinds of fault with which a property is expected to be violated, and is not.
+    /// The kinds of fault with which a property is expected to be violated, and is not. Another part of the search may find any.
     pub(super) fn missing(&self, property: Property) -> Option<String> {
+        if self.options.is_part() {
+            return None;
+        }
         let found = kinds(&self.examples_of(property));
         match &self.options.expectations.properties.get(&property)?.0 {
             Expected::ViolatedBy(kinds) => {

@@ -79,6 +79,12 @@ impl Lane {
         Ok(())
     }
 
+    /// Ends all others. They are made anew when they are next provided.
+    pub(crate) fn keep_workers(&mut self, count: usize) {
+        self.workers.truncate(count);
+        self.listeners.truncate(count);
+    }
+
     fn new_worker(&self, program: Program) -> Result<Worker> {
         Worker::new(program, self.directory.path(), &self.stop)
     }

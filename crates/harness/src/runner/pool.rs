@@ -1,5 +1,6 @@
 //! Threads that each own a lane. Results come back in the order of their jobs, whichever lane ran them.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
@@ -8,7 +9,8 @@ use std::time::{Duration, Instant};
 use super::lane::Lane;
 use super::settings::Settings;
 use crate::error::{Error, Result, check_stop};
-use crate::findings::Progress;
+use crate::findings::{Progress, Update};
+use crate::schedule::Schedule;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -20,7 +22,8 @@ pub(crate) struct Pool<'a> {
     jobs: Sender<Job>,
     stop: &'a AtomicBool,
     deadline: Option<Instant>,
-    show_progress: &'a mut dyn FnMut(Progress),
+    show: &'a mut dyn FnMut(Update),
+    shown_failures: BTreeSet<String>,
     pub(crate) progress: Progress,
 }
 
@@ -28,7 +31,7 @@ pub(crate) struct Pool<'a> {
 pub(crate) fn with_pool<T>(
     settings: &Arc<Settings>,
     stop: &Arc<AtomicBool>,
-    show_progress: &mut dyn FnMut(Progress),
+    show: &mut dyn FnMut(Update),
     work: impl FnOnce(&mut Pool<'_>) -> T,
 ) -> T {
     let (jobs, queue) = mpsc::channel::<Job>();
@@ -54,7 +57,8 @@ pub(crate) fn with_pool<T>(
             deadline: settings
                 .timeout
                 .and_then(|it| Instant::now().checked_add(it)),
-            show_progress,
+            show,
+            shown_failures: BTreeSet::new(),
             progress: Progress::default(),
         })
     })
@@ -76,6 +80,17 @@ impl Pool<'_> {
 
     pub(crate) fn check_stop(&self) -> Result<()> {
         check_stop(self.stop)
+    }
+
+    /// Tells of those that are new.
+    pub(super) fn show_failures(&mut self, failures: &[(String, Schedule)]) {
+        self.progress.violated = failures.len();
+        for (name, schedule) in failures {
+            if self.shown_failures.insert(name.clone()) {
+                let (name, schedule) = (name.clone(), schedule.to_string());
+                (self.show)(Update::Failure { name, schedule });
+            }
+        }
     }
 
     /// Runs one job on any lane.
@@ -126,7 +141,7 @@ impl Pool<'_> {
             if self.deadline.is_some_and(|it| it <= Instant::now()) {
                 self.stop.store(true, Ordering::Relaxed);
             }
-            (self.show_progress)(self.progress);
+            (self.show)(Update::Progress(self.progress));
         }
         results.sort_by_key(|it| it.0);
         let end = match results.iter().find_map(|it| it.1.as_ref().err()) {

@@ -3,10 +3,10 @@
 //! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
 //! length also shows the events that could end that fault early; the schedules for other events would be the same run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use super::confirmation::{attempt, confirm};
 use super::lane::Lane;
@@ -16,7 +16,8 @@ use super::settings::Settings;
 use super::subject::Subject;
 use super::trial::{Examples, Outcome, Priority, Trial};
 use crate::error::{Error, Result};
-use crate::findings::{EarlyEnd, Example, Findings, Progress, SingleRun, Violation};
+use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Update, Violation};
+use crate::partition::Partition;
 use crate::schedule::{Fault, Kind, Schedule, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
@@ -26,24 +27,25 @@ pub(crate) fn search(
     settings: Settings,
     mut subject: impl Subject,
     stop: &Arc<AtomicBool>,
-    progress: &mut dyn FnMut(Progress),
+    show: &mut dyn FnMut(Update),
 ) -> Result<Findings> {
     let (settings, mut findings) = (Arc::new(settings), Findings::default());
-    let result = with_pool(&settings, stop, progress, |pool| {
+    let result = with_pool(&settings, stop, show, |pool| {
         subject.calibrate(pool, &mut findings)?;
         let mut search = Search {
             subject: &mut subject,
             pool,
             findings: &mut findings,
-            ends_at_failure: false,
+            ends_at_failure: settings.ends_at_failure,
+            partition: settings.partition,
         };
         match &settings.schedule {
             Some(schedule) => search.repeat(schedule)?,
             None => search.explore()?,
         }
-        match subject.count_failures(&findings) {
-            0 if findings.longer_recovery.is_none() => subject.guard_pass(pool, &mut findings),
-            _ => Ok(()),
+        match subject.failures(&findings).is_empty() && findings.longer_recovery.is_none() {
+            true => subject.guard_pass(pool, &mut findings),
+            false => Ok(()),
         }
     });
     match result {
@@ -72,13 +74,42 @@ pub(crate) struct Search<'a, 'b, S> {
     pub(crate) pool: &'a mut Pool<'b>,
     pub(crate) findings: &'a mut Findings,
     pub(crate) ends_at_failure: bool,
+    pub(crate) partition: Partition,
 }
 
 impl<S: Subject> Search<'_, '_, S> {
-    fn try_all(&mut self, trials: Vec<Trial>) -> Result<Vec<Outcome>> {
-        let subject = self.subject.clone();
-        let job = move |lane: &mut Lane, trial: &Trial| attempt(&subject, lane, trial);
-        let (mut outcomes, end) = self.pool.map_until_stopped(trials, 1, job);
+    /// Runs these trials. If the search may end at a new violation, those after it are left out, whichever have started.
+    fn run_batch(&mut self, trials: &[Trial]) -> (Vec<Outcome>, Result<()>) {
+        let (subject, can_end) = (self.subject.clone(), self.ends_at_failure);
+        let known = BTreeSet::from_iter(self.findings.examples.keys().cloned());
+        let count = Arc::new(AtomicUsize::new(trials.len()));
+        let shared_count = Arc::clone(&count);
+        let job = move |lane: &mut Lane, (index, trial): &(usize, Trial)| {
+            if *index >= shared_count.load(Ordering::Relaxed) {
+                return Ok(None);
+            }
+            let outcome = attempt(&subject, lane, trial)?;
+            if can_end
+                && outcome
+                    .violations
+                    .iter()
+                    .any(|it| !known.contains(&it.class()))
+            {
+                shared_count.fetch_min(index + 1, Ordering::Relaxed);
+            }
+            Ok(Some(outcome))
+        };
+        let (done, items) = (self.pool.progress.done, trials.iter().cloned().enumerate());
+        let (results, end) = self.pool.map_until_stopped(items.collect(), 1, job);
+        let outcomes = results.into_iter().take(count.load(Ordering::Relaxed));
+        let outcomes = Vec::from_iter(outcomes.flatten());
+        self.pool.progress.done = done + outcomes.len();
+        (outcomes, end)
+    }
+
+    /// Returns the outcomes of the first trials, or of all.
+    fn try_all(&mut self, trials: &[Trial]) -> Result<Vec<Outcome>> {
+        let (mut outcomes, end) = self.run_batch(trials);
         outcomes.iter_mut().for_each(|it| self.count(it));
         let confirmed = self.confirm_new_violations(&outcomes);
         end?;
@@ -88,9 +119,26 @@ impl<S: Subject> Search<'_, '_, S> {
             }
         }
         confirmed?;
-        self.pool.progress.violated = self.subject.count_failures(self.findings);
         self.subject.review(self.pool, self.findings)?;
         Ok(outcomes)
+    }
+
+    /// Shows the failures so far, and returns whether the search is over.
+    fn has_answer(&mut self) -> bool {
+        if self.findings.longer_recovery.is_some() {
+            return true;
+        }
+        let failures = self.subject.failures(self.findings);
+        self.pool.show_failures(&failures);
+        let is_over = failures.iter().any(|(_, schedule)| {
+            self.ends_at_failure
+                || self.pool.settings.ends_without_fault && schedule.fault_count() == 0
+        });
+        (
+            self.findings.was_stopped,
+            self.findings.has_ended_at_failure,
+        ) = (is_over, is_over);
+        is_over
     }
 
     fn count(&mut self, outcome: &mut Outcome) {
@@ -173,13 +221,13 @@ impl<S: Subject> Search<'_, '_, S> {
                     *why != EarlyEnd::BusyWait || it.schedule.kinds() != earlier.kinds()
                 });
             }
-            budget -= batch.len();
-            let outcomes = self.try_all(batch)?;
-            if self.ends_at_failure && self.pool.progress.violated > 0
-                || self.findings.longer_recovery.is_some()
-            {
+            let outcomes = self.try_all(&batch)?;
+            if self.has_answer() {
                 return Ok(Vec::new());
             }
+            budget -= outcomes.len();
+            let untried = batch.drain(outcomes.len()..);
+            untried.rev().for_each(|it| queue.push_front(it));
             let early = outcomes.iter().flat_map(Outcome::ending_early);
             early.rev().for_each(|it| queue.push_front(it));
             for outcome in &outcomes {
@@ -193,7 +241,10 @@ impl<S: Subject> Search<'_, '_, S> {
                     !is_timeout || self.pool.settings.policy.tries_timeouts()
                 });
                 for mut trial in outcome.extensions(extensions) {
-                    if schedule.faults.is_empty() || trial.schedule.has(Kind::is_order) {
+                    if !self.partition.has_schedule(&trial.schedule) {
+                        let kinds = trial.schedule.faults.iter().map(|it| it.kind);
+                        self.findings.kinds_of_other_parts.extend(kinds);
+                    } else if schedule.faults.is_empty() || trial.schedule.has(Kind::is_order) {
                         queue.extend([trial]);
                     } else {
                         trial.priority = Priority::Other;

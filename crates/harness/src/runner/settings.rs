@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::partition::Partition;
 use crate::policy::Policy;
 use crate::schedule::{Millis, Schedule};
 use crate::server::nodes::Layout;
@@ -16,6 +17,10 @@ pub(crate) struct Settings {
     pub(crate) most_faults: usize,
     /// The most schedules with two faults.
     pub(crate) budget: usize,
+    pub(crate) partition: Partition,
+    pub(crate) ends_at_failure: bool,
+    /// Whether a failure that needs no fault ends the search.
+    pub(crate) ends_without_fault: bool,
     /// An example is not shrunk to fewer.
     pub(crate) fewest_workers: usize,
     pub(crate) policy: Policy,

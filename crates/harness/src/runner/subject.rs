@@ -5,6 +5,7 @@ use super::pool::Pool;
 use super::trial::{Extension, Outcome, Trial};
 use crate::error::Result;
 use crate::findings::Findings;
+use crate::schedule::Schedule;
 use crate::server::nodes::Layout;
 
 /// No method that bears on a verdict has a default, so a new guard must be written for every subject.
@@ -29,8 +30,8 @@ pub(crate) trait Subject: Clone + Send + Sync + 'static {
     /// Runs a schedule, and finds the violations that are [new](Trial::is_new) in it.
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome>;
 
-    /// The number of defects and properties that fail the test.
-    fn count_failures(&self, findings: &Findings) -> usize;
+    /// The defects and properties that fail the test, each with its simplest schedule.
+    fn failures(&self, findings: &Findings) -> Vec<(String, Schedule)>;
 
     /// Looks closer at the examples that a report would show.
     fn review(&mut self, _: &mut Pool<'_>, _: &mut Findings) -> Result<()> {

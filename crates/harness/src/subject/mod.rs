@@ -10,7 +10,7 @@ use std::time::Instant;
 use self::application::ApplicationTest;
 use self::workers::Workers;
 use crate::error::Result;
-use crate::findings::{Findings, Progress};
+use crate::findings::{Findings, Update};
 use crate::options::Options;
 use crate::runner::search::search;
 use crate::runner::settings::Settings;
@@ -23,20 +23,25 @@ const MOST_RESTARTS: usize = 3;
 pub(crate) fn test(
     options: &mut Options,
     stop: &Arc<AtomicBool>,
-    progress: &mut dyn FnMut(Progress),
+    show: &mut dyn FnMut(Update),
 ) -> Result<Findings> {
     let Some(application) = options.application else {
         let subject = Workers::new(options);
-        return search(settings(options, &subject), subject, stop, progress);
+        return search(settings(options, &subject), subject, stop, show);
     };
-    let is_open = options.stated_recovery().is_none() && options.policy.lengthens_recovery();
+    // A longer recovery lengthens the pauses too, so all parts of a search must have the same.
+    let is_open = options.stated_recovery().is_none()
+        && options.policy.lengthens_recovery()
+        && !options.is_part();
     let (began, mut restarts, mut reason) = (Instant::now(), 0, None);
     loop {
         let subject =
             ApplicationTest::new(application, options, is_open && restarts < MOST_RESTARTS);
         let mut settings = settings(options, &subject);
         settings.timeout = options.timeout.map(|it| it.saturating_sub(began.elapsed()));
-        let mut findings = search(settings, subject, stop, progress)?;
+        settings.ends_without_fault =
+            options.ends_at_failure_without_fault && options.expect.is_none();
+        let mut findings = search(settings, subject, stop, show)?;
         if findings.longer_recovery.is_none() {
             findings.slow_recovery = reason;
             return Ok(findings);
@@ -53,7 +58,10 @@ fn settings(options: &Options, subject: &impl Subject) -> Settings {
         horizon: options.horizon * options.lease,
         schedule: options.schedule.clone(),
         most_faults: options.faults.into(),
-        budget: options.budget(),
+        budget: options.budget().div_ceil(options.partition().count),
+        partition: options.partition(),
+        ends_at_failure: options.fail_fast,
+        ends_without_fault: false,
         fewest_workers: options.permits() + 1,
         policy: options.policy,
         threads: options.schedule.as_ref().map_or(options.threads(), |_| 1),

@@ -74,6 +74,7 @@ impl LoneRun {
 pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<ApplicationTest> {
     let failing_at_first = failing_after_setup(test, lane)?;
     let (work, first) = time_work(test, lane)?;
+    let test = &test.with_late_imports(lane, timing_of_work(test, work), &first.record)?;
     let application = test.application;
     let takeover = application.lease + application.every + work;
     let recovery = test.options.stated_recovery().unwrap_or(takeover);
@@ -171,6 +172,16 @@ fn failing_after_setup(
         .collect())
 }
 
+/// The run ends just before the next period begins.
+fn timing_of_work(test: &ApplicationTest, work: Millis) -> Timing {
+    Timing {
+        every: Some(test.application.every),
+        recovery: work,
+        end: Some(work - 1),
+        ..Timing::default()
+    }
+}
+
 /// Doubles the length of a lone run, from one period, until all checks pass.
 fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun)> {
     let application = test.application;
@@ -180,14 +191,7 @@ fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun
         .unwrap_or(MOST_CYCLES * (application.lease + application.every));
     let mut work = application.every.min(limit);
     loop {
-        // It ends just before the next period begins.
-        let timing = Timing {
-            every: Some(application.every),
-            recovery: work,
-            end: Some(work - 1),
-            ..Timing::default()
-        };
-        let run = LoneRun::of(test, lane, 0, timing)?;
+        let run = LoneRun::of(test, lane, 0, timing_of_work(test, work))?;
         let advice = "Correct the check, `setup` or the program. If the work takes longer, set `recovery` to more than that.";
         match run.require_pass(lane, advice) {
             Err(_) if work < limit => work = limit.min(2 * work),

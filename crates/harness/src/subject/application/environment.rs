@@ -52,12 +52,12 @@ pub(super) fn share_files(lane: &Lane, owner: &Lane) -> Result<()> {
 impl ApplicationTest {
     pub(super) fn copy(&self, lane: &Lane, copy: usize) -> Result<Program> {
         let mut program = self.shell(lane, copy, worker_name(copy), &self.application.run)?;
-        if let (true, Some((python, script))) =
-            (self.options.fork, self.application.split_at_script())
-        {
-            let server = for_a_shell(&lane.directory.path().join(FORK_SERVER).to_string_lossy());
-            let python = python.trim_start_matches("exec ");
-            program.words = shell_words(&format!("exec env {python}{server} {script}"));
+        if let Some(command) = self.options.forked_command().filter(|_| self.options.fork) {
+            let words = command.words(&lane.directory.path().join(FORK_SERVER), for_a_shell);
+            let command = words.join(" ");
+            program.words =
+                shell_words(&format!("exec env {}", command.trim_start_matches("exec ")));
+            program.environment.push(self.import_setting(lane));
             program.is_forked = true;
         }
         Ok(program)

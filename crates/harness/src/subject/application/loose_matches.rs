@@ -9,6 +9,7 @@ use super::ApplicationTest;
 use crate::error::{Error, Result};
 use crate::expectations::Expected;
 use crate::findings::Findings;
+use crate::partition::Partition;
 use crate::report::rules::Rules;
 use crate::runner::pool::Pool;
 use crate::runner::search::Search;
@@ -36,6 +37,8 @@ pub(super) fn search_again(
         pool,
         findings: &mut second,
         ends_at_failure: true,
+        // The other parts may have seen no loose match.
+        partition: Partition::WHOLE,
     };
     search.explore()?;
     let failures = Rules::new(&subject.options, &second).unnamed_failures();

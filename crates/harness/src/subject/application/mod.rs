@@ -11,6 +11,7 @@ mod driver;
 mod environment;
 mod expected_request;
 mod healing;
+mod late_imports;
 mod loose_matches;
 mod plan;
 mod recovery;
@@ -43,6 +44,8 @@ pub(super) struct ApplicationTest {
     options: Options,
     baseline: Baseline,
     usual: Usual,
+    /// The modules that a fork server imports beforehand, once they are known.
+    late_imports: Option<String>,
     /// How the copies that wait for their turn differ from a lone one, in the run without faults.
     standbys: Vec<Deviation>,
     /// The defects that have been found, each with its kinds of fault.
@@ -69,6 +72,7 @@ impl ApplicationTest {
             options: options.clone(),
             baseline: Baseline::default(),
             usual: Usual::default(),
+            late_imports: None,
             standbys: Vec::new(),
             found: BTreeSet::new(),
             can_lengthen_recovery,
@@ -140,7 +144,9 @@ impl Subject for ApplicationTest {
     }
 
     fn guard_pass(&self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
-        second_copy::require(self, pool, &self.baseline.lone_requests)?;
+        let mut requests = self.baseline.lone_requests.clone();
+        requests.retain(|it| self.options.partition().has_request(it.number));
+        second_copy::require(self, pool, &requests)?;
         loose_matches::search_again(self, pool, findings)
     }
 
@@ -187,8 +193,8 @@ impl Subject for ApplicationTest {
         })
     }
 
-    fn count_failures(&self, findings: &Findings) -> usize {
-        Rules::new(&self.options, findings).failing_names().len()
+    fn failures(&self, findings: &Findings) -> Vec<(String, Schedule)> {
+        Rules::new(&self.options, findings).failures()
     }
 
     fn review(&mut self, pool: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {

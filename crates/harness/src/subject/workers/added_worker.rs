@@ -43,8 +43,7 @@ impl AddedWorker {
         let worker = self.racing.0.len() - 1;
         let record = match self.run_alone(workers, lane, worker) {
             Err(Error::Failed(message)) => {
-                lane.workers.truncate(worker);
-                lane.listeners.truncate(worker);
+                lane.keep_workers(worker);
                 return Ok(message.lines().next().map(str::to_owned));
             }
             result => result?,

@@ -29,7 +29,7 @@ use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::subject::Subject;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
-use crate::schedule::{Fault, Kind};
+use crate::schedule::{Fault, Kind, Schedule};
 use crate::server::nodes::{Layout, Store};
 
 #[derive(Clone)]
@@ -183,7 +183,7 @@ impl Subject for Workers {
         }
     }
 
-    fn count_failures(&self, findings: &Findings) -> usize {
-        Rules::new(&self.options, findings).failing_names().len()
+    fn failures(&self, findings: &Findings) -> Vec<(String, Schedule)> {
+        Rules::new(&self.options, findings).failures()
     }
 }

@@ -96,15 +96,15 @@ impl Workers {
     fn program(&self, lane: &Lane, worker: usize) -> Result<Program> {
         let (options, directory) = (&self.options, lane.directory.path());
         let (name, ports) = (worker_name(worker), lane.ports(worker)?);
-        let mut words = Vec::from_iter(options.command.iter().map(OsString::from));
-        if let Some(script) = options.script_position().filter(|_| options.fork) {
-            words.insert(script, directory.join(FORK_SERVER).into());
-        }
+        let words = match options.forked_command().filter(|_| options.fork) {
+            Some(command) => command.words(&directory.join(FORK_SERVER), str::to_owned),
+            None => options.command.clone(),
+        };
         Ok(Program {
             title: format!("worker {name}"),
             id: name,
             seed: options.seed,
-            words,
+            words: words.into_iter().map(OsString::from).collect(),
             directory: None,
             environment: lane.nodes.client_settings(&ports, directory)?,
             mechanism: Mechanism::for_command(&options.command)?,
