@@ -86,8 +86,7 @@ mod with_servers {
         assert_eq!(follow(page, command), [1, 0, 0, 1]);
     }
 
-    /// The two searches try only pauses, and have no timeout that a slow machine could reach. The harness's tests of the
-    /// example applications try all faults.
+    /// The whole search tries only pauses. The harness's tests of the example applications try all faults.
     #[test]
     #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
     fn the_test_of_an_application_prints_what_its_tutorial_quotes() {
@@ -96,11 +95,9 @@ mod with_servers {
         let directory = setup.find_map(|it| it.strip_prefix("cd ")).unwrap();
         let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
         let codes = follow(page, |line| {
-            let line = match line.contains("--schedule") {
+            let line = match line.contains("--schedule") || line.contains("--fail-fast") {
                 true => line.to_owned(),
-                false => {
-                    line.replace("--timeout 30s", "--timeout 30m") + " --kinds pause --yields 0"
-                }
+                false => format!("{line} --kinds pause --yields 0"),
             };
             shell_with_libraries(&directory, &line)
         });

@@ -43,7 +43,7 @@ def run_late_imports() -> None:
 
 
 class ImportLog:
-    """A finder that finds nothing. It leaves out the project's own modules, which are more likely to act when imported."""
+    """A finder that only logs. It leaves out the project's own modules, which often act when they are imported."""
 
     def __init__(self, path: str) -> None:
         self.path = path

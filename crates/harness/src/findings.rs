@@ -121,6 +121,38 @@ pub(crate) struct Failure {
     pub(crate) sequel: Option<Sequel>,
 }
 
+/// How the writes of a failing run differ from those of a passing one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Difference {
+    Extra,
+    Missing,
+    /// A write has other values.
+    Changed,
+    /// Likewise, and a rival has written between its copy's read and that write.
+    LostUpdate,
+}
+
+/// Steps, and remarks on some. Each remark follows so many steps.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Excerpt {
+    pub(crate) steps: Vec<Step>,
+    pub(crate) remarks: Vec<(usize, String)>,
+}
+
+/// A failing run of an application, compared with a passing one.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Comparison {
+    pub(crate) difference: Option<Difference>,
+    /// The same in words. Each sentence starts with a space.
+    pub(crate) sentences: String,
+    /// For the whole timeline.
+    pub(crate) remarks: Vec<(usize, String)>,
+    /// The steps that have led to it.
+    pub(crate) excerpt: Excerpt,
+    /// The last lines that each copy has printed.
+    pub(crate) outputs: Vec<Vec<String>>,
+}
+
 /// What a check sees if its failing run goes on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Sequel {
@@ -141,6 +173,8 @@ pub(crate) struct Example {
     pub(crate) steps: Vec<Step>,
     /// Only for the check of an application.
     pub(crate) failure: Option<Failure>,
+    /// Only for an application.
+    pub(crate) comparison: Option<Comparison>,
 }
 
 impl Example {

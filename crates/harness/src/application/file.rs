@@ -27,6 +27,8 @@ const KEYS: &[Key] = &[
 ];
 const CHECK_KEYS: &[Key] = &[
     key("run", r#""redis-cli -u $REDIS_URL GET count""#),
+    key("query", ""),
+    key("server", ""),
     key("expect", ""),
 ];
 /// An expectations file has these beside the names of the checks.
@@ -79,7 +81,8 @@ impl Application {
             ..Application::default()
         };
         let servers = entries(&fields, "servers", r#"`REDIS_URL = "redis"`"#);
-        for entry in errors.take(servers).unwrap_or_default() {
+        let servers = errors.take(servers).unwrap_or_default();
+        for entry in servers {
             // The errors of a server file are rendered with that file's text.
             let kind = match entry.node.text().map(|it| path.with_file_name(it)) {
                 Some(file) if is_path(entry) && file.is_file() => {
@@ -97,8 +100,12 @@ impl Application {
             application.servers.extend(errors.take(server));
         }
         let checks = entries(&fields, "checks", "`[checks.billed-once]`");
+        let are_all_valid = !servers.is_empty() && servers.len() == application.servers.len();
+        let servers = are_all_valid.then_some(&application.servers[..]);
         for entry in errors.take(checks).unwrap_or_default() {
-            application.checks.extend(check(entry, &mut errors));
+            application
+                .checks
+                .extend(check(entry, servers, &mut errors));
         }
         Ok(errors.unless(|| application)?)
     }
@@ -188,7 +195,47 @@ fn variable(entry: &Entry, earlier: &[Server]) -> Result<String, SpecError> {
     ))
 }
 
-fn check(entry: &Entry, errors: &mut Errors) -> Option<Check> {
+/// The index of the server that gets a query.
+fn server_of_query(
+    fields: &Fields<'_>,
+    query: &Field<'_>,
+    servers: &[Server],
+) -> Result<usize, SpecError> {
+    let takes_query =
+        |it: &usize| matches!(servers[*it].kind, ServerKind::Redis | ServerKind::Postgres);
+    let choices = Vec::from_iter((0..servers.len()).filter(takes_query));
+    let names = listed(choices.iter().map(|it| &servers[*it].variable), "or");
+    let server = match (fields.optional("server"), &choices[..]) {
+        (_, []) => {
+            return Err(query
+                .error("needs a `redis` or `postgres` server")
+                .help(["use `run` with the server's client"]));
+        }
+        (None, [only]) => *only,
+        (None, _) => {
+            return Err(query
+                .error("could go to several servers")
+                .help([format!("add `server`, with {names}")]));
+        }
+        (Some(server), _) => {
+            let name = server.text()?;
+            let named = choices.iter().find(|it| servers[**it].variable == name);
+            *named.ok_or_else(|| server.must_be(&names))?
+        }
+    };
+    if fields.optional("run").is_some() {
+        Err(query.error("replaces `run`").help(["remove one of them"]))
+    } else if servers[server].kind == ServerKind::Redis
+        && shlex::split(query.text()?).is_none_or(|it| it.is_empty())
+    {
+        Err(query.must_be("a command with balanced quotes"))
+    } else {
+        fields.required("expect").map(|_| server)
+    }
+}
+
+/// `servers` is `None` if they have an error of their own.
+fn check(entry: &Entry, servers: Option<&[Server]>, errors: &mut Errors) -> Option<Check> {
     let name = entry.key.as_str();
     let is_bare_key = name
         .chars()
@@ -212,11 +259,23 @@ fn check(entry: &Entry, errors: &mut Errors) -> Option<Check> {
         Value::Text(text) => Ok(trimmed(text)),
         _ => Err(it.must_be("a string").help(["put it in quotes"])),
     });
+    let (run, server) = match (fields.optional("query"), fields.optional("server")) {
+        (Some(query), _) => {
+            let server = errors.take(server_of_query(&fields, &query, servers?))?;
+            (command(query), Some(server))
+        }
+        (None, Some(server)) => (
+            Err(server.error("is only for a `query`").help(["remove it"])),
+            None,
+        ),
+        (None, None) => (fields.required("run").and_then(command), None),
+    };
     Some(Check {
         line: entry.key_place.line_and_column().0,
         name: name.to_owned(),
         expect: errors.take(expect.transpose())?,
-        run: errors.take(fields.required("run").and_then(command))?,
+        run: errors.take(run)?,
+        server,
     })
 }
 
@@ -253,8 +312,18 @@ mod tests {
             ("\"redis\"", "\"rediss\"", "did you mean `redis`?"),
             ("\"redis\"", "\"redis://cache\"", "private server"),
             ("\"redis\"", "\"none.toml\"", "does not exist"),
+            ("\"postgres\"", "\"postgre\"", "did you mean `postgres`?"),
             ("\"30s\"", "30", "a duration"),
             ("\"70\"", "70", "in quotes"),
+            ("server = \"DATABASE_URL\"", "", "several servers"),
+            (
+                "server = \"DATABASE_URL\"",
+                "server = 'DB'",
+                "`REDIS_URL` or `DATABASE_URL`",
+            ),
+            ("\nquery =", "\nrun = 'true'\nquery =", "replaces `run`"),
+            ("\nquery =", "\nrun =", "only for a `query`"),
+            ("\nexpect =", "\n# expect =", "`expect`"),
             ("format = 2", "format = 3", "newer Fencepost"),
             ("REDIS_URL =", "PORT =", "another use"),
             ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),

@@ -48,7 +48,10 @@ pub(crate) struct Server {
 pub(crate) struct Check {
     pub(crate) line: usize,
     pub(crate) name: String,
+    /// A shell command, or else a query.
     pub(crate) run: String,
+    /// For a query, the index of its server.
+    pub(crate) server: Option<usize>,
     /// Its [trimmed] output. Without one, the exit code decides.
     pub(crate) expect: Option<String>,
 }

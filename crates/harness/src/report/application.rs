@@ -4,18 +4,30 @@ use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
 use super::{Report, timeline};
 use crate::application::{Application, Check};
-use crate::findings::{Example, Failure, Sequel, Symptom};
+use crate::findings::{Difference, Example, Failure, Sequel, Step, Symptom};
 use crate::property::Property;
-use crate::schedule::{Kind, Millis, duration_literal, name_of, shown_duration};
+use crate::schedule::{Kind, Millis, duration_literal, name_of, shown_duration, worker_name};
 
 /// How many further wrong values a failed check lists.
 const SHOWN_VALUES: usize = 4;
 
 impl Symptom {
-    fn repair(self) -> &'static str {
-        match self {
+    /// `None` if the run does not show what would help.
+    fn repair(self, difference: Option<Difference>) -> Option<&'static str> {
+        Some(match self {
+            _ if difference == Some(Difference::LostUpdate) => {
+                "Read and write in one atomic step: compute the new value in the write, lock the row with FOR UPDATE, or \
+                 make the write conditional on what was read."
+            }
+            Symptom::Race | Symptom::RaceAfterFault | Symptom::Interruption
+                if difference.is_none_or(|it| it == Difference::Changed) =>
+            {
+                return None;
+            }
+            Symptom::Race if difference == Some(Difference::Missing) => return None,
             Symptom::Race => {
-                "Take the lock in one atomic request, before reading what is to do, and release it after the last commit."
+                "Both copies do the same work. Let one claim it in an atomic request, or let the server refuse the second \
+                 write, with a unique key or an idempotency key."
             }
             Symptom::LateWrite => {
                 "No lock can stop a copy that has lost it. Let the server refuse the late write, with a condition in the \
@@ -36,14 +48,52 @@ impl Symptom {
                 "Make the work safe to interrupt and to repeat: check, do and record it in one transaction, or do it before \
                  recording it, with an idempotency key."
             }
-        }
+        })
+    }
+}
+
+impl Example {
+    /// How its writes differ from those of a passing run, in further sentences.
+    pub(super) fn differences(&self) -> &str {
+        self.comparison.as_ref().map_or("", |it| &it.sentences)
+    }
+
+    /// These steps of its run, with the differences marked.
+    pub(super) fn marked_timeline(&self, steps: &[Step]) -> String {
+        let comparison = self.comparison.as_ref();
+        timeline::render_with(steps, comparison.map_or(&[], |it| &it.remarks))
+    }
+
+    pub(super) fn excerpt(&self) -> Option<String> {
+        let excerpt = &self.comparison.as_ref()?.excerpt;
+        let rows = timeline::render_with(&excerpt.steps, &excerpt.remarks);
+        Some(format!(
+            "{rows}{:16}(--verbose shows all steps, and what the program printed)\n",
+            ""
+        ))
+    }
+
+    pub(super) fn outputs(&self) -> String {
+        let outputs = self
+            .comparison
+            .iter()
+            .flat_map(|it| it.outputs.iter().enumerate());
+        let blocks = outputs.filter(|it| !it.1.is_empty()).map(|(copy, lines)| {
+            format!(
+                "  The last output of {}:\n  | {}\n",
+                worker_name(copy),
+                lines.join("\n  | ")
+            )
+        });
+        blocks.collect()
     }
 }
 
 impl Failure {
-    /// What happened, and what the check sees later.
-    pub(super) fn explanation(&self) -> String {
+    /// What happened in its example, and what the check sees later.
+    pub(super) fn explanation(&self, example: &Example) -> String {
         self.cause.clone()
+            + example.differences()
             + &match self.sequel {
                 None => String::new(),
                 Some(Sequel::Unmeasured) => " The check holds after a longer run.".to_owned(),
@@ -60,13 +110,19 @@ impl Failure {
             }
     }
 
-    pub(super) fn repair(&self) -> String {
+    /// Empty if its example supports none.
+    pub(super) fn repair(&self, example: &Example) -> String {
+        let difference = example.comparison.as_ref().and_then(|it| it.difference);
         match self.sequel {
             Some(Sequel::Heals { recovery, .. }) => format!(
                 "If that is soon enough, set {}.",
                 recovery_setting(recovery)
             ),
-            _ => self.symptom.repair().to_owned(),
+            _ => self
+                .symptom
+                .repair(difference)
+                .unwrap_or_default()
+                .to_owned(),
         }
     }
 }
@@ -77,11 +133,12 @@ fn recovery_setting(recovery: Millis) -> String {
 
 /// The cause and the usual repair.
 pub(super) fn diagnosis(example: &Example) -> String {
-    let failure = example.failure.iter();
-    joined(
-        failure.map(|it| field("Cause:", &it.explanation()) + &field("Repair:", &it.repair())),
-        "",
-    )
+    let Some(failure) = &example.failure else {
+        return String::new();
+    };
+    let repair = Some(failure.repair(example)).filter(|it| !it.is_empty());
+    field("Cause:", &failure.explanation(example))
+        + &joined(repair.map(|it| field("Repair:", &it)), "")
 }
 
 impl Report {
@@ -92,12 +149,12 @@ impl Report {
     ) -> String {
         let mut sections =
             vec![self.conclusion(omitted.is_brief) + &self.application_title(application)];
-        sections.extend(
-            self.findings
-                .single_run
-                .as_ref()
-                .map(|it| timeline::render(&it.timeline)),
-        );
+        sections.extend(self.findings.single_run.as_ref().map(|run| {
+            match self.rules().examples(|_| true).first() {
+                Some(example) => example.marked_timeline(&run.timeline),
+                None => timeline::render(&run.timeline),
+            }
+        }));
         let mut shown = Vec::new();
         sections.extend(
             application
@@ -145,8 +202,16 @@ impl Report {
         };
         let mut text = format!("{} fails in {}{remark}\n", check.name, first.schedule);
         let is_search = self.findings.single_run.is_none();
-        if is_search && rules.fails(first) && shown.iter().all(|it| it.steps != first.steps) {
-            text += &timeline::render(&first.steps);
+        let is_same =
+            |it: &&Example| it.steps == first.steps && it.differences() == first.differences();
+        if rules.fails(first) && !shown.iter().any(is_same) {
+            if is_search {
+                let excerpt = first.excerpt().filter(|_| omitted.is_brief);
+                text += &excerpt.unwrap_or_else(|| first.marked_timeline(&first.steps));
+            }
+            if !omitted.is_brief {
+                text += &first.outputs();
+            }
             shown.push(first);
         }
         text += &(field("Expected:", &check.expected()) + &field("Seen:", &seen(first)));

@@ -77,7 +77,14 @@ impl Report {
     fn diagnosis(&self, example: &Example, defect: Option<Defect>) -> Diagnosis {
         let violation = &example.violation;
         let (cause, repair) = match &example.failure {
-            Some(failure) => (failure.explanation(), failure.repair()),
+            Some(failure) => (
+                format!(
+                    "The check {}. {}",
+                    violation.message,
+                    failure.explanation(example)
+                ),
+                failure.repair(example),
+            ),
             None => {
                 let evidence = violation
                     .evidence
@@ -95,7 +102,7 @@ impl Report {
                     }
                     _ => joined(defects.into_iter().map(Defect::repair), " "),
                 };
-                (joined(facts, "; ") + ".", repair)
+                (joined(facts, "; ") + "." + example.differences(), repair)
             }
         };
         Diagnosis {

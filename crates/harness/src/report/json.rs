@@ -151,8 +151,8 @@ impl Report {
             finding["check"] = json!({
                 "expected": check.expected(),
                 "seen": failure.seen,
-                "explanation": failure.explanation(),
-                "repair": failure.repair(),
+                "explanation": failure.explanation(example),
+                "repair": failure.repair(example),
                 "schedules": self.failing_schedules(example),
             });
         }

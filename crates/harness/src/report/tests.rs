@@ -36,6 +36,7 @@ fn example(text: &str) -> Example {
         },
         steps: Vec::new(),
         failure: None,
+        comparison: None,
     }
 }
 

@@ -141,7 +141,9 @@ impl Report {
         let is_search = self.findings.single_run.is_none();
         if is_search {
             if found.standing == Standing::Failed {
-                text += &annotated(&found.shown, omitted);
+                let excerpt = first.excerpt().filter(|_| omitted.is_brief);
+                text +=
+                    &excerpt.unwrap_or_else(|| annotated(&found.shown, omitted) + &first.outputs());
             }
             text += &field("Leads to:", &found.properties.join(", "));
             text += &field("Faults:", &found.kinds.join(", "));
@@ -278,7 +280,8 @@ impl Report {
                 .or_default()
                 .push(property.name().to_owned());
         }
-        for (kind, reason) in self.untested() {
+        let untested = self.untested().into_iter();
+        for (kind, reason) in untested.filter(|_| !self.findings.has_ended_at_failure) {
             let heading = (3, format!("Not tested, because {reason}"));
             lines.entry(heading).or_default().push(name_of(&kind));
         }

@@ -89,6 +89,17 @@ pub(super) fn render(steps: &[Step]) -> String {
     lines.collect()
 }
 
+/// Each remark follows so many steps.
+pub(super) fn render_with(steps: &[Step], remarks: &[(usize, String)]) -> String {
+    let (mut text, mut shown) = (String::new(), 0);
+    for (position, remark) in remarks {
+        let end = steps.len().min(*position);
+        text += &format!("{}{:13}!  {remark}\n", render(&steps[shown..end]), "");
+        shown = end;
+    }
+    text + &render(&steps[shown..])
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

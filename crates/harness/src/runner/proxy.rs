@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::net::TcpStream;
 
 use super::blocking::Blocking;
-use super::record::Moment;
+use super::record::{Access, Moment};
 use crate::error::Result;
 use crate::ignored_requests::IgnoredRequests;
 use crate::server::codec::generic::HTTP;
@@ -69,6 +69,21 @@ impl Request {
                 .map(|it| format!("subscription {it}"))
                 .collect(),
         })
+    }
+
+    /// Without the commands that only enclose the others, such as MULTI.
+    pub(crate) fn accesses(&self) -> Vec<Access> {
+        let has_targets = self.messages.iter().any(|it| !it.targets.is_empty());
+        let messages = self.messages.iter().filter(|it| {
+            !it.is_setup && it.effect != Effect::Preparation && has_targets != it.targets.is_empty()
+        });
+        let access = |it: &Message| Access {
+            targets: it.targets.clone(),
+            pattern: it.pattern.clone(),
+            text: it.whole_text.as_ref().unwrap_or(&it.text).clone(),
+            can_write: it.effect >= Effect::Write,
+        };
+        messages.map(access).collect()
     }
 
     pub(crate) fn has_random_reply(&self) -> bool {

@@ -9,7 +9,7 @@ use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
-use crate::findings::{Action, EarlyEnd, Failure, Step};
+use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
 use crate::server::codec::Reply;
@@ -105,6 +105,20 @@ pub(crate) struct Exchange {
     pub(crate) has_other_connection: bool,
     /// Empty if the reply is an error.
     pub(crate) operations: Vec<Operation>,
+    pub(crate) accesses: Vec<Access>,
+    pub(crate) connection: usize,
+    /// Whether a transaction is open after it. `None` if its reply comes later.
+    pub(crate) is_in_transaction: Option<bool>,
+}
+
+/// One command or statement of a request.
+#[derive(Clone, Debug)]
+pub(crate) struct Access {
+    /// The keys or tables that it names, if the protocol shows them.
+    pub(crate) targets: Vec<String>,
+    pub(crate) pattern: String,
+    pub(crate) text: String,
+    pub(crate) can_write: bool,
 }
 
 /// The name or the pattern of a message to a node, by which a copy's usual requests are recognised.
@@ -124,6 +138,24 @@ pub(crate) struct OpenRequest {
 pub(crate) type Words = BTreeSet<String>;
 
 impl Exchange {
+    /// One without a connection or a reply, whose words are those of its text.
+    #[cfg(test)]
+    pub(crate) fn of(point: FaultPoint, pattern: &str, text: &str, is_write: bool) -> Exchange {
+        let words = text.split(' ').map(String::from).collect();
+        Exchange {
+            point,
+            pattern: pattern.into(),
+            text: text.into(),
+            words: LazyCell::new(Box::new(|| words)),
+            is_write,
+            has_other_connection: false,
+            operations: Vec::new(),
+            accesses: Vec::new(),
+            connection: 0,
+            is_in_transaction: Some(false),
+        }
+    }
+
     /// The first of `others` that shares the most words with it, on its own server if possible.
     pub(crate) fn most_alike<'a>(
         &self,
@@ -387,6 +419,9 @@ pub(crate) struct Record {
     pub(crate) refused: BTreeSet<SocketAddr>,
     /// The checks of an application that have failed after the run.
     pub(crate) failures: BTreeMap<Property, Failure>,
+    pub(crate) comparisons: BTreeMap<Class, Comparison>,
+    /// The last lines that each copy of an application has printed.
+    pub(crate) outputs: [Vec<String>; MOST_WORKERS],
     hasher: DefaultHasher,
 }
 

@@ -23,6 +23,8 @@ pub(crate) enum Priority {
     Yield,
     /// The other pauses and crashes of a holder.
     Stop,
+    /// Those at an application's reads.
+    StopAtRead,
     FirstWrongClock,
     Other,
     /// A fault at a request that precedes the acquisition.
@@ -81,6 +83,7 @@ impl Outcome {
                 violation: it.clone(),
                 steps: self.record.steps.iter().take(shown).cloned().collect(),
                 failure,
+                comparison: self.record.comparisons.get(&it.class()).cloned(),
             }
         };
         self.violations

@@ -37,7 +37,7 @@ const LIBRARY: &str = "clock.so";
 const OUTPUT_LIMIT: usize = 4 << 20;
 /// A write to a pipe blocks only if the pipe holds at least this much.
 const PIPE_PAGE: usize = 4096;
-const SHOWN_LINES: usize = 20;
+pub(crate) const SHOWN_LINES: usize = 20;
 const SHOWN_WIDTH: usize = 200;
 
 /// Writes the files that workers load.
@@ -412,22 +412,22 @@ impl Worker {
                 self.program.mechanism.advice()
             );
         }
-        let mut lines: Vec<_> = output
-            .lines()
-            .rev()
-            .take(SHOWN_LINES + 1)
-            .map(shortened)
-            .collect();
+        let lines = self.last_lines(SHOWN_LINES + 1);
         message += match lines.len() {
             0 => "\n  It printed nothing.",
             1..=SHOWN_LINES => "\n  Its output:",
             _ => "\n  The end of its output:",
         };
-        lines.truncate(SHOWN_LINES);
-        lines
+        let shown = &lines[lines.len().saturating_sub(SHOWN_LINES)..];
+        shown
             .iter()
-            .rev()
             .fold(message, |text, line| text + "\n  | " + line)
+    }
+
+    pub(crate) fn last_lines(&self, most: usize) -> Vec<String> {
+        let mut lines = Vec::from_iter(self.output().lines().rev().take(most).map(shortened));
+        lines.reverse();
+        lines
     }
 }
 

@@ -21,7 +21,7 @@ use nix::unistd::{Pid, geteuid};
 use self::commands::FileState;
 use self::replication::Replica;
 use super::codec::Session;
-use super::service::{self, Environment, Keys, Profile, Service, Start};
+use super::service::{self, Answer, Environment, Keys, Profile, Service, Start};
 use super::socket::Peer;
 use super::{Server, free_ports, tail};
 use crate::error::{Error, Result, check_stop};
@@ -165,10 +165,10 @@ impl Node {
 
     /// Sends the harness's own requests. A server that sleeps before it answers, as PostgreSQL does on a contended spinlock
     /// or a full queue, would wait for ever, because the clock stands still.
-    fn ask(
+    fn ask<T>(
         &mut self,
-        requests: impl FnOnce(&mut dyn Service, &Server) -> Result<()>,
-    ) -> Result<()> {
+        requests: impl FnOnce(&mut dyn Service, &Server) -> Result<T>,
+    ) -> Result<T> {
         let (clock, can_sleep) = (&self.clock, self.profile.start == Start::Sleeping);
         std::thread::scope(|scope| {
             // Dropping the sender ends the thread.
@@ -327,6 +327,13 @@ impl Node {
             true => self.settle(),
             false => Ok(()),
         }
+    }
+
+    /// Sends the query of a check, once the server has noticed that the last processes have gone.
+    pub(crate) fn answer(&mut self, query: &str) -> Result<Answer> {
+        self.settle()?;
+        let answer = self.ask(|service, _| service.answer(query))?;
+        self.settle().map(|()| answer)
     }
 
     /// Opens the proxy's connection for a client. Any user of the machine can reach the proxy, and a superuser of PostgreSQL

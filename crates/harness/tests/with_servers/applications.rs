@@ -7,11 +7,11 @@ use fencepost_harness::{Report, Result, Status};
 
 use crate::common::{findings, json, library_directory, run_application as run, worker};
 
-const ONCE: &str = "run = 'grep -c /send $MAIL_REQUESTS'\nexpect = '1'";
+pub(super) const ONCE: &str = "run = 'grep -c /send $MAIL_REQUESTS'\nexpect = '1'";
 /// As if the mail service ignored repetitions.
-const AT_LEAST_ONCE: &str = "run = 'sort -u $MAIL_REQUESTS | wc -l'\nexpect = '1'";
+pub(super) const AT_LEAST_ONCE: &str = "run = 'sort -u $MAIL_REQUESTS | wc -l'\nexpect = '1'";
 
-fn job(habits: &str, check: &str) -> String {
+pub(super) fn job(habits: &str, check: &str) -> String {
     let libraries = ["redis-8.2.1", "psycopg2-binary-2.9.13"]
         .map(library_directory)
         .join(":");
@@ -27,7 +27,7 @@ fn job(habits: &str, check: &str) -> String {
     )
 }
 
-fn test(options: &str, habits: &str, check: &str) -> Report {
+pub(super) fn test(options: &str, habits: &str, check: &str) -> Report {
     run(&format!("--fork {options}"), &job(habits, check)).unwrap()
 }
 
@@ -64,7 +64,7 @@ fn each_kind_of_bug_fails_its_check() {
             "0",
             "let it expire",
         ),
-        ("unlocked", "--faults 0", "none", "2", "Take the lock"),
+        ("unlocked", "--faults 0", "none", "2", "Let one claim it"),
         (
             "advisory",
             "--kinds reset",

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use clap::Parser;
 use fencepost_harness::{Options, Report, Result};
 use serde_json::Value;
+use tempfile::TempDir;
 
 #[derive(Parser)]
 struct Arguments {
@@ -44,12 +45,17 @@ pub(crate) fn run(options: &str, command: &[&str]) -> Result<Report> {
     fencepost_harness::run(&parse(options, command), &Arc::default(), &mut |_| {})
 }
 
-/// Tests the application file with this text.
-pub(crate) fn run_application(options: &str, text: &str) -> Result<Report> {
+/// The options for an application file with this text, and its directory.
+pub(crate) fn application(options: &str, text: &str) -> Result<(TempDir, Options)> {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("job.toml");
     std::fs::write(&file, text).unwrap();
     let options = parse(options, &["unused"]).with_application(&file)?;
+    Ok((directory, options))
+}
+
+pub(crate) fn run_application(options: &str, text: &str) -> Result<Report> {
+    let (_directory, options) = application(options, text)?;
     fencepost_harness::run(&options, &Arc::default(), &mut |_| {})
 }
 

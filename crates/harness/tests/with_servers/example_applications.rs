@@ -5,7 +5,6 @@
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_harness::{Options, Report, Result, Status};
 
@@ -27,14 +26,6 @@ fn run(file: &str, options: &str) -> Result<Report> {
     fencepost_harness::run(&load(file, options), &Arc::default(), &mut |_| {})
 }
 
-fn search_until_failure(file: &str) -> Report {
-    let stop = Arc::new(AtomicBool::new(false));
-    let report = fencepost_harness::run(&load(file, "--fork"), &stop, &mut |progress| {
-        stop.fetch_or(progress.violated > 0, Ordering::Relaxed);
-    });
-    report.unwrap()
-}
-
 /// `seen` is the wrong value that one check must see, or `None` if all must pass.
 fn assert_result(file: &str, options: &str, seen: Option<&str>) -> Report {
     let report = run(file, options).unwrap();
@@ -54,7 +45,7 @@ fn assert_result(file: &str, options: &str, seen: Option<&str>) -> Report {
 fn assert_billing(version: &str, schedule: &str, seen: Option<&str>) {
     let file = format!("billing/{version}");
     assert_result(&file, &format!("--fork --schedule {schedule}"), seen);
-    let report = search_until_failure(&file);
+    let report = run(&file, "--fork --fail-fast").unwrap();
     let status = seen.map_or(Status::Passed, |_| Status::Failed);
     assert_eq!(report.status(), status, "{}", report.text());
     assert_eq!(json(&report)["schedules"]["diverged"], 0);
@@ -148,7 +139,18 @@ fn rq_scheduler_enqueues_a_job_twice() {
 
 /// The worker dies after the charge, and before it has told the queue.
 fn a_queue_needs_an_idempotency_key(queue: &str, schedule: &str) {
-    let options = format!("--schedule {schedule}");
+    let fork = if queue == "bullmq" { "" } else { "--fork" };
+    let report = assert_result(
+        &format!("{queue}/plain"),
+        &format!("{fork} --fail-fast"),
+        Some("2"),
+    );
+    assert!(
+        report.brief_text().contains("!  extra: this write repeats"),
+        "{}",
+        report.brief_text()
+    );
+    let options = format!("{fork} --schedule {schedule}");
     assert_result(&format!("{queue}/plain"), &options, Some("2"));
     let text = assert_result(&format!("{queue}/key"), &options, None).text();
     assert_eq!(text.matches("POST /charge/1").count(), 2, "{text}");
@@ -163,12 +165,14 @@ test_each! {
 }
 
 /// The checks hold in both releases.
-fn assert_fixed(buggy: &str, fixed: &str, schedule: &str, defect: &str, evidence: &str) {
+fn assert_fixed(buggy: &str, fixed: &str, schedule: &str, defect: &str, evidence: &[&str]) {
     let options = format!("--schedule {schedule}");
     let report = run(buggy, &options).unwrap();
     assert_eq!(report.result(), format!("{defect}."), "{}", report.text());
     assert!(
-        report.diagnoses()[0].cause.contains(evidence),
+        evidence
+            .iter()
+            .all(|it| report.diagnoses()[0].cause.contains(it)),
         "{}",
         report.text()
     );
@@ -183,7 +187,7 @@ fn knex_0_95_12_no_longer_inserts_two_lock_rows() {
         "knex@0.95.12/knex",
         "A:8:pause",
         "crash-loop",
-        "already locked",
+        &["already locked", "`insert into \"knex_migrations_lock\""],
     );
 }
 
@@ -195,7 +199,7 @@ fn bullmq_6_3_3_takes_jobs_again_after_an_outage() {
         "bullmq@6.3.3/key",
         "B:2:refuse",
         "stalled-copy",
-        "BZPOPMIN",
+        &["BZPOPMIN"],
     );
 }
 

@@ -16,11 +16,15 @@ mod with_servers {
     mod copy_recovery;
     mod defects;
     mod example_applications;
+    mod explanations;
     mod features;
+    mod forking;
     mod libraries;
     mod lifecycle;
     mod ordinary_programs;
     mod ownership;
+    mod partial_searches;
+    mod queries;
     mod recovery;
     mod released;
     mod released_clients;

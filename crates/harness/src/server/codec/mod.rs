@@ -10,7 +10,7 @@ pub(crate) mod opaque;
 pub(crate) mod postgres;
 pub(crate) mod resp;
 mod resp_timeout;
-mod sql;
+pub(crate) mod sql;
 pub(crate) mod text;
 
 use crate::schedule::Millis;
@@ -60,6 +60,8 @@ pub(crate) struct Message {
     /// A longer text, for the timeline of an application.
     pub(crate) whole_text: Option<String>,
     pub(crate) effect: Effect,
+    /// The keys or tables that it names, as far as they are known. No verdict depends on them.
+    pub(crate) targets: Vec<String>,
     /// Only for a blocking command of Redis.
     pub(crate) timeout: Option<Timeout>,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.

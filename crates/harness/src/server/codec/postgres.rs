@@ -84,6 +84,7 @@ fn statement(verb: &str, source: &[u8], sql: &Sql, parameters: &[&[u8]]) -> Mess
         text: text(LONGEST_STATEMENT),
         whole_text: (effect >= Effect::Write).then(|| text(LONGEST_WRITE)),
         effect,
+        targets: sql.tables(),
         can_be_rejected: risk != Risk::None,
         can_only_time_out: risk == Risk::Timeout,
         channels: sql.channels().filter(|_| verb.is_empty()).collect(),

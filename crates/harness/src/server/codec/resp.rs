@@ -116,6 +116,16 @@ fn message(words: &[Vec<u8>]) -> Message {
         } else {
             Effect::Write
         },
+        targets: match name.as_str() {
+            "EVAL" | "EVALSHA" | "FCALL" => (3..words.len()).take(text(2).parse().unwrap_or(0)),
+            "MGET" | "EXISTS" | "DEL" => (1..words.len()).take(usize::MAX),
+            "LMOVE" | "BLMOVE" | "RPOPLPUSH" | "BRPOPLPUSH" | "SMOVE" | "RENAME" => {
+                (1..words.len()).take(2)
+            }
+            _ => (1..words.len()).take(1),
+        }
+        .map(|it| text(it).into())
+        .collect(),
         is_setup,
         concerns_others: is_setup && ABOUT_OTHERS.contains(&text(1).to_uppercase().as_str()),
         can_be_rejected: !is_setup
@@ -233,6 +243,10 @@ fn error_text(message: &str) -> String {
     format!("error {}", sentence.as_bytes().escape_ascii())
 }
 
+fn no_answer(command: &str, cause: &dyn std::fmt::Display) -> Error {
+    Error::new(format!("Redis did not answer `{command}`: {cause}"))
+}
+
 /// The harness's own connection to a server.
 pub(crate) struct Client(TcpStream);
 
@@ -243,9 +257,12 @@ impl Client {
 
     /// Returns the strings and numbers of the reply, in order.
     pub(crate) fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
-        let failure = |cause: &dyn std::fmt::Display| {
-            Error::new(format!("Redis did not answer `{}`: {cause}", words[0]))
-        };
+        self.try_call(words)?.map_err(|it| no_answer(words[0], &it))
+    }
+
+    /// The same, or the message of an error reply.
+    pub(crate) fn try_call(&mut self, words: &[&str]) -> Result<Result<Vec<Vec<u8>>, String>> {
+        let failure = |cause: &dyn std::fmt::Display| no_answer(words[0], cause);
         let frame = Frame::Array(
             words
                 .iter()
@@ -262,8 +279,8 @@ impl Client {
                 length => reply.extend_from_slice(&chunk[..length]),
             }
             match resp2::decode::decode(&reply).map_err(|it| failure(&it))? {
-                Some((Frame::Error(message), _)) => return Err(failure(&message)),
-                Some((frame, _)) => return Ok(strings(frame)),
+                Some((Frame::Error(message), _)) => return Ok(Err(message)),
+                Some((frame, _)) => return Ok(Ok(strings(frame))),
                 None => {}
             }
         }

@@ -65,11 +65,11 @@ struct Statement {
 }
 
 /// One or more statements.
-pub(super) struct Sql(Vec<Statement>);
+pub(crate) struct Sql(Vec<Statement>);
 
 impl Sql {
     /// A text that cannot be read counts as one unknown statement.
-    pub(super) fn new(text: &[u8]) -> Sql {
+    pub(crate) fn new(text: &[u8]) -> Sql {
         let text = String::from_utf8_lossy(text);
         let tokens = Tokenizer::new(&PostgreSqlDialect {}, &text)
             .with_unescape(false)
@@ -134,6 +134,20 @@ impl Sql {
             .flat_map(|it| &it.tokens)
             .map(Token::to_string)
             .collect()
+    }
+
+    /// The names that follow FROM, JOIN and the like, without their schemas.
+    pub(crate) fn tables(&self) -> Vec<String> {
+        let words = Vec::from_iter(self.0.iter().flat_map(|it| &it.words).map(String::as_str));
+        let table = |index: usize| match &words[index..] {
+            ["for" | "do" | "key", "update", ..] => None,
+            [_, "from" | "join" | "into" | "update", _, ".", name, ..]
+            | [_, "from" | "join" | "into" | "update", name, ..] => Some(*name),
+            ["update", _, ".", name, ..] | ["update", name, ..] if index == 0 => Some(*name),
+            _ => None,
+        };
+        let names = (0..words.len()).filter_map(table).filter(|it| *it != "(");
+        names.map(|it| it.replace('"', "")).collect()
     }
 
     /// Those that it listens to.
@@ -283,6 +297,23 @@ mod tests {
     fn a_statement_is_a_write_that_can_fail_unless_it_is_known_not_to_be() {
         for (text, effect, risk) in STATEMENTS {
             assert_eq!(meaning(text), (effect, risk), "{text}");
+        }
+    }
+
+    #[test]
+    fn tables_are_named_without_schemas_and_quotes() {
+        for (text, tables) in [
+            ("UPDATE shop.\"accounts\" SET a = 1", "accounts"),
+            (
+                "SELECT 1 FROM (SELECT FROM a JOIN b ON true FOR UPDATE NOWAIT) c",
+                "a b",
+            ),
+            (
+                "BEGIN; INSERT INTO a VALUES (1) ON CONFLICT (b) DO UPDATE SET b = 2; UPDATE c SET d = 1",
+                "a c",
+            ),
+        ] {
+            assert_eq!(Sql::new(text.as_bytes()).tables().join(" "), tables);
         }
     }
 

@@ -60,6 +60,14 @@ pub(crate) enum Commits {
     OldOnesWait,
 }
 
+/// The result of a check's query.
+pub(crate) struct Answer {
+    /// As the server's usual client would print it, or the server's error.
+    pub(crate) output: Result<Vec<u8>, String>,
+    /// The keys or tables that the query names.
+    pub(crate) targets: Vec<String>,
+}
+
 /// One server, through the harness's own connection.
 pub(crate) trait Service {
     /// The command that starts it, with the data that it had.
@@ -84,6 +92,10 @@ pub(crate) trait Service {
     /// Gives clients the rights of an administrator, or takes them back. Returns whether that needed a request.
     fn set_privileged(&mut self, _is_privileged: bool) -> Result<bool> {
         Ok(false)
+    }
+
+    fn answer(&mut self, _query: &str) -> Result<Answer> {
+        Err(Error::new("this server takes no query"))
     }
 
     /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.

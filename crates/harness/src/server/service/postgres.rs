@@ -8,11 +8,12 @@ use bytes::BytesMut;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
-use super::{Commits, Key, Keys, Profile, Replication, Service, Start, connected};
+use super::{Answer, Commits, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server::codec::Session;
 use crate::server::codec::postgres::{self as codec, columns, error_text};
+use crate::server::codec::sql::Sql;
 use crate::server::codec::text::word;
 use crate::server::postgres::{self, Cluster};
 use crate::server::{Server, connect};
@@ -169,22 +170,29 @@ impl Postgres {
     }
 
     fn send(&mut self, request: &[u8]) -> Result<Rows> {
-        exchange(connected(&mut self.stream)?, request)
-            .map_err(|error| Error::new(format!("PostgreSQL did not answer: {error}")))
+        self.try_send(request)?.map_err(no_answer)
+    }
+
+    /// The inner error is the server's.
+    fn try_send(&mut self, request: &[u8]) -> Result<Result<Rows, String>> {
+        exchange(connected(&mut self.stream)?, request).map_err(no_answer)
     }
 }
 
-fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
+fn no_answer(cause: impl std::fmt::Display) -> Error {
+    Error::new(format!("PostgreSQL did not answer: {cause}"))
+}
+
+fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Result<Rows, String>> {
     stream.write_all(request)?;
     let (mut rows, mut reply, mut chunk) = (Rows::new(), BytesMut::new(), [0; 4096]);
+    let mut error = None;
     loop {
         match Message::parse(&mut reply)? {
             Some(Message::ReadyForQuery(_) | Message::AuthenticationCleartextPassword) => {
-                return Ok(rows);
+                return Ok(error.map_or(Ok(rows), Err));
             }
-            Some(Message::ErrorResponse(error)) => {
-                return Err(io::Error::other(error_text(&error)?));
-            }
+            Some(Message::ErrorResponse(body)) => error = Some(error_text(&body)?),
             Some(Message::DataRow(row)) => {
                 rows.push(
                     columns(&row)?
@@ -195,7 +203,9 @@ fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
             }
             Some(_) => {}
             None => match stream.read(&mut chunk)? {
-                0 => return Err(io::ErrorKind::UnexpectedEof.into()),
+                0 => {
+                    return Err(error.map_or(io::ErrorKind::UnexpectedEof.into(), io::Error::other));
+                }
                 length => reply.extend_from_slice(&chunk[..length]),
             },
         }
@@ -309,6 +319,19 @@ impl Service for Postgres {
             ))?;
         }
         Ok(())
+    }
+
+    /// The rollback also undoes what the query has set.
+    fn answer(&mut self, query: &str) -> Result<Answer> {
+        let mut request = BytesMut::new();
+        frontend::query(&format!("BEGIN READ ONLY; {query}"), &mut request)?;
+        let rows = self.try_send(&request)?;
+        self.query("ROLLBACK")?;
+        Ok(Answer {
+            output: rows
+                .map(|rows| Vec::from_iter(rows.iter().map(|it| it.join(&b'|'))).join(&b'\n')),
+            targets: Sql::new(query.as_bytes()).tables(),
+        })
     }
 
     /// Only the end of its session takes a lock away.

@@ -1,8 +1,9 @@
 //! Redis. A key belongs to the worker that wrote it.
 
+use std::collections::BTreeSet;
 use std::process::Command;
 
-use super::{Key, Keys, Profile, Replication, Service, Start, connected};
+use super::{Answer, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::codec::resp::{Client, Resp};
@@ -24,7 +25,9 @@ pub(super) const PROFILE: Profile = Profile {
 
 /// Lists the name, type, value, entries and time to live of each key, and the shortest time to live of its fields.
 /// SCAN, unlike KEYS, deletes the keys that have expired, and HRANDFIELD does so for fields. HPTTL needs Redis 7.4.
-/// With the argument `times`, it reads no more than it needs for the times to live.
+///
+/// With the argument `times`, it lists only the keys that expire, and no values. The further arguments name those that
+/// did so last time. If they are still all that the server counts, no other key is read.
 const SNAPSHOT: &str = "
     local function times_to_live(key, kind, items)
         local whole, fields = redis.call('PTTL', key), {}
@@ -37,32 +40,52 @@ const SNAPSHOT: &str = "
         if #fields == #items / 2 and (whole < 0 or fields[#fields] < whole) then whole = fields[#fields] end
         return whole, fields[1] or -1
     end
-    local rows = {}
-    for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
-        redis.call('SELECT', database)
-        local prefix, cursor = database == '0' and '' or 'db' .. database .. ':', '0'
+    local function keyspace(database)
+        return string.match(redis.call('INFO', 'keyspace'), 'db' .. database .. ':(%S*)') or 'expires=0'
+    end
+    local function names(database, prefix)
+        local keys, cursor, is_all = {}, '0', ARGV[1] ~= 'times'
+        for i = 2, #ARGV do
+            local key = string.sub(ARGV[i], #prefix + 1)
+            if prefix .. key == ARGV[i] and redis.call('PTTL', key) >= 0 then keys[#keys + 1] = key end
+        end
+        if not is_all then
+            local counts = keyspace(database)
+            is_all = string.find(counts, 'subexpiry=[1-9]') or string.find(counts, 'volatile_items=[1-9]')
+            if not is_all and #keys == tonumber(string.match(counts, 'expires=(%d+)')) then return keys end
+        end
+        keys = {}
         repeat
             local page = redis.call('SCAN', cursor, 'COUNT', 1000)
             cursor = page[1]
             for _, key in ipairs(page[2]) do
-                local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
-                if ARGV[1] == 'times' and kind ~= 'hash' then kind = 'unread' end
-                if kind == 'string' then items = {redis.call('GET', key)} end
-                if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
-                if kind == 'set' then items = redis.call('SMEMBERS', key) end
-                if kind == 'hash' then redis.pcall('HRANDFIELD', key) end
-                if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
-                if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
-                local shown = ARGV[1] == 'times' and {} or items
-                for i = 1, #shown, width do
-                    entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
-                end
-                if kind ~= 'hash' or #items > 0 then
-                    rows[#rows + 1] =
-                        {prefix .. key, kind, table.concat(shown), table.concat(entries), times_to_live(key, kind, items)}
-                end
+                if is_all or redis.call('PTTL', key) >= 0 then keys[#keys + 1] = key end
             end
         until cursor == '0'
+        return keys
+    end
+    local rows = {}
+    for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
+        redis.call('SELECT', database)
+        local prefix = database == '0' and '' or 'db' .. database .. ':'
+        for _, key in ipairs(names(database, prefix)) do
+            local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
+            if ARGV[1] == 'times' and kind ~= 'hash' then kind = 'unread' end
+            if kind == 'string' then items = {redis.call('GET', key)} end
+            if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
+            if kind == 'set' then items = redis.call('SMEMBERS', key) end
+            if kind == 'hash' then redis.pcall('HRANDFIELD', key) end
+            if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
+            if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
+            local shown = ARGV[1] == 'times' and {} or items
+            for i = 1, #shown, width do
+                entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
+            end
+            if kind ~= 'hash' or #items > 0 then
+                rows[#rows + 1] =
+                    {prefix .. key, kind, table.concat(shown), table.concat(entries), times_to_live(key, kind, items)}
+            end
+        end
     end
     return rows";
 
@@ -84,6 +107,8 @@ struct Redis {
     /// The port of its primary, if it is a replica.
     primary: Option<u16>,
     ignores_values: bool,
+    /// If it ignores values, the keys of the last snapshot.
+    expiring: BTreeSet<String>,
 }
 
 impl Redis {
@@ -186,6 +211,19 @@ impl Service for Redis {
         Ok(self)
     }
 
+    /// In a script, no command can block or subscribe.
+    fn answer(&mut self, query: &str) -> Result<Answer> {
+        let words = shlex::split(query).unwrap_or_default();
+        let script = ["EVAL", "return redis.pcall(unpack(ARGV))", "0"];
+        let command = Vec::from_iter(script.into_iter().chain(words.iter().map(String::as_str)));
+        self.call(&["SELECT", "0"])?;
+        let lines = connected(&mut self.client)?.try_call(&command)?;
+        Ok(Answer {
+            output: lines.map(|it| it.join(&b'\n')),
+            targets: words.into_iter().skip(1).collect(),
+        })
+    }
+
     fn ignore_keys(&mut self) {
         self.ignores_values = true;
     }
@@ -212,7 +250,16 @@ impl Service for Redis {
         } else {
             "values"
         };
-        let rows = self.call(&["EVAL", SNAPSHOT, "0", detail])?;
+        let known = std::mem::take(&mut self.expiring);
+        let script = ["EVAL", SNAPSHOT, "0", detail].into_iter();
+        let rows = self.call(&Vec::from_iter(
+            script.chain(known.iter().map(String::as_str)),
+        ))?;
+        let rows = rows.as_chunks::<6>().0;
+        if self.ignores_values {
+            self.expiring
+                .extend(rows.iter().map(|it| String::from_utf8_lossy(&it[0]).into()));
+        }
         // The snapshot can expire keys. Redis may answer it before it notifies other clients, but does both in one turn.
         self.call(&["PING"])?;
         let expiry = |time_to_live: &[u8]| {
@@ -230,7 +277,7 @@ impl Service for Redis {
             };
             (name.clone(), key)
         };
-        Ok(rows.as_chunks().0.iter().map(key).collect())
+        Ok(rows.iter().map(key).collect())
     }
 
     fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {

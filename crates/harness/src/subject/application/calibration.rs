@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, CheckResult, refusals};
+use super::comparison::PassingRuns;
 use super::driver::Timing;
 use super::runs::conduct;
 use super::usual::Usual;
+use super::writes::Targets;
 use super::{ApplicationTest, second_copy};
 use crate::application::{Baseline, Check};
 use crate::error::{Error, Result};
@@ -141,7 +143,14 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         .iter()
         .filter(|it| it.is_write && it.point.at.time < work);
     baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
+    let mut checked = Targets::default();
+    first
+        .results
+        .iter()
+        .for_each(|it| checked.merge(&it.targets));
     let mut test = ApplicationTest {
+        passing: PassingRuns::of(&records, &baseline.idle_patterns).into(),
+        checked,
         baseline,
         usual: Usual::of(&records, work),
         ..test.clone()

@@ -1,8 +1,9 @@
-//! Runs the set-up command and the checks. Each takes the place of copy A, on the virtual clock and under the guard.
+//! Runs the set-up command and the checks. A command takes the place of copy A, on the virtual clock and under the guard.
 
 use super::ApplicationTest;
 use super::driver::{Copies, Timing};
 use super::environment::{PORT_ADVICE, empty_directories};
+use super::writes::Targets;
 use crate::application::{Baseline, Check, shown_output, trimmed};
 use crate::error::{Error, Result};
 use crate::runner::lane::{Lane, SECOND};
@@ -11,6 +12,7 @@ use crate::runner::run::Run;
 use crate::runner::worker::Worker;
 use crate::schedule::{Millis, Schedule};
 use crate::server::ending;
+use crate::server::node::PRIMARY;
 
 /// The virtual time that a command may take.
 const TIME_LIMIT: Millis = 600_000;
@@ -26,12 +28,15 @@ struct Finished {
     error: Option<String>,
     /// The end of all its output, for an error message.
     output: String,
+    targets: Targets,
 }
 
 pub(super) struct CheckResult {
     pub(super) check: &'static Check,
     pub(super) has_passed: bool,
     pub(super) seen: String,
+    /// What it has read.
+    pub(super) targets: Targets,
     /// A line of its standard error.
     error: Option<String>,
     has_output: bool,
@@ -62,6 +67,7 @@ fn finished(process: &Worker, record: &Record) -> Result<Finished> {
                 stdout: trimmed(&process.stdout()),
                 error: process.logged_error(),
                 output: process.output_tail(),
+                targets: Targets::of(&record.exchanges),
             });
         }
         Some((status, _)) => format!("cannot run: it {}.", ending(status)),
@@ -132,12 +138,41 @@ pub(super) fn run(
     check: &'static Check,
     now: Millis,
 ) -> Result<CheckResult> {
+    if let Some(server) = check.server {
+        return run_query(lane, check, PRIMARY + server, now);
+    }
     set_privileged(lane, true)?;
     let title = format!("the check `{}`", check.name);
-    Ok(CheckResult::of(
+    let mut finished = run_command(test, lane, title, &check.run, now)?;
+    for (node, server) in (PRIMARY..).zip(&test.application.servers) {
+        if check.run.contains(&format!("{}_REQUESTS", server.prefix())) {
+            finished.targets.add(node, []);
+        }
+    }
+    Ok(CheckResult::of(check, finished))
+}
+
+fn run_query(
+    lane: &mut Lane,
+    check: &'static Check,
+    node: usize,
+    now: Millis,
+) -> Result<CheckResult> {
+    let answer = lane.nodes[node].answer(&check.run)?;
+    let output = answer
+        .output
+        .map(|it| trimmed(&String::from_utf8_lossy(&it)));
+    let mut targets = Targets::default();
+    targets.add(node, answer.targets);
+    Ok(CheckResult {
         check,
-        run_command(test, lane, title, &check.run, now)?,
-    ))
+        has_passed: output.as_ref().ok() == check.expect.as_ref(),
+        seen: shown_output(&output.unwrap_or_else(|it| format!("the error {it}"))),
+        targets,
+        error: None,
+        has_output: true,
+        end: now,
+    })
 }
 
 pub(super) fn run_all(
@@ -157,6 +192,7 @@ impl CheckResult {
             stdout,
             error,
             at: end,
+            targets,
             ..
         } = finished;
         // `grep` exits with 1 if it finds nothing, which can be the expected answer.
@@ -172,6 +208,7 @@ impl CheckResult {
         CheckResult {
             check,
             end,
+            targets,
             has_output: !stdout.is_empty(),
             has_passed: check
                 .expect
@@ -230,6 +267,7 @@ mod tests {
                 line: 1,
                 name: "once".into(),
                 run: String::new(),
+                server: None,
                 expect: expect.map(String::from),
             };
             let finished = Finished {
@@ -238,6 +276,7 @@ mod tests {
                 stdout: stdout.into(),
                 error: error.map(String::from),
                 output: String::new(),
+                targets: Targets::default(),
             };
             let result = CheckResult::of(Box::leak(check.into()), finished);
             assert_eq!(

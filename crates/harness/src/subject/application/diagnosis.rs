@@ -57,7 +57,7 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         if let Some(overlap) = overlap(record) {
             return (Symptom::Overlap, overlap);
         }
-        let text = "The copies interfere with each other, without any fault.";
+        let text = "It needs no fault.";
         return (Symptom::Race, text.to_owned());
     };
     let faults = record
@@ -142,20 +142,11 @@ mod tests {
     use crate::runner::record::FaultPoint;
 
     fn write(node: usize, text: &'static str) -> Exchange {
-        Exchange {
-            point: FaultPoint {
-                node,
-                ..FaultPoint::start(0)
-            },
-            pattern: String::new(),
-            text: text.into(),
-            words: std::cell::LazyCell::new(Box::new(|| {
-                text.split(' ').map(str::to_owned).collect()
-            })),
-            is_write: true,
-            has_other_connection: false,
-            operations: Vec::new(),
-        }
+        let point = FaultPoint {
+            node,
+            ..FaultPoint::start(0)
+        };
+        Exchange::of(point, "", text, true)
     }
 
     #[test]

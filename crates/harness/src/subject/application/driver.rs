@@ -12,7 +12,7 @@ use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
 use crate::runner::record::{Exchange, Exit, FaultPoint, OpenRequest, Origin, Record, Words};
 use crate::runner::run::{Driver, Run};
-use crate::runner::worker::Worker;
+use crate::runner::worker::{SHOWN_LINES, Worker};
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
 use crate::server::codec::generic::long_runs;
 use crate::server::codec::text::word;
@@ -188,6 +188,7 @@ impl Driver for Copies {
                     .map(|it| format!(": {it}"))
                     .unwrap_or_default();
             let output = process.output_tail();
+            run.keep_output(copy);
             run.add_repeatable_step(copy, text);
             let at = run.record.moment();
             run.record.digest_fact((copy, status.code()));
@@ -266,6 +267,11 @@ impl Driver for Copies {
     }
 
     fn finish(run: &mut Run<'_, Self>) -> Result<()> {
+        for copy in run.workers.clone() {
+            if run.driver.starts[copy] > 0 && run.record.workers[copy].exit.is_none() {
+                run.keep_output(copy);
+            }
+        }
         run.record.note(None, "the run ends");
         Ok(())
     }
@@ -312,6 +318,12 @@ impl Run<'_, Copies> {
             self.observe_worker(rival)?;
         }
         Ok(())
+    }
+
+    fn keep_output(&mut self, copy: usize) {
+        let lines = &mut self.record.outputs[copy];
+        lines.extend(self.lane.workers[copy].last_lines(SHOWN_LINES));
+        lines.drain(..lines.len().saturating_sub(SHOWN_LINES));
     }
 
     fn add_repeatable_step(&mut self, copy: usize, text: String) {
@@ -375,6 +387,7 @@ impl Run<'_, Copies> {
             self.note_open_request(index, request.subscribes());
             let operations = request.operations().filter(|_| !reply.is_error);
             let operations = operations.map(|it| (point.node, it)).collect();
+            let accesses = request.accesses();
             let random = Arc::clone(&self.driver.random_words);
             if request.has_random_reply() {
                 Arc::make_mut(&mut self.driver.random_words).extend(split_words(&reply.text));
@@ -393,6 +406,9 @@ impl Run<'_, Copies> {
                 is_write,
                 has_other_connection: own_connections > 1,
                 operations,
+                accesses,
+                connection: id,
+                is_in_transaction: (!reply.text.is_empty()).then_some(reply.is_in_transaction),
             });
             self.faults
                 .count_request(Trigger::Request, point.worker, None, &mut self.record);

@@ -2,13 +2,17 @@
 //!
 //! [`calibration`], [`second_copy`] and [`loose_matches`] make sure that a pass would mean something, and [`plan`] chooses the
 //! schedules. Each of their [`runs`] ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
-//! conduct. If one fails, [`healing`] lets the run go on, and [`diagnosis`] words the failure.
+//! conduct. If one fails, [`healing`] lets the run go on, [`comparison`] finds the write that
+//! did the harm, and [`diagnosis`] words the failure.
 
 mod calibration;
 mod checks;
+mod comparison;
 mod diagnosis;
+mod difference;
 mod driver;
 mod environment;
+mod excerpt;
 mod expected_request;
 mod healing;
 mod late_imports;
@@ -18,10 +22,14 @@ mod recovery;
 mod runs;
 mod second_copy;
 mod usual;
+mod writes;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::Arc;
 
+use self::comparison::PassingRuns;
 use self::usual::{Deviation, Usual};
+use self::writes::Targets;
 use crate::application::{Application, Baseline};
 use crate::defect::Defect;
 use crate::error::Result;
@@ -44,6 +52,9 @@ pub(super) struct ApplicationTest {
     options: Options,
     baseline: Baseline,
     usual: Usual,
+    passing: Arc<PassingRuns>,
+    /// What the checks read.
+    checked: Targets,
     /// The modules that a fork server imports beforehand, once they are known.
     late_imports: Option<String>,
     /// How the copies that wait for their turn differ from a lone one, in the run without faults.
@@ -72,6 +83,8 @@ impl ApplicationTest {
             options: options.clone(),
             baseline: Baseline::default(),
             usual: Usual::default(),
+            passing: Arc::default(),
+            checked: Targets::default(),
             late_imports: None,
             standbys: Vec::new(),
             found: BTreeSet::new(),
@@ -173,9 +186,10 @@ impl Subject for ApplicationTest {
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let run = |lane: &mut Lane| {
-            let (record, mut violations) = self.run_and_check(lane, &trial.schedule, None)?;
+            let (mut record, mut violations) = self.run_and_check(lane, &trial.schedule, None)?;
             if violations.is_empty() && record.early_end.is_none() {
                 violations = self.failures_to_recover(lane, &trial, &record)?;
+                self.compare_failed_copy(&mut record, &violations);
             }
             Ok((record, violations))
         };

@@ -103,14 +103,50 @@ impl ApplicationTest {
         let kinds = Kind::faults().filter(|it| self.options.tries(*it));
         let kinds =
             Vec::from_iter(kinds.filter(|it| !(schedule.is_late && is_first) || suits_late(it)));
-        let (mut faults, mut writes) = (Vec::new(), 0);
-        for exchange in self.points(record) {
-            writes += usize::from(exchange.is_write);
+        let points = self.points(record);
+        let writes = Vec::from_iter(points.iter().copied().filter(|it| it.is_write));
+        let mut likely = writes.clone();
+        likely.retain(|it| self.checked.has_any_of(it));
+        if likely.is_empty() {
+            likely.clone_from(&writes);
+        }
+        // Each kind is tried early, at the first write that a check sees if possible. A crash does more harm just after it.
+        let first_of = |kind: Kind| {
+            let after = |it: &&&Exchange| {
+                let first = likely.first().map(|it| it.point);
+                kind == Kind::Crash
+                    && first.is_some_and(|first| {
+                        it.point.worker == first.worker && it.point.at > first.at
+                    })
+            };
+            let mut candidates = points
+                .iter()
+                .filter(after)
+                .chain(&likely)
+                .chain(&writes)
+                .chain(&points);
+            candidates
+                .find(|it| self.admits(it, kind))
+                .map(|it| (it.point.at, kind))
+        };
+        let firsts = Vec::from_iter(
+            kinds
+                .iter()
+                .filter(|_| !schedule.is_late)
+                .filter_map(|it| first_of(*it)),
+        );
+        let mut faults = Vec::new();
+        for exchange in &points {
+            let at = exchange.point.at;
+            let is_likely = likely.iter().take(FIRST_PAUSES).any(|it| it.point.at == at);
             for &kind in kinds.iter().filter(|it| self.admits(exchange, **it)) {
                 let priority = match (kind, exchange.is_write) {
-                    (Kind::Pause, true) if writes <= FIRST_PAUSES => Priority::FirstStop,
-                    (Kind::Pause | Kind::Crash | Kind::LoseReply, true) => Priority::FirstOfKind,
-                    (Kind::Pause | Kind::Crash, false) | (Kind::DelayCommit, _) => Priority::Stop,
+                    (Kind::Pause, _) if is_likely => Priority::FirstStop,
+                    _ if firsts.contains(&(at, kind)) => Priority::FirstOfKind,
+                    (Kind::Pause | Kind::Crash | Kind::LoseReply, true) => Priority::Stop,
+                    (Kind::Pause | Kind::Crash, false) | (Kind::DelayCommit, _) => {
+                        Priority::StopAtRead
+                    }
                     _ => Priority::Other,
                 };
                 faults.push((exchange.point, kind, priority));
@@ -124,7 +160,7 @@ impl ApplicationTest {
                 kinds
                     .iter()
                     .filter(|it| start.admits(**it))
-                    .map(|it| (start, *it, Priority::Other)),
+                    .map(|it| (start, *it, Priority::FirstOfKind)),
             );
         }
         faults
@@ -177,15 +213,15 @@ mod tests {
 
     /// Each word is an exchange, whose first letter is its pattern. A capital is a write.
     fn positions(words: &str, work_end: Millis) -> Vec<usize> {
-        let exchanges = Vec::from_iter(words.split(' ').map(|word| Exchange {
-            point: FaultPoint::start(0),
-            pattern: word[..1].into(),
-            text: word.into(),
-            words: std::cell::LazyCell::new(Box::new(BTreeSet::new)),
-            is_write: word.starts_with(char::is_uppercase),
-            has_other_connection: false,
-            operations: Vec::new(),
-        }));
+        let exchange = |word: &str| {
+            Exchange::of(
+                FaultPoint::start(0),
+                &word[..1],
+                word,
+                word.starts_with(char::is_uppercase),
+            )
+        };
+        let exchanges = Vec::from_iter(words.split(' ').map(exchange));
         distinct(&Vec::from_iter(&exchanges), work_end)
     }
 

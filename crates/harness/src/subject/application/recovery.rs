@@ -8,6 +8,7 @@ use fencepost_document::wording::truncated;
 use super::ApplicationTest;
 use super::driver::end_of_faults;
 use super::usual::{Deviation, open_exchanges};
+use super::writes::Targets;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
 use crate::findings::Violation;
@@ -120,6 +121,33 @@ impl ApplicationTest {
             }
         }
         Ok(violations)
+    }
+
+    /// A copy that keeps failing is like a check of the data that its last process has read.
+    pub(super) fn compare_failed_copy(&self, record: &mut Record, violations: &[Violation]) {
+        for violation in violations
+            .iter()
+            .filter(|it| it.defects().contains(&Defect::CrashLoop))
+        {
+            let copy = violation.evidence[0].worker;
+            let mut exits = record
+                .exits
+                .iter()
+                .filter(|it| it.copy == copy)
+                .map(|it| it.at);
+            let Some(end) = exits.next_back() else {
+                continue;
+            };
+            let start = exits.next_back().unwrap_or_default();
+            let requests = record
+                .exchanges
+                .iter()
+                .filter(|it| it.point.worker == copy && (start..end).contains(&it.point.at));
+            let comparison =
+                self.passing
+                    .compare(record, &Targets::of(requests), end.step, Some(end.step - 1));
+            record.comparisons.insert(violation.class(), comparison);
+        }
     }
 
     /// What is wrong with a copy that goes on alone after a schedule, unless it recovers.

@@ -85,13 +85,18 @@ impl ApplicationTest {
                 continue;
             }
             let (property, seen) = (Property::Check(result.check), result.seen);
-            violations.push(Violation {
+            let violation = Violation {
                 property,
                 cause: Cause::Unknown,
                 evidence: Vec::new(),
                 message: format!("expected {}, but saw {seen}", result.check.expected()),
                 steps: diagnosis::busy_steps(&record, baseline),
-            });
+            };
+            let comparison = self
+                .passing
+                .compare(&record, &result.targets, violation.steps, None);
+            record.comparisons.insert(violation.class(), comparison);
+            violations.push(violation);
             // An exit code is the same for too little work and too much.
             let is_untouched = result.check.expect.is_some()
                 && baseline.failing_at_first.get(result.check) == Some(&seen);

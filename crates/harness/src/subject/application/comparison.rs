@@ -1,0 +1,222 @@
+//! Compares the writes of a failing run with those of a lone copy, which passes. Nothing here decides a verdict.
+//!
+//! Most writes differ between two runs, in their tokens and times. So only those count that the failing check can see.
+
+use std::collections::BTreeSet;
+
+use super::difference::Runs;
+use super::excerpt::excerpt;
+use super::writes::{Targets, Write, place, writes};
+use crate::findings::{Comparison, Difference};
+use crate::runner::record::Record;
+
+/// How many unusual commands of a pipeline are quoted.
+const MOST_QUOTED: usize = 3;
+
+/// The writes of copies that run alone.
+#[derive(Debug, Default)]
+pub(super) struct PassingRuns {
+    /// Of one run after which the checks have passed.
+    writes: Vec<Write>,
+    /// Of all.
+    kinds: BTreeSet<(usize, String)>,
+    idle_patterns: BTreeSet<String>,
+}
+
+impl PassingRuns {
+    /// The checks have passed after the last of these lone runs.
+    pub(super) fn of(records: &[Record], idle_patterns: &BTreeSet<String>) -> PassingRuns {
+        let mut runs = Vec::from_iter(records.iter().map(|it| writes(it, idle_patterns)));
+        PassingRuns {
+            kinds: runs.iter().flatten().map(|it| it.kind.clone()).collect(),
+            writes: runs.pop().unwrap_or_default(),
+            idle_patterns: idle_patterns.clone(),
+        }
+    }
+
+    /// The writes of a new kind, in the first request since the fault that has any.
+    fn first_unusual<'a>(&self, record: &Record, failing: &'a [Write]) -> Vec<&'a Write> {
+        let fault = record.applied.first().map(|it| it.from).unwrap_or_default();
+        let (before, after) = failing.split_at(failing.partition_point(|it| it.point.at < fault));
+        let known = BTreeSet::from_iter(before.iter().map(|it| &it.kind));
+        let mut unusual = Vec::from_iter(
+            after
+                .iter()
+                .filter(|it| !self.kinds.contains(&it.kind) && !known.contains(&it.kind)),
+        );
+        let first = unusual.first().map(|it| it.point.at);
+        unusual.retain(|it| Some(it.point.at) == first);
+        unusual
+    }
+
+    /// A check may read a view or a pattern of keys. Then all work on its servers counts.
+    fn as_seen<'a>(&'a self, failing: &'a [Write], seen: &Targets) -> Runs<'a> {
+        let is_named = failing.iter().chain(&self.writes).any(|it| seen.names(it));
+        let is_seen = |it: &&Write| match is_named {
+            true => seen.has(it.point.node, &it.access),
+            false => !it.is_routine && seen.has_server(it.point.node),
+        };
+        Runs {
+            failing: failing.iter().filter(is_seen).collect(),
+            passing: self.writes.iter().filter(is_seen).collect(),
+        }
+    }
+
+    /// `seen` is what the failing check has read. The timeline matters up to step `end`, and has its result in step `result`.
+    pub(super) fn compare(
+        &self,
+        record: &Record,
+        seen: &Targets,
+        end: usize,
+        result: Option<usize>,
+    ) -> Comparison {
+        let all = writes(record, &self.idle_patterns);
+        let (runs, outputs) = (self.as_seen(&all, seen), record.outputs.to_vec());
+        let Some(mut finding) = runs.first_difference() else {
+            return Comparison {
+                excerpt: excerpt(record, seen, &[], end, result),
+                outputs,
+                ..Comparison::default()
+            };
+        };
+        let position = match finding.difference {
+            Difference::Missing => end,
+            _ => finding.write.position(),
+        };
+        let mut end = position;
+        if finding.difference == Difference::Changed
+            && let Some((write, sentence)) = runs.lost_update(record)
+        {
+            (finding.difference, end) = (Difference::LostUpdate, end.max(write.position()));
+            finding.sentence += &format!(" {sentence}");
+        }
+        let (mut targets, mut remarks, mut sentences) =
+            (Targets::of_write(finding.write), Vec::new(), String::new());
+        let unusual = self.first_unusual(record, &all);
+        if let Some(first) = unusual.first().filter(|it| it.position() < position) {
+            unusual
+                .iter()
+                .for_each(|it| targets.merge(&Targets::of_write(it)));
+            let quoted = Vec::from_iter(unusual.iter().take(MOST_QUOTED).map(ToString::to_string))
+                .join(", ");
+            remarks.push((
+                first.position(),
+                "unusual: a copy that runs alone sends no such write".to_owned(),
+            ));
+            sentences = format!(
+                " {} is the first write that a lone copy never sends: {quoted}.",
+                place(first.point)
+            );
+        }
+        remarks.push((position, finding.remark));
+        Comparison {
+            difference: Some(finding.difference),
+            sentences: format!("{sentences} {}", finding.sentence),
+            excerpt: excerpt(record, &targets, &remarks, end, result),
+            remarks,
+            outputs,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::record::{Access, Exchange, FaultPoint};
+
+    /// Each request is a copy's name and a command. `GET` reads, and `BEGIN` lasts until `COMMIT`.
+    fn record(requests: &str) -> Record {
+        let (mut record, mut is_open) = (Record::default(), [false; 2]);
+        for request in requests.split(", ") {
+            let (copy, text) = (usize::from(request.starts_with('B')), &request[2..]);
+            let words = Vec::from_iter(text.split(' '));
+            let pattern = words[..words.len().min(2)].join(" ");
+            is_open[copy] = text == "BEGIN" || is_open[copy] && text != "COMMIT";
+            let point = FaultPoint {
+                request: u32::try_from(record.steps.len()).unwrap() + 1,
+                at: record.moment(),
+                ..FaultPoint::start(copy)
+            };
+            let is_write = words.len() > 1 && words[0] != "GET";
+            record.note(Some(copy), text);
+            record.exchanges.push(Exchange {
+                operations: vec![(0, pattern.clone())],
+                accesses: vec![Access {
+                    targets: Vec::from_iter(words.get(1).map(|it| (*it).to_owned())),
+                    pattern: pattern.clone(),
+                    text: text.into(),
+                    can_write: is_write,
+                }],
+                connection: copy,
+                is_in_transaction: Some(is_open[copy]),
+                ..Exchange::of(point, &pattern, text, is_write)
+            });
+        }
+        record
+    }
+
+    fn compare(failing: &str) -> Comparison {
+        let passing = record("A SET lock a, A GET n, A SET n 1, A GET n, A SET n 2");
+        let (failing, check) = (record(failing), record("A GET n"));
+        let runs = PassingRuns::of(&[passing], &BTreeSet::new());
+        runs.compare(
+            &failing,
+            &Targets::of(&check.exchanges),
+            failing.steps.len(),
+            None,
+        )
+    }
+
+    #[test]
+    fn the_first_differing_write_that_the_check_sees_is_marked() {
+        for (failing, difference, sentences) in [
+            (
+                "A SET lock x, B SET lock x, B SET n 1, B SET n 2, A SET n 1",
+                Some(Difference::Extra),
+                " A's #5, `SET n 1`, repeats B's #3. A passing run has it once.",
+            ),
+            (
+                "A SET n 1, B PUSH queue 1, A SET n 2, B SET n 3",
+                Some(Difference::Extra),
+                " B's #2 is the first write that a lone copy never sends: `PUSH queue 1`. \
+                 A passing run does not have B's #4, `SET n 3`.",
+            ),
+            (
+                "A SET n 1, A BEGIN, A SET n 2",
+                Some(Difference::Missing),
+                " The write `SET n 2` of a passing run is missing.",
+            ),
+            (
+                "B GET n, A SET n 1, B SET n 5",
+                Some(Difference::LostUpdate),
+                " B's #3 is `SET n 5`, where a passing run has `SET n 2`. A's #2 comes between B's #1 and #3, which read and write the same data.",
+            ),
+            (
+                "A SET n 1, B GET n, B SET n 5",
+                Some(Difference::Changed),
+                " B's #3 is `SET n 5`, where a passing run has `SET n 2`.",
+            ),
+            (
+                "A BEGIN, A SET n 1, B BEGIN, B SET n 1, B SET n 2, B COMMIT",
+                None,
+                "",
+            ),
+        ] {
+            let comparison = compare(failing);
+            assert_eq!(
+                (comparison.difference, &comparison.sentences[..]),
+                (difference, sentences)
+            );
+        }
+    }
+
+    #[test]
+    fn a_long_run_is_cut_to_forty_rows_that_keep_the_key() {
+        let others = Vec::from_iter((0..200).map(|it| format!("A SET lock {it}"))).join(", ");
+        let excerpt = compare(&format!("B SET n 1, {others}, A SET n 1, A SET n 2")).excerpt;
+        let texts = Vec::from_iter(excerpt.steps.iter().map(|it| &it.text[..]));
+        assert!(texts.len() + excerpt.remarks.len() <= 40);
+        assert_eq!([texts[0], texts[texts.len() - 1]], ["SET n 1"; 2]);
+        assert_eq!(excerpt.remarks[0].0, texts.len());
+    }
+}

@@ -1,0 +1,117 @@
+//! Chooses the steps of a failing run that a short report shows.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use fencepost_document::wording::truncated;
+
+use super::writes::Targets;
+use crate::findings::{Action, Excerpt, Step};
+use crate::runner::record::{Exchange, Record};
+
+/// With the remarks.
+const MOST_ROWS: usize = 40;
+const LONGEST_REQUEST: usize = 130;
+const LONGEST_REPLY: usize = 60;
+/// How many steps of the same copy precede a marked write or a fault.
+const CONTEXT: usize = 4;
+
+/// Steps are shown in this order, as long as there is room.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Relevance {
+    Marked,
+    Context,
+    Target,
+    /// An exit, an expiry, or the end of a fault.
+    Event,
+    /// Shown only if all are.
+    Other,
+}
+
+/// Of a long pipeline, only the commands that name a target.
+fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> Step {
+    let mut text = step.text.clone();
+    if let (Some(exchange), Some(server)) = (exchange, &step.server)
+        && text.len() > LONGEST_REQUEST
+        && exchange.accesses.len() > 1
+        && targets.has_any_of(exchange)
+    {
+        let named = exchange
+            .accesses
+            .iter()
+            .filter(|it| targets.has(exchange.point.node, it));
+        let named = Vec::from_iter(named.map(|it| &it.text[..])).join("; ");
+        text = format!("#{} {server}: …; {named}; …", exchange.point.request);
+    }
+    Step {
+        text: match text.rsplit_once(" → ") {
+            Some((request, reply)) => format!(
+                "{} → {}",
+                truncated(request, LONGEST_REQUEST),
+                truncated(reply, LONGEST_REPLY)
+            ),
+            None => truncated(&text, LONGEST_REQUEST + LONGEST_REPLY),
+        },
+        pattern: None,
+        ..step.clone()
+    }
+}
+
+/// Of the steps before `end`, and the step `result`.
+pub(super) fn excerpt(
+    record: &Record,
+    targets: &Targets,
+    remarks: &[(usize, String)],
+    end: usize,
+    result: Option<usize>,
+) -> Excerpt {
+    let steps = &record.steps;
+    let exchanges = BTreeMap::from_iter(record.exchanges.iter().map(|it| (it.point.at.step, it)));
+    let faults = (0..end).filter(|it| steps[*it].action == Action::Fault);
+    let writes = remarks.iter().filter_map(|it| it.0.checked_sub(1));
+    let marked = BTreeSet::from_iter(faults.chain(writes).chain(result));
+    let context = BTreeSet::from_iter(marked.iter().flat_map(|&mark| {
+        let own = (0..mark)
+            .rev()
+            .filter(move |it| steps[*it].worker == steps[mark].worker);
+        let own = own.filter(|it| steps[*it].action != Action::Notice);
+        own.take(CONTEXT)
+    }));
+    let mut seen = HashSet::new();
+    let relevance = |index: usize| {
+        let (step, exchange) = (&steps[index], exchanges.get(&index));
+        // Writes have no pattern, but an expiry can repeat too.
+        let identity = step
+            .pattern
+            .as_ref()
+            .or(step.server.is_none().then_some(&step.text));
+        let is_repeated = identity.is_some_and(|it| !seen.insert((step.worker, it)));
+        let relevance = match () {
+            () if marked.contains(&index) => Relevance::Marked,
+            () if context.contains(&index) => Relevance::Context,
+            () if is_repeated || index >= end => return None,
+            () if exchange.is_some_and(|it| targets.has_any_of(it)) => Relevance::Target,
+            () if step.server.is_none() => Relevance::Event,
+            () => Relevance::Other,
+        };
+        Some((relevance, Reverse(index)))
+    };
+    let mut ranked = Vec::from_iter((0..steps.len()).filter_map(relevance));
+    let room = MOST_ROWS - remarks.len();
+    if ranked.len() > room {
+        ranked.retain(|it| it.0 != Relevance::Other);
+        ranked.sort();
+        ranked.truncate(room);
+    }
+    let shown = BTreeSet::from_iter(ranked.into_iter().map(|(_, Reverse(index))| index));
+    Excerpt {
+        steps: shown
+            .iter()
+            .map(|it| shortened(&steps[*it], exchanges.get(it), targets))
+            .collect(),
+        remarks: remarks
+            .iter()
+            .map(|(at, text)| (shown.range(..at).count(), text.clone()))
+            .collect(),
+    }
+}

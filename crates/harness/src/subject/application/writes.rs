@@ -1,0 +1,162 @@
+//! The writes of a run that took effect, and the keys and tables on which a verdict depends.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use fencepost_document::wording::truncated;
+
+use crate::findings::Action;
+use crate::runner::record::{Access, Exchange, FaultPoint, Record};
+use crate::schedule::worker_name;
+use crate::server::codec::text::without_identifiers;
+
+const LONGEST_WRITE: usize = 100;
+
+#[derive(Clone, Debug)]
+pub(super) struct Write {
+    pub(super) point: FaultPoint,
+    pub(super) access: Access,
+    /// Its server and its pattern, without numbers and random identifiers.
+    pub(super) kind: (usize, String),
+    /// Whether a lone copy still sends its like when the work is done.
+    pub(super) is_routine: bool,
+}
+
+impl Write {
+    /// The number of steps up to it, with its own.
+    pub(super) fn position(&self) -> usize {
+        self.point.at.step + 1
+    }
+}
+
+impl fmt::Display for Write {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = &self.access.text;
+        let unquoted = text.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
+        write!(
+            out,
+            "`{}`",
+            truncated(unquoted.unwrap_or(text), LONGEST_WRITE)
+        )
+    }
+}
+
+pub(super) fn place(point: FaultPoint) -> String {
+    format!("{}'s #{}", worker_name(point.worker), point.request)
+}
+
+/// False if the server has refused it, or its transaction has not committed.
+fn has_effect(record: &Record, index: usize) -> bool {
+    let write = &record.exchanges[index];
+    let mut own = record.exchanges[..index]
+        .iter()
+        .filter(|it| it.connection == write.connection);
+    let was_in_transaction = own
+        .next_back()
+        .is_some_and(|it| it.is_in_transaction == Some(true));
+    if write.is_in_transaction.is_none() && is_refused_later(record, write)
+        || write.operations.is_empty()
+    {
+        return false;
+    }
+    let mut later = record.exchanges[index + 1..]
+        .iter()
+        .filter(|it| it.connection == write.connection);
+    let is_end = |it: &&Exchange| {
+        it.is_in_transaction
+            .map_or(it.accesses.iter().all(|it| !it.can_write), |it| !it)
+    };
+    !write.is_in_transaction.unwrap_or(was_in_transaction)
+        || later
+            .find(is_end)
+            .is_some_and(|it| !it.operations.is_empty() && !it.text.ends_with("ROLLBACK"))
+}
+
+/// For a statement that has waited for a lock.
+fn is_refused_later(record: &Record, write: &Exchange) -> bool {
+    let mut steps = record.steps[write.point.at.step..].iter();
+    let reply =
+        steps.find(|it| it.action == Action::Notice && it.worker == Some(write.point.worker));
+    reply.is_none_or(|it| it.text.ends_with(" 0") || it.text.contains(" error "))
+}
+
+pub(super) fn writes(record: &Record, idle_patterns: &BTreeSet<String>) -> Vec<Write> {
+    let exchanges = record.exchanges.iter().enumerate();
+    let effective = exchanges.filter(|(index, it)| it.is_write && has_effect(record, *index));
+    let writes = effective.flat_map(|(_, exchange)| {
+        let accesses = exchange.accesses.iter().filter(|it| it.can_write);
+        accesses.map(|access| Write {
+            point: exchange.point,
+            access: access.clone(),
+            kind: (exchange.point.node, without_identifiers(&access.pattern)),
+            is_routine: idle_patterns.contains(&exchange.pattern),
+        })
+    });
+    writes.collect()
+}
+
+/// Some keys and tables, by server. A server without any stands for all of its data.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Targets(BTreeMap<usize, BTreeSet<String>>);
+
+impl Targets {
+    pub(super) fn of<'a>(exchanges: impl IntoIterator<Item = &'a Exchange>) -> Targets {
+        let mut targets = Targets::default();
+        for exchange in exchanges {
+            targets.add(
+                exchange.point.node,
+                exchange.accesses.iter().flat_map(|it| it.targets.clone()),
+            );
+        }
+        targets
+    }
+
+    pub(super) fn of_write(write: &Write) -> Targets {
+        Targets(
+            [(
+                write.point.node,
+                write.access.targets.iter().cloned().collect(),
+            )]
+            .into(),
+        )
+    }
+
+    pub(super) fn add(&mut self, node: usize, names: impl IntoIterator<Item = String>) {
+        self.0.entry(node).or_default().extend(names);
+    }
+
+    pub(super) fn merge(&mut self, other: &Targets) {
+        other
+            .0
+            .iter()
+            .for_each(|(node, names)| self.add(*node, names.clone()));
+    }
+
+    pub(super) fn has_server(&self, node: usize) -> bool {
+        self.0.contains_key(&node)
+    }
+
+    pub(super) fn has(&self, node: usize, access: &Access) -> bool {
+        let names = self.0.get(&node);
+        names.is_some_and(|names| {
+            names.is_empty() || access.targets.iter().any(|it| names.contains(it))
+        })
+    }
+
+    pub(super) fn has_any_of(&self, exchange: &Exchange) -> bool {
+        exchange
+            .accesses
+            .iter()
+            .any(|it| self.has(exchange.point.node, it))
+    }
+
+    /// Whether they were named, and do not just belong to a server.
+    pub(super) fn names(&self, write: &Write) -> bool {
+        !write.access.targets.is_empty()
+            && self
+                .0
+                .get(&write.point.node)
+                .is_some_and(|it| !it.is_empty())
+            && self.has(write.point.node, &write.access)
+    }
+}

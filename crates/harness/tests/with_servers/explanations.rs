@@ -1,0 +1,79 @@
+//! A failed check is explained by the first write that differs from a passing run.
+
+use super::applications::{ONCE, script, test};
+use crate::common::run_application;
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn an_extra_or_missing_write_is_marked() {
+    for (habits, schedule, remark, values) in [
+        (
+            "",
+            "A:3:pause",
+            "!  extra: this write repeats B's #",
+            "expected 1, but saw 2",
+        ),
+        (
+            "mark-first",
+            "A:4:crash",
+            "!  missing: a passing run writes `POST /send",
+            "expected 1, but saw 0",
+        ),
+    ] {
+        let report = test(&format!("--schedule {schedule}"), habits, ONCE);
+        assert!(report.text().contains(remark), "{}", report.text());
+        assert!(
+            report.diagnoses()[0].cause.contains(values),
+            "{:?}",
+            report.diagnoses()
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn the_short_report_has_the_requests_to_the_key_and_the_long_one_has_all() {
+    let lines = "test -z \"$($get)\" || exit 0; echo working; seq 30 | sed 's/.*/SET other:& 1/' | $redis >/dev/null; $count";
+    let report = run_application("--fail-fast", &script(":", lines)).unwrap();
+    let (short, long) = (report.brief_text(), report.text());
+    let rows = |text: &str| {
+        text.lines()
+            .filter(|it| it.contains(" s  ") || it.contains("!  "))
+            .count()
+    };
+    assert!(rows(&short) <= 40 && rows(&long) > 60, "{short}{long}");
+    for text in [&short, &long] {
+        assert_eq!(text.matches("GET n → nil").count(), 2, "{text}");
+        assert!(text.contains("INCR n → 2\n             !  extra"), "{text}");
+    }
+    assert!(
+        long.contains("| working") && !short.contains("working"),
+        "{long}"
+    );
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_fix_needs_evidence_in_the_run() {
+    let lost_update = "test $($redis SADD ran $HOSTNAME) = 1 || exit 0; for it in 1 2; do \
+        test $($redis SADD taken $it) = 0 || $redis SET n $(($($get) + it)); done";
+    let file = script("redis-cli -u $REDIS_URL SET n 0", lost_update)
+        .replace("expect = '1'", "expect = '3'");
+    let report = run_application("--fail-fast --faults 0", &file).unwrap();
+    let repair = report.diagnoses()[0].repair.clone();
+    assert!(
+        repair.unwrap().contains("one atomic step"),
+        "{}",
+        report.text()
+    );
+
+    // No request shows the harm.
+    let in_file =
+        "test -z \"$($redis GET done)\" || exit 0; $redis SET done 1; echo >> $FENCEPOST_DIR/n";
+    let file = script("touch $FENCEPOST_DIR/n", in_file).replace(
+        "redis-cli -u $REDIS_URL GET n'",
+        "wc -l < $FENCEPOST_DIR/n'",
+    );
+    let report = run_application("--fail-fast --faults 0", &file).unwrap();
+    assert_eq!(report.diagnoses()[0].repair, None, "{}", report.text());
+}

@@ -1,0 +1,83 @@
+//! `--fork` for modules, console scripts and late imports.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+use std::sync::Arc;
+
+use fencepost_harness::{Report, Status};
+
+use crate::common::{application, json};
+
+/// Counts its imports in a file, and so does the project's own module `late`.
+const LIBRARY: &str = r#"
+import os, socket
+open("imports", "a").write("library\n")
+def send(command):
+    connection = socket.create_connection(("127.0.0.1", int(os.environ["REDIS_PORT"])))
+    connection.sendall(command + b"\r\n")
+    connection.recv(99)
+"#;
+const LATE: &str = "open('imports', 'a').write('late\\n')\nimport library";
+const MAIN: &str = "import sys\ndef main():\n    import late, csv\n    late.library.send(b'SET n ' + sys.argv[1].encode())\n";
+
+/// Returns the report, and how often each of those two was imported.
+fn test(options: &str, run: &str, library: &str) -> (Report, [usize; 2]) {
+    let text = format!(
+        "format = 2\nrun = 'PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=site-packages {run} 1'\nlease = '5s'\nevery = '10s'\n\
+         servers.REDIS_URL = 'redis'\nchecks.done = {{ query = 'GET n', expect = '1' }}"
+    );
+    let (directory, options) = application(
+        &format!("--threads 1 --kinds crash --yields 0 {options}"),
+        &text,
+    )
+    .unwrap();
+    for (name, text) in [
+        ("site-packages/library.py", library),
+        ("late.py", LATE),
+        ("job/__init__.py", MAIN),
+        (
+            "job/__main__.py",
+            "from . import main\nif __name__ == '__main__':\n    main()",
+        ),
+        (
+            "tool",
+            "#!/usr/bin/env python3\nfrom job import main\nmain()",
+        ),
+    ] {
+        let path = directory.path().join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, text).unwrap();
+        fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
+    }
+    let report = fencepost_harness::run(&options, &Arc::default(), &mut |_| {}).unwrap();
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    let imports = fs::read_to_string(directory.path().join("imports")).unwrap();
+    (
+        report,
+        ["library", "late"].map(|it| imports.matches(it).count()),
+    )
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_module_and_a_console_script_run_the_same_steps_with_fewer_imports() {
+    let (plain, [library, late]) = test("", "python3 -m job", LIBRARY);
+    assert_eq!(library, late);
+    for run in ["python3 -m job", "./tool"] {
+        let (forked, [library, late]) = test("--fork", run, LIBRARY);
+        assert_eq!(json(&forked)["schedules"], json(&plain)["schedules"]);
+        assert!(library <= 4 && late > 20, "{run}: {library}, {late}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_late_import_that_sends_a_request_or_starts_a_thread_runs_in_each_process() {
+    for effect in [
+        "send(b'INCR imports')",
+        "import threading, time\nthreading.Thread(target=time.sleep, args=[9], daemon=True).start()",
+    ] {
+        let (_, [library, late]) = test("--fork", "./tool", &format!("{LIBRARY}{effect}"));
+        assert!(library + 1 >= late, "{effect}: {library}, {late}");
+    }
+}
