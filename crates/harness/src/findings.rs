@@ -411,6 +411,10 @@ pub(crate) struct Findings {
     pub(crate) has_ordered_waiters: bool,
     /// The first schedule with a commit that could not be delayed.
     pub(crate) undelayed_commit: Option<Schedule>,
+    /// For each kind of fault, the first schedule of an application and the digest of its steps.
+    pub(crate) first_of_each_kind: BTreeMap<String, (Schedule, u64)>,
+    /// Whether the search must start again, because a fork server's imports have changed one of those.
+    pub(crate) rejects_late_imports: bool,
     /// Ends the search, so that it can start again with this `recovery`.
     pub(crate) longer_recovery: Option<Millis>,
     /// The schedule because of which it has done so, and how long the copies needed there.

@@ -30,8 +30,8 @@ impl Symptom {
                  write, with a unique key or an idempotency key."
             }
             Symptom::LateWrite => {
-                "No lock can stop a copy that has lost it. Let the server refuse the late write, with a condition in the \
-                 write, a unique key, an idempotency key or a fencing token."
+                "A copy can stall before a write for longer than any lease. Let the server refuse the late write, with a \
+                 condition in the write, a unique key, an idempotency key or a fencing token."
             }
             Symptom::RaceAfterFault => {
                 "After an error, take the lock again before working. Also let the server refuse the second write."

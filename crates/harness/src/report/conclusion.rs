@@ -107,7 +107,7 @@ impl Report {
             }
             (Status::Passed, None) => "Passed, with --accept.".to_owned(),
             (Status::Passed, Some(file)) if self.options.is_part() => {
-                format!("Passed: no finding is missing from {}.", file.display())
+                format!("Passed: {} lists every finding.", file.display())
             }
             (Status::Passed, Some(file)) => format!(
                 "Passed: the findings are those of {}.{}",

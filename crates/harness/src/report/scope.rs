@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::Report;
 use super::wording::{count, joined};
+use super::{Report, Status};
 use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Kind, name_of, worker_name};
@@ -17,13 +17,16 @@ fn alternatives(texts: &[String]) -> String {
 }
 
 impl Report {
-    /// Further sentences about what the servers keep from the search, or nothing.
+    /// Further sentences about what the servers and `--fork` keep from the search, or nothing.
     pub(super) fn server_bounds(&self) -> String {
         let (ignored, mut text) = (&self.findings.ignored_requests, String::new());
         if !ignored.is_empty() {
             text = format!(" Requests with {} got no faults.", alternatives(ignored));
         }
         text += &self.atomic_statements();
+        if self.options.fork && self.status_of_findings() == Status::Passed {
+            text += " With --fork, imports did not run again at each start.";
+        }
         if self.findings.has_ordered_waiters {
             text += " PostgreSQL's waiters were tried in one order, oldest connection first.";
         }

@@ -57,17 +57,18 @@ impl Request {
     }
 
     /// The name and the pattern of each message that does more than prepare others. A client can regroup its subscriptions
-    /// after a reconnection, so those have their channels instead.
+    /// and reorder its queues, so each of those counts by itself.
     pub(crate) fn operations(&self) -> impl Iterator<Item = String> {
         let messages = self.messages.iter();
         let executed = messages.filter(|it| !it.is_setup && it.effect != Effect::Preparation);
-        executed.flat_map(|message| match &message.channels[..] {
-            [] => vec![message.name.clone(), message.pattern.clone()],
-            channels => channels
-                .iter()
-                .chain([&String::new()])
-                .map(|it| format!("subscription {it}"))
-                .collect(),
+        executed.flat_map(|message| {
+            let (name, parts) = match (&message.channels[..], &message.queues[..]) {
+                ([], []) => return vec![message.name.clone(), message.pattern.clone()],
+                ([], queues) => (&message.name[..], queues),
+                (channels, _) => ("subscription", channels),
+            };
+            let parts = parts.iter().map(|it| format!("{name} {it}"));
+            parts.chain([name.to_owned()]).collect()
         })
     }
 

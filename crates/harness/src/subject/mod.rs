@@ -34,14 +34,19 @@ pub(crate) fn test(
         && options.policy.lengthens_recovery()
         && !options.is_part();
     let (began, mut restarts, mut reason) = (Instant::now(), 0, None);
+    let mut can_import_late = true;
     loop {
-        let subject =
-            ApplicationTest::new(application, options, is_open && restarts < MOST_RESTARTS);
+        let can_lengthen = is_open && restarts < MOST_RESTARTS;
+        let subject = ApplicationTest::new(application, options, can_lengthen, can_import_late);
         let mut settings = settings(options, &subject);
         settings.timeout = options.timeout.map(|it| it.saturating_sub(began.elapsed()));
         settings.ends_without_fault =
             options.ends_at_failure_without_fault && options.expect.is_none();
         let mut findings = search(settings, subject, stop, show)?;
+        if findings.rejects_late_imports {
+            can_import_late = false;
+            continue;
+        }
         if findings.longer_recovery.is_none() {
             findings.slow_recovery = reason;
             return Ok(findings);

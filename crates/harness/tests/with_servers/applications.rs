@@ -35,13 +35,13 @@ pub(super) fn test(options: &str, habits: &str, check: &str) -> Report {
 #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
 fn each_kind_of_bug_fails_its_check() {
     for (habits, options, schedule, seen, repair) in [
-        ("", "--kinds pause", "A:3:pause", "2", "No lock can stop"),
+        ("", "--kinds pause", "A:3:pause", "2", "the late write"),
         (
             "daemon listens",
             "--kinds pause",
             "A:4:pause",
             "2",
-            "No lock can stop",
+            "the late write",
         ),
         (
             "",
@@ -70,14 +70,14 @@ fn each_kind_of_bug_fails_its_check() {
             "--kinds reset",
             "late/A:",
             "2",
-            "No lock can stop",
+            "the late write",
         ),
         (
             "",
             "--kinds lag-failover --replicas 1",
             "late/A:1:lag-failover",
             "2",
-            "No lock can stop",
+            "the late write",
         ),
     ] {
         let report = test(options, habits, ONCE);

@@ -35,6 +35,13 @@ fn a_copy_that_does_not_recover_fails_although_the_checks_hold() {
             "adds-same-row",
         ),
         (
+            "--schedule A:2:lose-reply",
+            "drops-a-queue",
+            "stalled-copy",
+            "BLPOP high low",
+            "reorders-queues",
+        ),
+        (
             "--schedule A:1:refuse",
             "gives-up",
             "stalled-copy",

@@ -71,6 +71,20 @@ def listen(subscribes_again):
             time.sleep(1 if subscribes_again else 1e6)
 
 
+def serve_queues(after_error):
+    """`after_error` is the list of queues after a reconnection."""
+    queues = "high low"
+    while True:
+        try:
+            redis = Redis()
+            while True:
+                redis("SMOVE todo done 1")
+                redis(f"BLPOP {queues} 2")
+        except OSError:
+            queues = after_error
+            time.sleep(1)
+
+
 def exit_if_taken():
     redis = Redis()
     if not redis("SET lock 1 NX EX 5"):
@@ -124,6 +138,8 @@ def raise_alarm():
     "backs-off": lambda: poll(1e9, backoff=600),
     "subscribes-once": lambda: listen(False),
     "subscribes-again": lambda: listen(True),
+    "drops-a-queue": lambda: serve_queues("high"),
+    "reorders-queues": lambda: serve_queues("low high"),
     "exits-if-taken": exit_if_taken,
     "drains-backlog": drain_backlog,
     "locks-for-long": lock_for_long,

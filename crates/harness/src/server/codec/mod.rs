@@ -9,6 +9,7 @@ pub(crate) mod kubernetes;
 pub(crate) mod opaque;
 pub(crate) mod postgres;
 pub(crate) mod resp;
+mod resp_keys;
 mod resp_timeout;
 pub(crate) mod sql;
 pub(crate) mod text;
@@ -62,6 +63,8 @@ pub(crate) struct Message {
     pub(crate) effect: Effect,
     /// The keys or tables that it names, as far as they are known. No verdict depends on them.
     pub(crate) targets: Vec<String>,
+    /// The keys that it polls, if it can poll several.
+    pub(crate) queues: Vec<String>,
     /// Only for a blocking command of Redis.
     pub(crate) timeout: Option<Timeout>,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.

@@ -7,6 +7,7 @@ use redis_protocol::resp2::types::{OwnedFrame as Frame, Resp2Frame};
 use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
+use super::resp_keys::{keys, queues};
 use super::resp_timeout::timeout;
 use super::text::{list, word};
 use super::{
@@ -102,30 +103,23 @@ impl Codec for Resp {
 fn message(words: &[Vec<u8>]) -> Message {
     let text = |index: usize| String::from_utf8_lossy(words.get(index).map_or(&[], |it| it));
     let name = text(0).to_uppercase();
-    let arguments = words.iter().skip(1).map(|it| word(it));
+    let rest = words.get(1..).unwrap_or_default();
+    let arguments = rest.iter().map(|it| word(it));
     let is_setup = SETUP.contains(&name.as_str());
     Message {
         // The first argument is usually a key or a script.
         pattern: format!("{name} {}", text(1)),
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
         whole_text: None,
-        timeout: timeout(&name, words.get(1..).unwrap_or_default()),
+        timeout: timeout(&name, rest),
         // The server's count of changes tells reads from writes.
         effect: if name.ends_with("PUBLISH") {
             Effect::UncountedWrite
         } else {
             Effect::Write
         },
-        targets: match name.as_str() {
-            "EVAL" | "EVALSHA" | "FCALL" => (3..words.len()).take(text(2).parse().unwrap_or(0)),
-            "MGET" | "EXISTS" | "DEL" => (1..words.len()).take(usize::MAX),
-            "LMOVE" | "BLMOVE" | "RPOPLPUSH" | "BRPOPLPUSH" | "SMOVE" | "RENAME" => {
-                (1..words.len()).take(2)
-            }
-            _ => (1..words.len()).take(1),
-        }
-        .map(|it| text(it).into())
-        .collect(),
+        targets: keys(&name, rest),
+        queues: queues(&name, rest),
         is_setup,
         concerns_others: is_setup && ABOUT_OTHERS.contains(&text(1).to_uppercase().as_str()),
         can_be_rejected: !is_setup

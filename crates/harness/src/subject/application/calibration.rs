@@ -149,7 +149,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         .iter()
         .for_each(|it| checked.merge(&it.targets));
     let mut test = ApplicationTest {
-        passing: PassingRuns::of(&records, &baseline.idle_patterns).into(),
+        passing: PassingRuns::of(&records, work).into(),
         checked,
         baseline,
         usual: Usual::of(&records, work),

@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 
 use super::difference::Runs;
 use super::excerpt::excerpt;
-use super::writes::{Targets, Write, place, writes};
+use super::writes::{Targets, Write, WriteKind, place, writes};
 use crate::findings::{Comparison, Difference};
 use crate::runner::record::Record;
+use crate::schedule::Millis;
 
 /// How many unusual commands of a pipeline are quoted.
 const MOST_QUOTED: usize = 3;
@@ -19,18 +20,23 @@ pub(super) struct PassingRuns {
     /// Of one run after which the checks have passed.
     writes: Vec<Write>,
     /// Of all.
-    kinds: BTreeSet<(usize, String)>,
-    idle_patterns: BTreeSet<String>,
+    kinds: BTreeSet<WriteKind>,
+    /// Those that go on when the work is done.
+    routine: BTreeSet<WriteKind>,
 }
 
 impl PassingRuns {
     /// The checks have passed after the last of these lone runs.
-    pub(super) fn of(records: &[Record], idle_patterns: &BTreeSet<String>) -> PassingRuns {
-        let mut runs = Vec::from_iter(records.iter().map(|it| writes(it, idle_patterns)));
+    pub(super) fn of(records: &[Record], work: Millis) -> PassingRuns {
+        let mut runs = Vec::from_iter(records.iter().map(writes));
+        let kinds_from = |time: Millis| {
+            let writes = runs.iter().flatten().filter(|it| it.point.at.time >= time);
+            writes.map(|it| it.kind.clone()).collect()
+        };
         PassingRuns {
-            kinds: runs.iter().flatten().map(|it| it.kind.clone()).collect(),
+            kinds: kinds_from(0),
+            routine: kinds_from(work),
             writes: runs.pop().unwrap_or_default(),
-            idle_patterns: idle_patterns.clone(),
         }
     }
 
@@ -54,11 +60,12 @@ impl PassingRuns {
         let is_named = failing.iter().chain(&self.writes).any(|it| seen.names(it));
         let is_seen = |it: &&Write| match is_named {
             true => seen.has(it.point.node, &it.access),
-            false => !it.is_routine && seen.has_server(it.point.node),
+            false => !self.routine.contains(&it.kind) && seen.has_server(it.point.node),
         };
         Runs {
             failing: failing.iter().filter(is_seen).collect(),
             passing: self.writes.iter().filter(is_seen).collect(),
+            routine: &self.routine,
         }
     }
 
@@ -70,7 +77,7 @@ impl PassingRuns {
         end: usize,
         result: Option<usize>,
     ) -> Comparison {
-        let all = writes(record, &self.idle_patterns);
+        let all = writes(record);
         let (runs, outputs) = (self.as_seen(&all, seen), record.outputs.to_vec());
         let Some(mut finding) = runs.first_difference() else {
             return Comparison {
@@ -158,7 +165,7 @@ mod tests {
     fn compare(failing: &str) -> Comparison {
         let passing = record("A SET lock a, A GET n, A SET n 1, A GET n, A SET n 2");
         let (failing, check) = (record(failing), record("A GET n"));
-        let runs = PassingRuns::of(&[passing], &BTreeSet::new());
+        let runs = PassingRuns::of(&[passing], 1);
         runs.compare(
             &failing,
             &Targets::of(&check.exchanges),

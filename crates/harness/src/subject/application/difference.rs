@@ -1,9 +1,9 @@
 //! Finds the first write that is extra, missing or different, in two lists of writes.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
 
-use super::writes::{Targets, Write, place};
+use super::writes::{Targets, Write, WriteKind, place};
 use crate::findings::Difference;
 use crate::runner::record::Record;
 
@@ -20,6 +20,7 @@ pub(super) struct Finding<'a> {
 pub(super) struct Runs<'a> {
     pub(super) failing: Vec<&'a Write>,
     pub(super) passing: Vec<&'a Write>,
+    pub(super) routine: &'a BTreeSet<WriteKind>,
 }
 
 fn text(write: &Write) -> (usize, &str) {
@@ -44,21 +45,21 @@ fn surplus<'a, K: Eq + Hash>(
     writes.iter().copied().filter(is_beyond).collect()
 }
 
-/// A write of a kind that `others` has less often. The number of routine writes depends only on the length of a run.
-fn unmatched<'a>(writes: &[&'a Write], others: &[&'a Write]) -> Option<&'a Write> {
-    let mut by_kind = surplus(writes, others, |it| &it.kind).into_iter();
-    let kind = &by_kind.find(|it| !it.is_routine)?.kind;
-    surplus(writes, others, text)
-        .into_iter()
-        .find(|it| it.kind == *kind)
-}
-
 impl<'a> Runs<'a> {
     pub(super) fn first_difference(&self) -> Option<Finding<'a>> {
         self.repeated()
             .or_else(|| self.extra())
             .or_else(|| self.missing())
             .or_else(|| self.changed())
+    }
+
+    /// A write of a kind that `others` has less often. The number of routine writes depends only on the length of a run.
+    fn unmatched(&self, writes: &[&'a Write], others: &[&'a Write]) -> Option<&'a Write> {
+        let mut by_kind = surplus(writes, others, |it| &it.kind).into_iter();
+        let kind = &by_kind.find(|it| !self.routine.contains(&it.kind))?.kind;
+        surplus(writes, others, text)
+            .into_iter()
+            .find(|it| it.kind == *kind)
     }
 
     fn repeated(&self) -> Option<Finding<'a>> {
@@ -88,7 +89,7 @@ impl<'a> Runs<'a> {
     }
 
     fn extra(&self) -> Option<Finding<'a>> {
-        let write = unmatched(&self.failing, &self.passing)?;
+        let write = self.unmatched(&self.failing, &self.passing)?;
         Some(Finding {
             difference: Difference::Extra,
             write,
@@ -101,7 +102,7 @@ impl<'a> Runs<'a> {
     }
 
     fn missing(&self) -> Option<Finding<'a>> {
-        let write = unmatched(&self.passing, &self.failing)?;
+        let write = self.unmatched(&self.passing, &self.failing)?;
         Some(Finding {
             difference: Difference::Missing,
             write,

@@ -1,7 +1,7 @@
 //! Lets the fork server import the modules that a copy imports only after its first statements, as Celery and Django do.
 //!
 //! A lone run shows which they are. An import can depend on what the program has done before it, so they are used only if
-//! that run then repeats its steps.
+//! that run then repeats its steps. A pass also needs one schedule of each kind to repeat its steps without them.
 
 use std::collections::HashSet;
 use std::ffi::OsString;
@@ -10,7 +10,9 @@ use std::path::PathBuf;
 use super::ApplicationTest;
 use super::driver::Timing;
 use crate::error::{Error, Result};
+use crate::findings::Findings;
 use crate::runner::lane::Lane;
+use crate::runner::pool::Pool;
 use crate::runner::record::Record;
 use crate::schedule::Schedule;
 
@@ -38,6 +40,9 @@ impl ApplicationTest {
             late_imports: Some(names),
             ..self.clone()
         };
+        if self.late_imports.is_some() {
+            return Ok(self.clone());
+        }
         let (log, mut seen) = (
             std::fs::read_to_string(log(lane)).unwrap_or_default(),
             HashSet::new(),
@@ -60,5 +65,28 @@ impl ApplicationTest {
             }
         }
         Ok(test)
+    }
+
+    /// A setting that an import has missed, such as a timeout, may matter only after a fault.
+    pub(super) fn confirm_late_imports(
+        &self,
+        pool: &mut Pool<'_>,
+        findings: &mut Findings,
+    ) -> Result<()> {
+        if self.late_imports.as_ref().is_none_or(String::is_empty) {
+            return Ok(());
+        }
+        let test = ApplicationTest {
+            late_imports: Some(String::new()),
+            ..self.clone()
+        };
+        let samples = findings.first_of_each_kind.values().cloned().collect();
+        let repeats = pool.map(&test, samples, |test, lane, (schedule, digest)| {
+            lane.keep_workers(0);
+            let record = test.run_copies(lane, schedule, test.timing(None), None)?;
+            Ok(record.digest() == *digest)
+        })?;
+        findings.rejects_late_imports = repeats.contains(&false);
+        Ok(())
     }
 }

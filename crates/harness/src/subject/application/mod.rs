@@ -77,6 +77,7 @@ impl ApplicationTest {
         application: &'static Application,
         options: &Options,
         can_lengthen_recovery: bool,
+        can_import_late: bool,
     ) -> Self {
         ApplicationTest {
             application,
@@ -85,7 +86,7 @@ impl ApplicationTest {
             usual: Usual::default(),
             passing: Arc::default(),
             checked: Targets::default(),
-            late_imports: None,
+            late_imports: (!can_import_late).then(String::new),
             standbys: Vec::new(),
             found: BTreeSet::new(),
             can_lengthen_recovery,
@@ -153,6 +154,9 @@ impl Subject for ApplicationTest {
 
     fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
         findings.refused.extend(&outcome.record.refused);
+        let schedule = &outcome.trial.schedule;
+        let first = findings.first_of_each_kind.entry(schedule.kinds());
+        first.or_insert_with(|| (schedule.clone(), outcome.record.digest()));
         findings.planned_schedules += usize::from(outcome.trial.prefix.is_some());
     }
 
@@ -160,7 +164,8 @@ impl Subject for ApplicationTest {
         let mut requests = self.baseline.lone_requests.clone();
         requests.retain(|it| self.options.partition().has_request(it.number));
         second_copy::require(self, pool, &requests)?;
-        loose_matches::search_again(self, pool, findings)
+        loose_matches::search_again(self, pool, findings)?;
+        self.confirm_late_imports(pool, findings)
     }
 
     /// The copies start together, or A starts first.

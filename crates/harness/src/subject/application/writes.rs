@@ -12,14 +12,14 @@ use crate::server::codec::text::without_identifiers;
 
 const LONGEST_WRITE: usize = 100;
 
+/// A server and a pattern, without numbers and random identifiers.
+pub(super) type WriteKind = (usize, String);
+
 #[derive(Clone, Debug)]
 pub(super) struct Write {
     pub(super) point: FaultPoint,
     pub(super) access: Access,
-    /// Its server and its pattern, without numbers and random identifiers.
-    pub(super) kind: (usize, String),
-    /// Whether a lone copy still sends its like when the work is done.
-    pub(super) is_routine: bool,
+    pub(super) kind: WriteKind,
 }
 
 impl Write {
@@ -80,7 +80,7 @@ fn is_refused_later(record: &Record, write: &Exchange) -> bool {
     reply.is_none_or(|it| it.text.ends_with(" 0") || it.text.contains(" error "))
 }
 
-pub(super) fn writes(record: &Record, idle_patterns: &BTreeSet<String>) -> Vec<Write> {
+pub(super) fn writes(record: &Record) -> Vec<Write> {
     let exchanges = record.exchanges.iter().enumerate();
     let effective = exchanges.filter(|(index, it)| it.is_write && has_effect(record, *index));
     let writes = effective.flat_map(|(_, exchange)| {
@@ -89,7 +89,6 @@ pub(super) fn writes(record: &Record, idle_patterns: &BTreeSet<String>) -> Vec<W
             point: exchange.point,
             access: access.clone(),
             kind: (exchange.point.node, without_identifiers(&access.pattern)),
-            is_routine: idle_patterns.contains(&exchange.pattern),
         })
     });
     writes.collect()
