@@ -63,15 +63,28 @@ fn test(options: &Options, arguments: &str) -> Fallible<Run> {
     Run::of(&mut [command])
 }
 
+/// Finds the shortest `--timeout`, in whole seconds, with which the search of the bug fails.
 fn first_failure(options: &Options) -> Fallible<()> {
-    let run = test(options, "billing/plain.toml --fail-fast")?;
-    if run.exit_code != 1 {
-        return Err(format!("plain.toml ends with exit code {}", run.exit_code).into());
+    let fails_within = |seconds: u32| {
+        test(options, &format!("billing/plain.toml --timeout {seconds}s"))
+            .map(|it| it.exit_code == 1)
+    };
+    let (mut too_short, mut enough) = (0, FIRST_FAILURE_TARGET);
+    while !fails_within(enough)? {
+        if enough >= SEARCH_TARGET {
+            return Err(format!("plain.toml does not fail within {enough} s").into());
+        }
+        (too_short, enough) = (enough, 2 * enough);
     }
-    println!(
-        "plain.toml fails in {:.1} s; the target is {FIRST_FAILURE_TARGET} s",
-        run.seconds
-    );
+    while enough - too_short > 1 {
+        let middle = too_short.midpoint(enough);
+        if fails_within(middle)? {
+            enough = middle;
+        } else {
+            too_short = middle;
+        }
+    }
+    println!("plain.toml fails within {enough} s; the target is {FIRST_FAILURE_TARGET} s");
     Ok(())
 }
 
