@@ -187,7 +187,7 @@ fn knex_0_95_12_no_longer_inserts_two_lock_rows() {
         "knex@0.95.12/knex",
         "A:8:pause",
         "crash-loop",
-        &["already locked", "`insert into \"knex_migrations_lock\""],
+        &["already locked", "insert into \"knex_migrations_lock\""],
     );
 }
 
