@@ -440,7 +440,7 @@ impl Options {
     }
 
     /// `None` unless the program is one command that runs Python.
-    pub(crate) fn forked_command(&self) -> Option<ForkedCommand<'_>> {
+    fn python_command(&self) -> Option<ForkedCommand<'_>> {
         let Some(application) = self.application else {
             let words = Vec::from_iter(self.command.iter().map(String::as_str));
             return ForkedCommand::of(&words, Path::new(""));
@@ -450,9 +450,14 @@ impl Options {
         ForkedCommand::of(&Vec::from_iter(run.split(' ')), &application.directory)
     }
 
+    /// Only with `--fork`.
+    pub(crate) fn forked_command(&self) -> Option<ForkedCommand<'_>> {
+        self.fork.then(|| self.python_command())?
+    }
+
     /// Whether `--fork` is not given, although it would be accepted.
     pub fn could_fork(&self) -> bool {
-        !self.fork && self.forked_command().is_some()
+        !self.fork && self.python_command().is_some()
     }
 
     pub(crate) fn partition(&self) -> Partition {

@@ -174,12 +174,15 @@ impl<'a> Rules<'a> {
         first.filter(|_| self.fails(example)).unwrap_or_default()
     }
 
+    /// The simplest example that fails because of this defect.
+    fn failure_of(self, defect: Defect) -> Option<&'a Example> {
+        let examples = self.examples(|it| it.defects.contains(&defect)).into_iter();
+        let failing = examples.filter(|it| self.failing_defects(it).contains(&defect));
+        failing.min_by_key(|it| it.schedule.complexity())
+    }
+
     pub(super) fn standing(self, defect: Defect) -> Standing {
-        let examples = self.examples(|it| it.defects.contains(&defect));
-        if examples
-            .iter()
-            .any(|it| self.failing_defects(it).contains(&defect))
-        {
+        if self.failure_of(defect).is_some() {
             Standing::Failed
         } else if self.options.accepts(defect) {
             Standing::Accepted
@@ -206,14 +209,9 @@ impl<'a> Rules<'a> {
 
     /// The defects that fail the test, and then the properties whose failures fit no defect, each with its simplest schedule.
     pub(crate) fn failures(self) -> Vec<(String, Schedule)> {
-        let named = self.defects().into_iter().filter_map(|defect| {
-            let mut examples = self.examples(|it| it.defects.contains(&defect));
-            examples.retain(|it| self.failing_defects(it).contains(&defect));
-            let simplest = examples
-                .into_iter()
-                .min_by_key(|it| it.schedule.complexity())?;
-            Some((defect.to_string(), simplest.schedule.clone()))
-        });
+        let defects = self.defects().into_iter();
+        let named =
+            defects.filter_map(|it| Some((it.to_string(), self.failure_of(it)?.schedule.clone())));
         let unnamed = self.unnamed_failures().into_iter();
         let unnamed =
             unnamed.map(|it| (it.violation.property.name().to_owned(), it.schedule.clone()));

@@ -21,7 +21,7 @@ fn annotated(examples: &[&Example], omitted: &Omitted) -> String {
                 Some((name, fact)) if omitted.causes.contains(fact) && !fact.is_empty() => name,
                 _ => &remark,
             };
-            format!("{}{:13}!  {remark}\n", timeline::render(steps), "")
+            timeline::render_before(steps, remark)
         });
     joined(parts, "")
 }

@@ -89,12 +89,16 @@ pub(super) fn render(steps: &[Step]) -> String {
     lines.collect()
 }
 
+pub(super) fn render_before(steps: &[Step], remark: &str) -> String {
+    format!("{}{:13}!  {remark}\n", render(steps), "")
+}
+
 /// Each remark follows so many steps.
 pub(super) fn render_with(steps: &[Step], remarks: &[(usize, String)]) -> String {
     let (mut text, mut shown) = (String::new(), 0);
     for (position, remark) in remarks {
         let end = steps.len().min(*position);
-        text += &format!("{}{:13}!  {remark}\n", render(&steps[shown..end]), "");
+        text += &render_before(&steps[shown..end], remark);
         shown = end;
     }
     text + &render(&steps[shown..])

@@ -426,7 +426,7 @@ fn words(request: &Request, is_opaque: bool, has_file: bool) -> Words {
     words.collect()
 }
 
-fn split_words(text: &str) -> impl Iterator<Item = String> {
+pub(super) fn split_words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|it: char| !it.is_alphanumeric());
     words.filter(|it| !it.is_empty()).map(String::from)
 }

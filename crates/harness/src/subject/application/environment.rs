@@ -52,7 +52,7 @@ pub(super) fn share_files(lane: &Lane, owner: &Lane) -> Result<()> {
 impl ApplicationTest {
     pub(super) fn copy(&self, lane: &Lane, copy: usize) -> Result<Program> {
         let mut program = self.shell(lane, copy, worker_name(copy), &self.application.run)?;
-        if let Some(command) = self.options.forked_command().filter(|_| self.options.fork) {
+        if let Some(command) = self.options.forked_command() {
             let words = command.words(&lane.directory.path().join(FORK_SERVER), for_a_shell);
             let command = words.join(" ");
             program.words =

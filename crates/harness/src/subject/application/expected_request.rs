@@ -5,6 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use super::driver::split_words;
 use crate::application::{ExpectedRequest, Variation};
 use crate::runner::record::{Exchange, Record, Words};
 use crate::schedule::Millis;
@@ -15,9 +16,8 @@ pub(super) fn patterns(record: &Record) -> BTreeSet<&str> {
 
 /// Two ids can have a few digits of hexadecimal in common by chance, so short words of those do not count.
 fn pattern_words(pattern: &str) -> Words {
-    let words = pattern.split(|it: char| !it.is_alphanumeric());
-    let is_name = |it: &&str| it.len() > 4 || !it.bytes().all(|it| it.is_ascii_hexdigit());
-    words.filter(is_name).map(String::from).collect()
+    let is_name = |it: &String| it.len() > 4 || !it.bytes().all(|it| it.is_ascii_hexdigit());
+    split_words(pattern).filter(is_name).collect()
 }
 
 /// Two runs of one copy, alone.

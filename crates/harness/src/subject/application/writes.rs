@@ -1,4 +1,4 @@
-//! The writes of a run that took effect, and the keys and tables on which a verdict depends.
+//! The writes of a run that took effect, and the keys and tables that a check reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -48,12 +48,11 @@ pub(super) fn place(point: FaultPoint) -> String {
 /// False if the server has refused it, or its transaction has not committed.
 fn has_effect(record: &Record, index: usize) -> bool {
     let write = &record.exchanges[index];
-    let mut own = record.exchanges[..index]
-        .iter()
-        .filter(|it| it.connection == write.connection);
-    let was_in_transaction = own
-        .next_back()
-        .is_some_and(|it| it.is_in_transaction == Some(true));
+    let was_in_transaction = || {
+        let mut earlier = record.exchanges[..index].iter();
+        let previous = earlier.rfind(|it| it.connection == write.connection);
+        previous.is_some_and(|it| it.is_in_transaction == Some(true))
+    };
     if write.is_in_transaction.is_none() && is_refused_later(record, write)
         || write.operations.is_empty()
     {
@@ -66,7 +65,7 @@ fn has_effect(record: &Record, index: usize) -> bool {
         it.is_in_transaction
             .map_or(it.accesses.iter().all(|it| !it.can_write), |it| !it)
     };
-    !write.is_in_transaction.unwrap_or(was_in_transaction)
+    !write.is_in_transaction.unwrap_or_else(was_in_transaction)
         || later
             .find(is_end)
             .is_some_and(|it| !it.operations.is_empty() && !it.text.ends_with("ROLLBACK"))

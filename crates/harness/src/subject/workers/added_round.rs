@@ -43,8 +43,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     let mut outcome = match workers.examine(lane, trial.clone()) {
         // Such as a busy wait. It must not end a test that one round allows.
         Err(Error::Failed(message)) if trial.schedule.faults.is_empty() => {
-            lane.workers.clear();
-            lane.listeners.clear();
+            lane.keep_workers(0);
             let (record, message) = (
                 Record::default(),
                 message.lines().next().unwrap_or_default(),

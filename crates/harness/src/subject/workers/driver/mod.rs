@@ -96,7 +96,7 @@ impl Workers {
     fn program(&self, lane: &Lane, worker: usize) -> Result<Program> {
         let (options, directory) = (&self.options, lane.directory.path());
         let (name, ports) = (worker_name(worker), lane.ports(worker)?);
-        let words = match options.forked_command().filter(|_| options.fork) {
+        let words = match options.forked_command() {
             Some(command) => command.words(&directory.join(FORK_SERVER), str::to_owned),
             None => options.command.clone(),
         };
