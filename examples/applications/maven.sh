@@ -16,3 +16,16 @@ cat >build/java.options <<END
 -Xmx512m -XX:TieredStopAtLevel=1 -Xrs -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisableAttachMechanism
 -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:-BytecodeVerificationRemote
 END
+
+# An archive of classes spares each JVM their parsing. It has most of Java's own, and those of the jars that the clients use.
+jars='programs|hadoop-(auth|common|hdfs|shaded)|kafka-clients|commons-(configuration2|lang3|logging)|reload4j|slf4j|stax2|woodstox'
+home=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/ *java.home = //p')
+{
+    cat "$home/lib/classlist"
+    {
+        "$home/bin/jimage" list "$home/lib/modules" | tr -d ' ' | grep -E '^(java|javax/(management|security|xml)|jdk/internal|sun)/'
+        grep -E "/($jars)[^/]*$" build/jars | xargs -d '\n' -n 1 jar --list --file
+    } | sed -n 's/\.class$//p'
+} >build/class-list
+java @build/java.options -Xshare:dump -XX:SharedClassListFile=build/class-list -XX:SharedArchiveFile=build/classes.jsa >build/archive.log
+echo "-XX:SharedArchiveFile=\"$PWD/build/classes.jsa\" -Xlog:disable" >>build/java.options

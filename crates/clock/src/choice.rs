@@ -43,6 +43,11 @@ impl Mechanism {
         Mechanism::for_command(&Vec::from_iter(words(script).map(program)))
     }
 
+    /// Whether the machine and `FENCEPOST_TRACE` allow the tracer.
+    pub fn can_trace() -> bool {
+        std::env::var_os(VARIABLE).is_none_or(|it| it != "0") && tracer::obstacle().is_none()
+    }
+
     /// The tracer. If this machine forbids it, the error starts with `need`.
     pub fn tracer(need: &str) -> Result<Mechanism> {
         match tracer::obstacle() {

@@ -8,6 +8,7 @@
 #![cfg(virtual_time)]
 
 mod choice;
+mod file_use;
 mod filter;
 mod linking;
 mod mechanism;
@@ -20,6 +21,7 @@ mod thread_files;
 mod tracer;
 mod vdso;
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{Error, Result};
 use std::net::{Ipv6Addr, SocketAddr};
@@ -31,6 +33,7 @@ use std::sync::{Arc, Mutex};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
+pub use self::file_use::FileUse;
 pub use self::mechanism::Mechanism;
 pub use self::process::Process;
 use self::quiescence::Tree;
@@ -103,6 +106,7 @@ pub struct Clock {
     path: PathBuf,
     library: PathBuf,
     vdsos: Arc<Mutex<Vec<vdso::Vdso>>>,
+    file_log: Option<Arc<Mutex<BTreeSet<FileUse>>>>,
 }
 
 impl Clock {
@@ -119,6 +123,7 @@ impl Clock {
             path,
             library,
             vdsos: Arc::default(),
+            file_log: None,
         };
         clock.write(DEATH_SIGNAL, death_signal as u64)?;
         Ok(clock)
@@ -158,6 +163,18 @@ impl Clock {
         let name = self.path.file_name().map(Path::new);
         maps.is_empty()
             || name.is_some_and(|it| maps.lines().any(|line| Path::new(line).ends_with(it)))
+    }
+
+    /// Makes the tracer log what the commands that start from now on do with files.
+    pub fn log_files(&mut self) {
+        self.file_log = Some(Arc::default());
+    }
+
+    /// See [`Clock::log_files`].
+    pub fn file_uses(&self) -> BTreeSet<FileUse> {
+        let log = self.file_log.as_ref();
+        log.map(|it| it.lock().expect("the tracer does not panic").clone())
+            .unwrap_or_default()
     }
 
     /// Lets its processes reach any loopback port, and keeps their time exact.

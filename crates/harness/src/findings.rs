@@ -413,7 +413,9 @@ pub(crate) struct Findings {
     pub(crate) undelayed_commit: Option<Schedule>,
     /// For each kind of fault, the first schedule of an application and the digest of its steps.
     pub(crate) first_of_each_kind: BTreeMap<String, (Schedule, u64)>,
-    /// Whether the search must start again, because a fork server's imports have changed one of those.
+    /// Whether only those have also run without a fork server's late imports.
+    pub(crate) has_late_imports: bool,
+    /// Whether the search must start again, because the late imports have changed a result.
     pub(crate) rejects_late_imports: bool,
     /// Ends the search, so that it can start again with this `recovery`.
     pub(crate) longer_recovery: Option<Millis>,
@@ -430,6 +432,10 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
+    pub(crate) fn must_start_again(&self) -> bool {
+        self.longer_recovery.is_some() || self.rejects_late_imports
+    }
+
     pub(crate) fn shown_loose_matches(&self) -> String {
         let texts = Vec::from_iter(self.loose_matches.values().map(|it| format!("`{it}`")));
         truncated(&texts.join(", "), 400)

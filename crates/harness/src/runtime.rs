@@ -74,6 +74,12 @@ const NODE: Runtime = Runtime {
             file: "seed.cjs",
             text: include_str!("../preload/seed.cjs"),
         },
+        Setting::Load {
+            variable: "NODE_OPTIONS",
+            option: "--require",
+            file: "startup.cjs",
+            text: include_str!("../preload/startup.cjs"),
+        },
     ],
 };
 

@@ -6,6 +6,7 @@ use nix::libc;
 use nix::sys::signal::Signal;
 use seccompiler::{BpfProgram, SeccompAction, SeccompCmpOp};
 
+use super::files;
 use super::page::SECOND;
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
@@ -19,7 +20,7 @@ const MOST_RANDOM_BYTES: u64 = 32 << 20;
 /// Where `itimerval` and `itimerspec` have the first expiry, after the interval.
 const VALUE: u64 = 16;
 
-pub(super) fn filter(is_server: bool) -> BpfProgram {
+pub(super) fn filter(is_server: bool, logs_files: bool) -> BpfProgram {
     let always = [
         libc::SYS_clock_gettime,
         libc::SYS_gettimeofday,
@@ -48,6 +49,7 @@ pub(super) fn filter(is_server: bool) -> BpfProgram {
     let rules = always
         .into_iter()
         .chain(input)
+        .chain(files::calls().filter(|_| logs_files))
         .map(|it| (it, None))
         .chain(timed);
     filter::compile(rules.collect(), SeccompAction::Trace(0))
@@ -55,6 +57,7 @@ pub(super) fn filter(is_server: bool) -> BpfProgram {
 
 impl State {
     pub(super) fn on_call(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
+        self.log_call(tracee, call)?;
         let [first, second, third, ..] = call.arguments;
         match call.number {
             libc::SYS_clock_gettime if is_processor_clock(int(first)) => Ok(Action::Run),

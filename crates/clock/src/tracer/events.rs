@@ -130,6 +130,7 @@ impl State {
 
     /// Edits the auxiliary vector. Without the kernel's vDSO, a program reads the time and random bytes by system calls.
     fn on_exec(&mut self, tracee: Tracee) -> Outcome<()> {
+        self.log_program(tracee)?;
         let stack = tracee.registers()?.stack();
         let [arguments] = tracee.read_words(stack)?;
         let mut address = stack + 8 * (arguments.cast_unsigned() + 2);

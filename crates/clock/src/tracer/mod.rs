@@ -6,6 +6,7 @@
 
 mod calls;
 mod events;
+mod files;
 mod go;
 mod page;
 mod sockets;
@@ -21,6 +22,7 @@ use std::thread::JoinHandle;
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use seccompiler::BpfProgram;
 
 use self::state::State;
 use super::{Clock, Mechanism, filter, sys};
@@ -33,7 +35,7 @@ const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
 pub(super) fn obstacle() -> Option<&'static str> {
     static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
         // A child that gets as far as looking for this program has been traced and filtered.
-        let error = confined(Command::new("/dev/null/none"), false)
+        let error = confined(Command::new("/dev/null/none"), calls::filter(false, false))
             .status()
             .err()?;
         (error.kind() != io::ErrorKind::NotADirectory).then(|| {
@@ -46,8 +48,8 @@ pub(super) fn obstacle() -> Option<&'static str> {
     OBSTACLE.as_deref()
 }
 
-fn confined(mut command: Command, is_server: bool) -> Command {
-    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter(is_server)];
+fn confined(mut command: Command, traced_calls: BpfProgram) -> Command {
+    let filters = vec![filter::guard(Mechanism::Tracer), traced_calls];
     sys::confine(&mut command, Mechanism::Tracer, filters);
     command
 }
@@ -63,11 +65,11 @@ pub struct Tracer {
 impl Tracer {
     pub(super) fn spawn(command: Command, clock: &Clock) -> Result<Tracer> {
         let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
-        let is_server = clock.is_server()?;
+        let calls = calls::filter(clock.is_server()?, clock.file_log.is_some());
         let (sender, receiver) = mpsc::channel();
         let shared = Arc::clone(&state);
         let thread = std::thread::Builder::new().spawn(move || {
-            let root = Pid::from_raw(confined(command, is_server).spawn()?.id().cast_signed());
+            let root = Pid::from_raw(confined(command, calls).spawn()?.id().cast_signed());
             sender.send(root).expect("the caller waits");
             events::trace(root, &shared)
         })?;

@@ -26,6 +26,7 @@ impl Clock {
             path: self.path.clone(),
             library: self.library.clone(),
             vdsos: self.vdsos.clone(),
+            file_log: self.file_log.clone(),
         })
     }
 

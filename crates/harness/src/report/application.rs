@@ -25,6 +25,7 @@ impl Symptom {
                 return None;
             }
             Symptom::Race if difference == Some(Difference::Missing) => return None,
+            Symptom::LateWrite if difference.is_none() => return None,
             Symptom::Race => {
                 "Both copies do the same work. Let one claim it in an atomic request, or let the server refuse the second \
                  write, with a unique key or an idempotency key."

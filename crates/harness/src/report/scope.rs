@@ -26,6 +26,9 @@ impl Report {
         text += &self.atomic_statements();
         if self.options.fork && self.status_of_findings() == Status::Passed {
             text += " With --fork, imports did not run again at each start.";
+            if self.findings.has_late_imports {
+                text += " That includes the packages that the program imports later, except in one schedule of each kind.";
+            }
         }
         if self.findings.has_ordered_waiters {
             text += " PostgreSQL's waiters were tried in one order, oldest connection first.";

@@ -4,6 +4,7 @@ use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::recording::Recording;
 use super::settings::Settings;
 use super::worker::program::Program;
 use super::worker::{self, Worker};
@@ -26,6 +27,10 @@ pub(crate) struct Lane {
     pub(crate) nodes: Nodes,
     /// The time of the wall clocks at the start of the run.
     wall_start: Millis,
+    /// Of an application's `setup`.
+    pub(crate) recording: Option<Recording>,
+    /// False once a server has answered a replay differently.
+    pub(crate) can_replay: bool,
     spares: Vec<Lane>,
     stop: Arc<AtomicBool>,
     pub(crate) directory: PrivateDirectory,
@@ -41,6 +46,8 @@ impl Lane {
             listeners: Vec::new(),
             nodes: Nodes::start(&settings.layout, settings.lease, stop)?,
             wall_start: 0,
+            recording: None,
+            can_replay: true,
             spares: Vec::new(),
             stop: Arc::clone(stop),
             directory,
@@ -83,6 +90,8 @@ impl Lane {
     pub(crate) fn keep_workers(&mut self, count: usize) {
         self.workers.truncate(count);
         self.listeners.truncate(count);
+        // It may have their ports in its requests.
+        self.recording = None;
     }
 
     fn new_worker(&self, program: Program) -> Result<Worker> {

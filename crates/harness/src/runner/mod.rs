@@ -13,6 +13,7 @@ pub(crate) mod pool;
 pub(crate) mod proxy;
 mod queue;
 pub(crate) mod record;
+pub(crate) mod recording;
 pub(crate) mod run;
 pub(crate) mod search;
 pub(crate) mod settings;

@@ -271,7 +271,7 @@ impl Connection {
             return Ok(false);
         }
         self.server_port = node.port;
-        self.server = Some(node.connect_for(&self.client)?);
+        self.server = Some(node.connect_as(|| self.client.user())?);
         Ok(true)
     }
 

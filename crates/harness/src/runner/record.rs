@@ -9,6 +9,7 @@ use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
+use super::recording::Call;
 use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
@@ -412,6 +413,8 @@ pub(crate) struct Record {
     pub(crate) has_undelayed_commit: bool,
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) exchanges: Vec<Exchange>,
+    /// Only of an application's commands.
+    pub(crate) calls: Vec<Call>,
     /// As of the end of the last instant.
     pub(crate) open_requests: Vec<OpenRequest>,
     pub(crate) exits: Vec<Exit>,

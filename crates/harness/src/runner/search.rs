@@ -43,7 +43,7 @@ pub(crate) fn search(
             Some(schedule) => search.repeat(schedule)?,
             None => search.explore()?,
         }
-        match subject.failures(&findings).is_empty() && findings.longer_recovery.is_none() {
+        match subject.failures(&findings).is_empty() && !findings.must_start_again() {
             true => subject.guard_pass(pool, &mut findings),
             false => Ok(()),
         }
@@ -125,7 +125,7 @@ impl<S: Subject> Search<'_, '_, S> {
 
     /// Shows the failures so far, and returns whether the search is over.
     fn has_answer(&mut self) -> bool {
-        if self.findings.longer_recovery.is_some() {
+        if self.findings.must_start_again() {
             return true;
         }
         let failures = self.subject.failures(self.findings);

@@ -95,7 +95,10 @@ impl Worker {
     ) -> Result<Worker> {
         let page = directory.join(format!("{}.clock", program.id));
         fs::write(&page, [0; clock::SIZE])?;
-        let clock = Clock::open(page, directory.join(LIBRARY), Signal::SIGKILL)?;
+        let mut clock = Clock::open(page, directory.join(LIBRARY), Signal::SIGKILL)?;
+        if program.logs_files {
+            clock.log_files();
+        }
         clock.allow_ports(&program.ports)?;
         Ok(Worker {
             stop: Arc::clone(stop),

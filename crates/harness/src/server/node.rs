@@ -336,12 +336,12 @@ impl Node {
         self.settle().map(|()| answer)
     }
 
-    /// Opens the proxy's connection for a client. Any user of the machine can reach the proxy, and a superuser of PostgreSQL
+    /// Opens the proxy's connection for a client of this user. Any user of the machine can reach the proxy, and a superuser of PostgreSQL
     /// can run programs. So only the user of the test, and that of the server, get to its private socket.
-    pub(crate) fn connect_for(&self, client: &Peer) -> Result<Peer> {
+    pub(crate) fn connect_as(&self, user: impl FnOnce() -> Option<u32>) -> Result<Peer> {
         let directory = self.server.directory();
         if let Some(name) = self.service.private_socket(self.port)
-            && let Some(user) = client.user()
+            && let Some(user) = user()
             && (user == geteuid().as_raw() || user == directory.metadata()?.uid())
         {
             return Peer::local(directory, &name);
@@ -511,9 +511,9 @@ mod with_servers {
         let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let _own = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
         let known = Peer::new(listener.accept().unwrap().0).unwrap();
-        let trusted = node.connect_for(&known).unwrap();
+        let trusted = node.connect_as(|| known.user()).unwrap();
         // The other end of a Unix socket has no known user.
-        let untrusted = node.connect_for(&trusted).unwrap();
+        let untrusted = node.connect_as(|| trusted.user()).unwrap();
         for (peer, asks_for_password) in [(trusted, 0), (untrusted, 3)] {
             let (mut stream, mut reply) = (&peer.stream, [0; 9]);
             stream.set_nonblocking(false).unwrap();

@@ -90,15 +90,12 @@ fn a_late_import_that_sends_a_request_or_starts_a_thread_runs_in_each_process() 
 }
 
 /// The library reads a setting when it is imported, and only a slow reply shows that.
-#[test]
-#[ignore = "needs Redis and Python"]
-fn a_late_import_hides_no_failure() {
+fn status_with(setting: &str, library: &str) -> Status {
     let text = "format = 2\nrun = 'PYTHONPATH=site-packages python3 job.py'\nlease = '3s'\nevery = '5s'\n\
                 servers.REDIS_URL = 'redis'\nchecks.once = { query = 'GET n', expect = '1' }";
-    let library = "import socket\nTIMEOUT = socket.getdefaulttimeout()\nimport csv";
     let job = r#"
 import os, socket
-socket.setdefaulttimeout(1)
+SETTING
 import library
 def send(command):
     connection = socket.create_connection(("127.0.0.1", int(os.environ["REDIS_PORT"])), library.TIMEOUT)
@@ -109,12 +106,30 @@ if send(b"SETNX lock 1") == b":1\r\n":
         send(b"INCR n")
     except OSError:
         send(b"INCR n")
-"#;
-    let files = [("site-packages/library.py", library), ("job.py", job)];
+"#
+    .replace("SETTING", setting);
+    let files = [("site-packages/library.py", library), ("job.py", &job)];
     let (report, _) = run(
         "--fork --kinds delay-reply --yields 0 --fail-fast",
         text,
         &files,
     );
-    assert_eq!(report.status(), Status::Failed, "{}", report.text());
+    report.status()
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_late_import_hides_no_failure() {
+    let library = "import socket\nTIMEOUT = socket.getdefaulttimeout()\nimport csv";
+    let setting = "socket.setdefaulttimeout(1)";
+    assert_eq!(status_with(setting, library), Status::Failed);
+}
+
+/// The library would time out, but the program turns that off before it imports it.
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_late_import_causes_no_failure() {
+    let library = "import os\nTIMEOUT = None if 'PATIENT' in os.environ else 1\nimport csv";
+    let setting = "os.environ['PATIENT'] = '1'";
+    assert_eq!(status_with(setting, library), Status::Passed);
 }

@@ -34,6 +34,7 @@ mod with_servers {
     mod seeded_faults;
     mod server_files;
     mod services;
+    mod setup;
     mod statements;
     mod stores;
     mod support_files;

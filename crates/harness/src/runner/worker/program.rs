@@ -1,5 +1,6 @@
 //! The command line and the environment of a worker's process.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -22,6 +23,8 @@ pub(crate) struct Program {
     pub(crate) mechanism: Mechanism,
     /// Whether its words start the fork server.
     pub(crate) is_forked: bool,
+    /// See [`fencepost_clock::Clock::log_files`].
+    pub(crate) logs_files: bool,
     /// The only ones that it may connect to.
     pub(crate) ports: Vec<u16>,
     /// A sentence that tells its author where to find them.
@@ -52,6 +55,7 @@ impl Program {
             command.current_dir(directory);
         }
         set_variables(&mut command, &self.environment);
+        let mut options = BTreeMap::new();
         for setting in runtime::settings() {
             match setting {
                 Setting::Set(variable, value) => command.env(variable, value),
@@ -64,7 +68,9 @@ impl Program {
                     file,
                     ..
                 } => {
-                    let mut value = std::env::var_os(variable).unwrap_or_default();
+                    let value = options.entry(variable);
+                    let value =
+                        value.or_insert_with(|| std::env::var_os(variable).unwrap_or_default());
                     value.push(format!(" {option} "));
                     value.push(installed.join(file));
                     command.env(variable, value)

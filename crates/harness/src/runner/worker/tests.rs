@@ -73,6 +73,7 @@ impl Programs {
             environment: Vec::new(),
             mechanism,
             is_forked: false,
+            logs_files: false,
             ports: Vec::new(),
             port_advice: "",
         };

@@ -9,7 +9,7 @@ pub(crate) mod kubernetes;
 pub(crate) mod opaque;
 pub(crate) mod postgres;
 pub(crate) mod resp;
-mod resp_keys;
+pub(crate) mod resp_keys;
 mod resp_timeout;
 pub(crate) mod sql;
 pub(crate) mod text;
@@ -161,6 +161,11 @@ pub(crate) trait Codec {
     /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error.
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
         reply
+    }
+
+    /// A reply without the identifiers that differ each time that the same data is created.
+    fn stable_part(&self, reply: &[u8]) -> Vec<u8> {
+        reply.into()
     }
 
     /// Whether it has passed over bytes that it could not decode.

@@ -279,6 +279,15 @@ impl Codec for Postgres {
         reply
     }
 
+    /// Leaves out the backend's process id, and the descriptions of rows, which have the OIDs of their tables.
+    fn stable_part(&self, reply: &[u8]) -> Vec<u8> {
+        let started = Postgres {
+            has_started: true,
+            ..Postgres::default()
+        };
+        started.replace(reply, |tag, _| matches!(tag?, b'K' | b'T').then(Vec::new))
+    }
+
     /// Of several statements, those fail that can conflict, if there are any.
     fn reject(&self, request: &[u8]) -> Delivery {
         let decoder = || Postgres {

@@ -34,7 +34,7 @@ pub(super) fn queues(name: &str, arguments: &Arguments) -> Vec<String> {
 }
 
 /// Of most commands, only the first.
-pub(super) fn keys(name: &str, arguments: &Arguments) -> Vec<String> {
+pub(crate) fn keys(name: &str, arguments: &Arguments) -> Vec<String> {
     match (name, queues(name, arguments)) {
         (_, queues) if !queues.is_empty() => queues,
         ("EVAL" | "EVALSHA" | "FCALL", _) => texts(counted(arguments, 1)),

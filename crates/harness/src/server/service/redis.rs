@@ -7,6 +7,7 @@ use super::{Answer, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::codec::resp::{Client, Resp};
+use crate::server::codec::resp_keys;
 use crate::server::{Server, redis};
 
 pub(super) const PROFILE: Profile = Profile {
@@ -218,9 +219,11 @@ impl Service for Redis {
         let command = Vec::from_iter(script.into_iter().chain(words.iter().map(String::as_str)));
         self.call(&["SELECT", "0"])?;
         let lines = connected(&mut self.client)?.try_call(&command)?;
+        let arguments = Vec::from_iter(words.iter().skip(1).map(|it| it.clone().into_bytes()));
+        let name = words.first().map(|it| it.to_uppercase());
         Ok(Answer {
             output: lines.map(|it| it.join(&b'\n')),
-            targets: words.into_iter().skip(1).collect(),
+            targets: resp_keys::keys(&name.unwrap_or_default(), &arguments),
         })
     }
 

@@ -76,7 +76,11 @@ impl LoneRun {
 pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<ApplicationTest> {
     let failing_at_first = failing_after_setup(test, lane)?;
     let (work, first) = time_work(test, lane)?;
-    let test = &test.with_late_imports(lane, timing_of_work(test, work), &first.record)?;
+    let test = ApplicationTest {
+        setup_inputs: test.find_setup_inputs(lane)?.map(Into::into),
+        ..test.clone()
+    };
+    let test = &test.with_late_imports(lane, timing_of_work(&test, work), &first.record)?;
     let application = test.application;
     let takeover = application.lease + application.every + work;
     let recovery = test.options.stated_recovery().unwrap_or(takeover);
@@ -173,7 +177,7 @@ fn failing_after_setup(
     test: &ApplicationTest,
     lane: &mut Lane,
 ) -> Result<BTreeMap<&'static Check, String>> {
-    checks::set_up(test, lane)?;
+    test.set_up(lane)?;
     let results = checks::run_all(test, lane, 0)?.into_iter();
     Ok(results
         .filter(|it| !it.has_passed)

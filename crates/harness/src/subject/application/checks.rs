@@ -1,15 +1,21 @@
-//! Runs the set-up command and the checks. A command takes the place of copy A, on the virtual clock and under the guard.
+//! Runs the checks and other commands. A command takes the place of copy A, on the virtual clock and under the guard.
+
+use std::collections::BTreeSet;
+
+use fencepost_clock::FileUse;
 
 use super::ApplicationTest;
 use super::driver::{Copies, Timing};
-use super::environment::{PORT_ADVICE, empty_directories};
+use super::environment::PORT_ADVICE;
 use super::writes::Targets;
 use crate::application::{Baseline, Check, shown_output, trimmed};
 use crate::error::{Error, Result};
-use crate::runner::lane::{Lane, SECOND};
+use crate::runner::lane::Lane;
 use crate::runner::record::Record;
+use crate::runner::recording::Call;
 use crate::runner::run::Run;
 use crate::runner::worker::Worker;
+use crate::runner::worker::program::Program;
 use crate::schedule::{Millis, Schedule};
 use crate::server::ending;
 use crate::server::node::PRIMARY;
@@ -20,15 +26,19 @@ const TIME_LIMIT: Millis = 600_000;
 const CANNOT_RUN: i32 = 126;
 
 /// A command that has run to its end.
-struct Finished {
-    at: Millis,
-    code: i32,
+#[derive(Default)]
+pub(super) struct Finished {
+    pub(super) at: Millis,
+    pub(super) code: i32,
     stdout: String,
     /// A line of its standard error.
     error: Option<String>,
     /// The end of all its output, for an error message.
-    output: String,
+    pub(super) output: String,
     targets: Targets,
+    pub(super) calls: Vec<Call>,
+    /// Empty unless they were logged.
+    pub(super) file_uses: BTreeSet<FileUse>,
 }
 
 pub(super) struct CheckResult {
@@ -52,13 +62,13 @@ pub(super) fn refusals(record: &Record) -> String {
     sentences.collect()
 }
 
-fn finished(process: &Worker, record: &Record) -> Result<Finished> {
+fn finished(process: &Worker, record: Record) -> Result<Finished> {
     let problem = match record.workers[0]
         .exit
         .map(|(_, status)| (status, status.code()))
     {
         _ if !record.refused.is_empty() => {
-            format!("used an address outside the test.{}", refusals(record))
+            format!("used an address outside the test.{}", refusals(&record))
         }
         Some((_, Some(code))) if code < CANNOT_RUN => {
             return Ok(Finished {
@@ -68,6 +78,8 @@ fn finished(process: &Worker, record: &Record) -> Result<Finished> {
                 error: process.logged_error(),
                 output: process.output_tail(),
                 targets: Targets::of(&record.exchanges),
+                calls: record.calls,
+                file_uses: process.clock.file_uses(),
             });
         }
         Some((status, _)) => format!("cannot run: it {}.", ending(status)),
@@ -82,11 +94,10 @@ fn finished(process: &Worker, record: &Record) -> Result<Finished> {
     Err(process.error(&problem))
 }
 
-fn run_command(
+pub(super) fn run_command(
     test: &ApplicationTest,
     lane: &mut Lane,
-    title: String,
-    script: &str,
+    program: Program,
     start: Millis,
 ) -> Result<Finished> {
     let timing = Timing {
@@ -95,41 +106,15 @@ fn run_command(
         ..Timing::default()
     };
     let (driver, schedule) = (Copies::new(test, timing), Schedule::of_copies(1));
-    lane.with_command(test.command(lane, title, script)?, start, |lane| {
+    lane.with_command(program, start, |lane| {
         let record = Run::start(driver, lane, &schedule, Some(0))?.finish()?;
-        finished(&lane.workers[0], &record)
+        finished(&lane.workers[0], record)
     })
 }
 
-fn set_privileged(lane: &mut Lane, is_privileged: bool) -> Result<()> {
+pub(super) fn set_privileged(lane: &mut Lane, is_privileged: bool) -> Result<()> {
     let mut nodes = lane.nodes.iter_mut();
     nodes.try_for_each(|it| it.set_privileged(is_privileged))
-}
-
-/// Empties the servers and runs the set-up command. The time is zero afterwards.
-pub(super) fn set_up(test: &ApplicationTest, lane: &mut Lane) -> Result<()> {
-    lane.provide_workers(test.options.most_workers(), |lane, it| test.copy(lane, it))?;
-    empty_directories(lane)?;
-    // An application may act on the time of day, so its runs all start at the same time. But the server of a file may
-    // set its timers by the wall clock, which then must not go back.
-    let gap = 2 * test.application.lease;
-    match lane.nodes.has_file() {
-        true => lane.reset(gap, 3600 * SECOND, None)?,
-        false => lane.reset(gap, SECOND, Some(0))?,
-    }
-    let Some(script) = &test.application.setup else {
-        return Ok(());
-    };
-    set_privileged(lane, true)?;
-    match run_command(test, lane, "`setup`".to_owned(), script, 0)? {
-        Finished { code: 0, at, .. } => {
-            lane.move_start(at)?;
-            set_privileged(lane, false)
-        }
-        Finished { code, output, .. } => Err(Error::new(format!(
-            "`setup` exited with code {code}.{output}"
-        ))),
-    }
 }
 
 pub(super) fn run(
@@ -143,7 +128,7 @@ pub(super) fn run(
     }
     set_privileged(lane, true)?;
     let title = format!("the check `{}`", check.name);
-    let mut finished = run_command(test, lane, title, &check.run, now)?;
+    let mut finished = run_command(test, lane, test.command(lane, title, &check.run)?, now)?;
     for (node, server) in (PRIMARY..).zip(&test.application.servers) {
         if check.run.contains(&format!("{}_REQUESTS", server.prefix())) {
             finished.targets.add(node, []);
@@ -271,12 +256,10 @@ mod tests {
                 expect: expect.map(String::from),
             };
             let finished = Finished {
-                at: 0,
                 code,
                 stdout: stdout.into(),
                 error: error.map(String::from),
-                output: String::new(),
-                targets: Targets::default(),
+                ..Finished::default()
             };
             let result = CheckResult::of(Box::leak(check.into()), finished);
             assert_eq!(

@@ -6,7 +6,7 @@ use fencepost_document::wording::truncated;
 
 use crate::application::Baseline;
 use crate::findings::{Action, Symptom};
-use crate::runner::record::{Exchange, Moment, Record};
+use crate::runner::record::{Applied, Exchange, Moment, Record};
 use crate::schedule::worker_name;
 
 /// The text of a fault ends with its request, which can be long.
@@ -51,6 +51,22 @@ fn overlap(record: &Record) -> Option<String> {
     ))
 }
 
+/// Whether the process that a fault has struck goes on writing, although a rival has taken up the work.
+fn writes_beside_rival(record: &Record, baseline: &Baseline, applied: &Applied) -> bool {
+    let (fault, mut exits) = (applied.fault, record.exits.iter());
+    let exit = exits.find(|it| it.copy == fault.worker && it.at > applied.from);
+    let writes = busy(record, baseline, applied.from).into_iter();
+    let writes = writes.filter(|it| it.is_write).map(|it| it.point);
+    let (own, rivals): (Vec<_>, Vec<_>) = writes.partition(|it| it.worker == fault.worker);
+    rivals.first().is_some_and(|rival| {
+        own.iter().any(|it| {
+            let is_same_process = exit.is_none_or(|exit| it.at < exit.at);
+            (it.at > rival.at || fault.kind.can_free_lock())
+                && (it.request == fault.request || is_same_process)
+        })
+    })
+}
+
 /// `is_untouched` says that the check sees what it saw before any copy ran.
 pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) -> (Symptom, String) {
     let Some(applied) = record.applied.iter().find(|it| !it.fault.kind.is_order()) else {
@@ -89,80 +105,17 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
             format!("{faults} Later, a rival overtakes {copy}'s write (#{request})."),
         );
     }
-    let mut writes = busy(record, baseline, applied.from);
-    writes.retain(|it| it.is_write);
-    let copy = applied.fault.worker;
-    let exit = record
-        .exits
-        .iter()
-        .find(|it| it.copy == copy && it.at > applied.from);
-    let follows = |own: &Exchange, rival: &Exchange| {
-        own.point.at > rival.point.at || applied.fault.kind.can_free_lock()
+    let mut writes = record.exchanges.iter();
+    let has_written = writes.any(|it| it.is_write && it.point.at >= applied.from);
+    let (symptom, sequel) = if is_untouched {
+        let text = " The check then sees what it saw before any copy ran.";
+        (Symptom::NoProgress, text)
+    } else if writes_beside_rival(record, baseline, applied) {
+        (Symptom::LateWrite, "")
+    } else if !has_written {
+        (Symptom::NoProgress, " No copy writes anything after that.")
+    } else {
+        (Symptom::Interruption, "")
     };
-    let (own, rivals): (Vec<&Exchange>, Vec<_>) =
-        writes.iter().partition(|it| it.point.worker == copy);
-    let late = own.into_iter().find(|it| {
-        let is_same_process = exit.is_none_or(|exit| it.point.at < exit.at);
-        rivals.first().is_some_and(|rival| follows(it, rival))
-            && (it.point.request == applied.fault.request || is_same_process)
-    });
-    let rival =
-        late.and_then(|late| late.most_alike(rivals.into_iter().filter(|it| follows(late, it))));
-    let has_written = record
-        .exchanges
-        .iter()
-        .any(|it| it.is_write && it.point.at >= applied.from);
-    let (symptom, sequel) = match rival.zip(late) {
-        _ if is_untouched => (
-            Symptom::NoProgress,
-            " The check then sees what it saw before any copy ran.".to_owned(),
-        ),
-        Some((rival, late)) => (
-            Symptom::LateWrite,
-            format!(
-                " {} then sends a write (#{}), and {} still goes on with its own (#{}).",
-                worker_name(rival.point.worker),
-                rival.point.request,
-                worker_name(copy),
-                late.point.request
-            ),
-        ),
-        None if !has_written => (
-            Symptom::NoProgress,
-            " No copy writes anything after that.".to_owned(),
-        ),
-        None => (Symptom::Interruption, String::new()),
-    };
-    (symptom, faults + &sequel)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::runner::record::FaultPoint;
-
-    fn write(node: usize, text: &'static str) -> Exchange {
-        let point = FaultPoint {
-            node,
-            ..FaultPoint::start(0)
-        };
-        Exchange::of(point, "", text, true)
-    }
-
-    #[test]
-    fn a_late_write_is_paired_with_the_same_write_of_the_rival() {
-        let lock = write(0, "SET shop payment");
-        let [begin, record, again] =
-            ["shop b", "shop b payment", "shop payment again"].map(|it| write(1, it));
-        let late = write(1, "shop a payment");
-        let paired = |writes: &[&Exchange]| {
-            late.most_alike(writes.iter().copied())
-                .unwrap()
-                .text
-                .clone()
-        };
-        assert_eq!(paired(&[&lock, &begin, &record, &again]), record.text);
-        assert_eq!(paired(&[&lock, &begin]), begin.text);
-        assert_eq!(paired(&[&lock]), lock.text);
-    }
+    (symptom, faults + sequel)
 }

@@ -11,6 +11,7 @@ use crate::runner::faults::Impact;
 use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
 use crate::runner::record::{Exchange, Exit, FaultPoint, OpenRequest, Origin, Record, Words};
+use crate::runner::recording::Call;
 use crate::runner::run::{Driver, Run};
 use crate::runner::worker::{SHOWN_LINES, Worker};
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
@@ -142,6 +143,9 @@ impl Driver for Copies {
         let mut reply = run.receive(index, &request, sent)?;
         reply.changes_nothing |= is_unchanged;
         run.add_step(index, &request, &reply);
+        if run.driver.timing.every.is_none() {
+            run.add_call(index, &request);
+        }
         if let Some(mut point) = point {
             point.learn_from(&reply);
             run.add_exchange(index, point, request, &reply);
@@ -328,6 +332,19 @@ impl Run<'_, Copies> {
 
     fn add_repeatable_step(&mut self, copy: usize, text: String) {
         self.record.note(Some(copy), text).pattern = Some(text.clone());
+    }
+
+    /// Called while the reply is still at the proxy.
+    fn add_call(&mut self, index: usize, request: &Request) {
+        let connection = &self.connections[index];
+        self.record.calls.push(Call {
+            time: self.record.now,
+            node: connection.node,
+            connection: connection.id,
+            open: self.connections.iter().map(|it| it.id).collect(),
+            request: request.bytes.clone(),
+            reply: (!request.is_setup()).then(|| connection.reply.clone()),
+        });
     }
 
     /// Called before the exchange of a connection is added.

@@ -28,8 +28,13 @@ pub(super) const PORT_ADVICE: &str =
 const SHARED: &str = "shared";
 const COMMANDS: &str = "commands";
 
+/// The directory that has all of those.
+pub(super) fn all_files(lane: &Lane) -> PathBuf {
+    lane.directory.path().join("files")
+}
+
 fn files(lane: &Lane, owner: &str) -> PathBuf {
-    lane.directory.path().join("files").join(owner)
+    all_files(lane).join(owner)
 }
 
 pub(super) fn empty_directories(lane: &Lane) -> Result<()> {
@@ -88,6 +93,7 @@ impl ApplicationTest {
             environment,
             mechanism: Mechanism::for_script(script, &self.application.directory)?,
             is_forked: false,
+            logs_files: false,
             ports,
             port_advice: PORT_ADVICE,
         })

@@ -1,7 +1,8 @@
 //! Lets the fork server import the modules that a copy imports only after its first statements, as Celery and Django do.
 //!
 //! A lone run shows which they are. An import can depend on what the program has done before it, so they are used only if
-//! that run then repeats its steps. A pass also needs one schedule of each kind to repeat its steps without them.
+//! that run then repeats its steps. A pass also needs one schedule of each kind to repeat its steps without them, and the first
+//! failure must recur without them.
 
 use std::collections::HashSet;
 use std::ffi::OsString;
@@ -14,6 +15,8 @@ use crate::findings::Findings;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::record::Record;
+use crate::runner::subject::Subject;
+use crate::runner::trial::Trial;
 use crate::schedule::Schedule;
 
 fn log(lane: &Lane) -> PathBuf {
@@ -67,18 +70,24 @@ impl ApplicationTest {
         Ok(test)
     }
 
+    fn without_late_imports(&self) -> Option<Self> {
+        let names = self.late_imports.as_ref();
+        names
+            .is_some_and(|it| !it.is_empty())
+            .then(|| ApplicationTest {
+                late_imports: Some(String::new()),
+                ..self.clone()
+            })
+    }
+
     /// A setting that an import has missed, such as a timeout, may matter only after a fault.
-    pub(super) fn confirm_late_imports(
+    pub(super) fn confirm_pass_without_late_imports(
         &self,
         pool: &mut Pool<'_>,
         findings: &mut Findings,
     ) -> Result<()> {
-        if self.late_imports.as_ref().is_none_or(String::is_empty) {
+        let Some(test) = self.without_late_imports() else {
             return Ok(());
-        }
-        let test = ApplicationTest {
-            late_imports: Some(String::new()),
-            ..self.clone()
         };
         let samples = findings.first_of_each_kind.values().cloned().collect();
         let repeats = pool.map(&test, samples, |test, lane, (schedule, digest)| {
@@ -87,6 +96,29 @@ impl ApplicationTest {
             Ok(record.digest() == *digest)
         })?;
         findings.rejects_late_imports = repeats.contains(&false);
+        findings.has_late_imports = true;
+        Ok(())
+    }
+
+    pub(super) fn confirm_failure_without_late_imports(
+        &mut self,
+        pool: &mut Pool<'_>,
+        findings: &mut Findings,
+    ) -> Result<()> {
+        let is_open = !self.has_confirmed_failure && findings.longer_recovery.is_none();
+        let test = self.without_late_imports().filter(|_| is_open);
+        let Some((test, (_, schedule))) = test.zip(self.failures(findings).into_iter().next())
+        else {
+            return Ok(());
+        };
+        let passes = pool.map(&test, vec![schedule], |test, lane, schedule| {
+            lane.keep_workers(0);
+            let outcome = test.judge(lane, Trial::of(schedule.clone()));
+            lane.keep_workers(0);
+            Ok(outcome?.violations.is_empty())
+        })?;
+        self.has_confirmed_failure = true;
+        findings.rejects_late_imports = passes.contains(&true);
         Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Tests an application, which its owner's checks judge.
 //!
 //! [`calibration`], [`second_copy`] and [`loose_matches`] make sure that a pass would mean something, and [`plan`] chooses the
-//! schedules. Each of their [`runs`] ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
+//! schedules. Each of their [`runs`] begins with the [`setup`], and ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
 //! conduct. If one fails, [`healing`] lets the run go on, [`comparison`] finds the write that
 //! did the harm, and [`diagnosis`] words the failure.
 
@@ -21,6 +21,7 @@ mod plan;
 mod recovery;
 mod runs;
 mod second_copy;
+mod setup;
 mod usual;
 mod writes;
 
@@ -28,6 +29,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use self::comparison::PassingRuns;
+use self::setup::Inputs;
 use self::usual::{Deviation, Usual};
 use self::writes::Targets;
 use crate::application::{Application, Baseline};
@@ -53,10 +55,14 @@ pub(super) struct ApplicationTest {
     baseline: Baseline,
     usual: Usual,
     passing: Arc<PassingRuns>,
+    /// `None` unless `setup` can be replayed.
+    setup_inputs: Option<Arc<Inputs>>,
     /// What the checks read.
     checked: Targets,
     /// The modules that a fork server imports beforehand, once they are known.
     late_imports: Option<String>,
+    /// Whether a failure has recurred without them.
+    has_confirmed_failure: bool,
     /// How the copies that wait for their turn differ from a lone one, in the run without faults.
     standbys: Vec<Deviation>,
     /// The defects that have been found, each with its kinds of fault.
@@ -85,8 +91,10 @@ impl ApplicationTest {
             baseline: Baseline::default(),
             usual: Usual::default(),
             passing: Arc::default(),
+            setup_inputs: None,
             checked: Targets::default(),
             late_imports: (!can_import_late).then(String::new),
+            has_confirmed_failure: false,
             standbys: Vec::new(),
             found: BTreeSet::new(),
             can_lengthen_recovery,
@@ -165,7 +173,7 @@ impl Subject for ApplicationTest {
         requests.retain(|it| self.options.partition().has_request(it.number));
         second_copy::require(self, pool, &requests)?;
         loose_matches::search_again(self, pool, findings)?;
-        self.confirm_late_imports(pool, findings)
+        self.confirm_pass_without_late_imports(pool, findings)
     }
 
     /// The copies start together, or A starts first.
@@ -256,6 +264,7 @@ impl Subject for ApplicationTest {
                 _ => {}
             }
         }
-        end.and(pool.check_stop())
+        end.and(pool.check_stop())?;
+        self.confirm_failure_without_late_imports(pool, findings)
     }
 }

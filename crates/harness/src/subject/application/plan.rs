@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::ApplicationTest;
-use crate::runner::record::{Exchange, FaultPoint, Record};
+use crate::runner::record::{Exchange, FaultPoint, Moment, Record};
 use crate::runner::trial::{Extension, Priority};
 use crate::schedule::{Kind, Millis, Schedule, Trigger};
 use crate::server::node::PRIMARY;
@@ -94,6 +94,36 @@ impl ApplicationTest {
             }
     }
 
+    /// The writes that a check sees, or else all.
+    fn likely_writes<'r>(&self, points: &[&'r Exchange]) -> Vec<&'r Exchange> {
+        let mut writes = Vec::from_iter(points.iter().copied().filter(|it| it.is_write));
+        if writes.iter().any(|it| self.checked.has_any_of(it)) {
+            writes.retain(|it| self.checked.has_any_of(it));
+        }
+        writes
+    }
+
+    /// Where a kind of fault is tried early: at the first `likely` write if possible. A crash does more harm just after it.
+    fn first_place(
+        &self,
+        kind: Kind,
+        points: &[&Exchange],
+        likely: &[&Exchange],
+    ) -> Option<Moment> {
+        let first = likely
+            .first()
+            .map(|it| it.point)
+            .filter(|_| kind == Kind::Crash);
+        let after = points.iter().filter(|it| {
+            first.is_some_and(|first| it.point.worker == first.worker && it.point.at > first.at)
+        });
+        let writes = points.iter().filter(|it| it.is_write);
+        let mut candidates = after.chain(likely).chain(writes).chain(points);
+        candidates
+            .find(|it| self.admits(it, kind))
+            .map(|it| it.point.at)
+    }
+
     pub(super) fn faults(&self, schedule: &Schedule, record: &Record) -> Vec<Extension> {
         let is_first = schedule.faults.is_empty();
         // A late rival matters if the lock is free at once, or if one that starts in step could finish A's work for it.
@@ -104,36 +134,10 @@ impl ApplicationTest {
         let kinds =
             Vec::from_iter(kinds.filter(|it| !(schedule.is_late && is_first) || suits_late(it)));
         let points = self.points(record);
-        let writes = Vec::from_iter(points.iter().copied().filter(|it| it.is_write));
-        let mut likely = writes.clone();
-        likely.retain(|it| self.checked.has_any_of(it));
-        if likely.is_empty() {
-            likely.clone_from(&writes);
-        }
-        // Each kind is tried early, at the first write that a check sees if possible. A crash does more harm just after it.
-        let first_of = |kind: Kind| {
-            let after = |it: &&&Exchange| {
-                let first = likely.first().map(|it| it.point);
-                kind == Kind::Crash
-                    && first.is_some_and(|first| {
-                        it.point.worker == first.worker && it.point.at > first.at
-                    })
-            };
-            let mut candidates = points
-                .iter()
-                .filter(after)
-                .chain(&likely)
-                .chain(&writes)
-                .chain(&points);
-            candidates
-                .find(|it| self.admits(it, kind))
-                .map(|it| (it.point.at, kind))
-        };
+        let likely = self.likely_writes(&points);
+        let early = kinds.iter().filter(|_| !schedule.is_late);
         let firsts = Vec::from_iter(
-            kinds
-                .iter()
-                .filter(|_| !schedule.is_late)
-                .filter_map(|it| first_of(*it)),
+            early.filter_map(|it| Some((self.first_place(*it, &points, &likely)?, *it))),
         );
         let mut faults = Vec::new();
         for exchange in &points {

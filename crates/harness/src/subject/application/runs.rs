@@ -49,7 +49,7 @@ impl ApplicationTest {
         timing: Timing,
         alone: Option<usize>,
     ) -> Result<Record> {
-        checks::set_up(self, lane)?;
+        self.set_up(lane)?;
         Run::start(Copies::new(self, timing), lane, schedule, alone)?.finish()
     }
 
@@ -59,7 +59,7 @@ impl ApplicationTest {
         lane: &'a mut Lane,
         schedule: &'a Schedule,
     ) -> Result<Run<'a, Copies>> {
-        checks::set_up(self, lane)?;
+        self.set_up(lane)?;
         let mut run = Run::start(Copies::new(self, self.timing(None)), lane, schedule, None)?;
         run.take_steps(&mut |_| false)?;
         Ok(run)

@@ -4,12 +4,12 @@
 //! have. Copy A is therefore frozen at each of its requests, with all that it holds on this machine. Each further copy gets
 //! servers of its own, must come to send that request too, and is frozen there in turn.
 
+use super::ApplicationTest;
 use super::driver::Copies;
 use super::environment::share_files;
 use super::expected_request::{LoneRuns, patterns};
 use super::plan::distinct_exchanges;
 use super::runs::conduct;
-use super::{ApplicationTest, checks};
 use crate::application::{ExpectedRequest, LoneRequest};
 use crate::error::{Error, Result};
 use crate::runner::lane::Lane;
@@ -102,9 +102,9 @@ fn compare(
     let driver = |end| Copies::new(test, test.longest_timing(end));
     // All come first, because `setup` may remove a lock file.
     for spare in spares.iter_mut() {
-        checks::set_up(test, spare)?;
+        test.set_up(spare)?;
     }
-    checks::set_up(test, lane)?;
+    test.set_up(lane)?;
 
     let has_arrived = |it: &Record| it.exchanges.iter().any(|it| it.point.request >= number);
     let mut frozen =

@@ -109,6 +109,7 @@ impl Workers {
             environment: lane.nodes.client_settings(&ports, directory)?,
             mechanism: Mechanism::for_command(&options.command)?,
             is_forked: options.fork,
+            logs_files: false,
             ports,
             port_advice: PORT_ADVICE,
         })
