@@ -313,4 +313,8 @@ impl Engine for Local<'_> {
             limits,
         )
     }
+
+    fn threads(&self) -> usize {
+        self.0.threads()
+    }
 }

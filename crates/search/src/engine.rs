@@ -198,6 +198,11 @@ pub trait Engine {
         false
     }
 
+    /// How many threads a timed program gets, which the zone engine searches in this one's place.
+    fn threads(&self) -> usize {
+        1
+    }
+
     /// Whether the driver may split a large search by property.
     fn allows_splitting(&self) -> bool {
         false

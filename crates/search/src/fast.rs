@@ -73,6 +73,10 @@ impl Engine for Fast {
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
+    fn threads(&self) -> usize {
+        self.threads
+    }
+
     fn allows_splitting(&self) -> bool {
         self.reductions == Reductions::ALL
     }
@@ -113,6 +117,10 @@ impl Engine for Distributed<'_> {
         let goal = Goal::in_cluster(pass);
         let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
         self.engine.compile_and(pass, search)
+    }
+
+    fn threads(&self) -> usize {
+        self.engine.threads
     }
 
     fn is_distributed(&self) -> bool {

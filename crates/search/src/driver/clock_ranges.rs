@@ -10,6 +10,7 @@ use crate::zones::Zones;
 
 /// Searches an over-approximation for the proofs among the findings, if instants can tell these values apart.
 pub(super) fn cover(
+    zones: &Zones,
     pass: &Pass,
     mut findings: Findings,
     limits: &Limits,
@@ -29,7 +30,7 @@ pub(super) fn cover(
     };
     wider.program = Arc::new(program);
     wider.hints.pauses = None;
-    let covered = match wider.logged(|it| Zones.search(it, limits)) {
+    let covered = match wider.logged(|it| zones.search(it, limits)) {
         Err(restart @ Abort::Restart(_)) => return Err(restart),
         result => Proofs::of(result)?.unwrap_or_default(),
     };

@@ -29,7 +29,7 @@ impl Driver<'_> {
     ) -> Result<Option<Findings>, Abort> {
         let applies = self.task.program.timing.is_none()
             && self.task.until != Until::Complete
-            && !self.engine.is_distributed()
+            && !self.engine().is_distributed()
             && !asked.is_empty();
         let wider = applies.then(|| self.task.program.with_repeated_handlers());
         let Some(wider) = wider.flatten() else {

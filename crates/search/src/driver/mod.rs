@@ -129,7 +129,9 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
 }
 
 struct Driver<'a> {
+    /// For programs in ticks.
     engine: &'a dyn Engine,
+    zones: Zones,
     limits: Limits,
     begin: Instant,
     /// The current program and options, with all asked properties.
@@ -148,14 +150,15 @@ struct Driver<'a> {
 
 impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
-        // The compiled model does not record which of several values a snapshot is of.
-        let engine: &dyn Engine = match &task.program {
-            program if program.timing.is_some() => &Zones,
-            program if program.has_ambiguous_snapshots() => &Reference,
-            _ => engine,
+        let zones = Zones {
+            threads: engine.threads(),
         };
+        // The compiled model does not record which of several values a snapshot is of.
+        let is_ambiguous = task.program.timing.is_none() && task.program.has_ambiguous_snapshots();
+        let engine = if is_ambiguous { &Reference } else { engine };
         Driver {
             engine,
+            zones,
             limits: limits.begun(),
             begin: Instant::now(),
             task,
@@ -164,6 +167,13 @@ impl<'a> Driver<'a> {
             counterexamples: Findings::default(),
             earlier: Vec::new(),
             largest: Statistics::default(),
+        }
+    }
+
+    fn engine(&self) -> &dyn Engine {
+        match self.task.program.timing {
+            Some(_) => &self.zones,
+            None => self.engine,
         }
     }
 
@@ -255,7 +265,7 @@ impl<'a> Driver<'a> {
             })?;
             open = open.filter(|it| !first.unviolated.contains(it));
             // A cluster leaves every liveness property open, and a symbolic search may give up on one.
-            are_suspected = first.statistics.is_reduced && !self.engine.is_distributed();
+            are_suspected = first.statistics.is_reduced && !self.engine().is_distributed();
             all = Some(first);
         }
         for pass in lasso_passes(
@@ -277,7 +287,7 @@ impl<'a> Driver<'a> {
     /// Searches the current program, and keeps its counterexamples.
     fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let findings = self.call_engine(pass, limits)?;
-        let findings = clock_ranges::cover(pass, findings, limits)?;
+        let findings = clock_ranges::cover(&self.zones, pass, findings, limits)?;
         self.counterexamples.merge(Findings {
             violations: findings.violations.clone(),
             may_be_suboptimal: true,
@@ -290,13 +300,13 @@ impl<'a> Driver<'a> {
     fn call_engine(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         loop {
-            if !self.engine.is_distributed()
+            if !self.engine().is_distributed()
                 && let Some(limit) = limits.is_over(self.begin)
             {
                 return Ok(Findings::stopped(pass.asked, limit));
             }
             pass.derives_promises = self.task.derives_promises;
-            match pass.logged(|it| self.engine.search(it, limits)) {
+            match pass.logged(|it| self.engine().search(it, limits)) {
                 Err(Abort::Restart(Restart::UnderivedPromise)) if pass.derives_promises => {
                     self.task.derives_promises = false;
                     pass.reason = Restart::UnderivedPromise.reason();

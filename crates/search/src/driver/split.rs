@@ -23,7 +23,7 @@ const FEW_STATES: usize = MANY_STATES / 4;
 impl Driver<'_> {
     pub(super) fn search_or_split(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let can_split = has_monitors(pass) && pass.asked.iter().count() > 1;
-        if !self.engine.allows_splitting() || self.limits.states.is_some() {
+        if !self.engine().allows_splitting() || self.limits.states.is_some() {
             return self.search(pass, &self.limits.clone());
         }
         if !can_split && !can_omit_pauses(pass) {

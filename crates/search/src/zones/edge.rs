@@ -1,7 +1,7 @@
 //! The edges of the timed automaton.
 
 use std::ops::Deref;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
@@ -16,11 +16,12 @@ pub(super) type EdgeId = usize;
 pub(super) struct Edge {
     pub(super) from: LocationId,
     pub(super) to: LocationId,
-    pub(super) effect: Rc<Effect>,
+    pub(super) effect: Arc<Effect>,
 }
 
-/// What an edge does. Many edges share one.
+/// What an edge does. Many edges share one, so it has no cache line in common with its reference count.
 #[derive(PartialEq, Eq, Hash)]
+#[repr(align(64))]
 pub(super) struct Effect {
     pub(super) event: Event,
     pub(super) guard: Option<usize>,

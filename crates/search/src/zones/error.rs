@@ -11,7 +11,7 @@ const LOOKAHEAD: usize = 8;
 
 /// Whether a location follows a model error, or stops time.
 pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
-    automaton.states.remainder(at).is_mistake
+    automaton.is_mistake(at)
         || !automaton.may_wait(at)
             && may_stop_time(automaton.program())
             && !lets_time_pass(automaton, at)

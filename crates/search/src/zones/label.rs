@@ -23,9 +23,7 @@ impl Label {
             (Some(_), Some(timer)) => Err(automaton.timers(edge.from)[timer].site),
             _ => Ok(edge.event.clone()),
         };
-        let counters = |thread| {
-            [edge.from, edge.to].map(|it| automaton.states.thread(it, usize::from(thread)).pc)
-        };
+        let counters = |thread| [edge.from, edge.to].map(|it| automaton.pc(it, thread));
         let thread = automaton
             .thread(edge.from, &edge.event, edge.guard)
             .map(|it| (it, counters(it)));

@@ -102,7 +102,7 @@ fn proved(automaton: &Automaton) -> CheckSet {
 }
 
 fn is_suspect(automaton: &Automaton, at: LocationId) -> bool {
-    !automaton.states.remainder(at).violated.is_empty() || is_error(automaton, at)
+    !automaton.violated(at).is_empty() || is_error(automaton, at)
 }
 
 impl<'a> Search<'a> {
@@ -194,8 +194,7 @@ impl<'a> Search<'a> {
         // The trials of `shorten` end at their first suspect, which can need more faults than others.
         self.is_thorough = true;
         let trial = self.run(length, None)?;
-        let states = &self.automaton.states;
-        let violated = |at: LocationId| states.remainder(at).violated.checks();
+        let violated = |at: LocationId| self.automaton.violated(at).checks();
         let property = violated(trial.suspects[0]).iter().next()?;
         let suspects = trial.suspects.iter().copied();
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));

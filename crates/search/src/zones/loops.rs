@@ -46,7 +46,7 @@ impl Automaton {
             .position(|it| (it.0, it.1) == (thread, loops));
         let entry = known.unwrap_or_else(|| {
             let code = self.program().threads[usize::from(thread)].code;
-            let pc = self.states.thread(at, thread.into()).pc;
+            let pc = self.pc(at, thread);
             let statement = self.loop_history.number((code, pc, loops));
             self.loop_cache(at)
                 .push((thread, loops, Looping::Unsearched(statement)));

@@ -37,7 +37,6 @@ mod safety;
 mod scout;
 mod shrink;
 mod sketch;
-mod states;
 mod strategy;
 mod successor;
 mod symmetry;
@@ -94,7 +93,9 @@ fn fits(program: &Program) -> bool {
 }
 
 /// The zone engine. It checks all properties at once, and the counts are the sums over its rounds.
-pub(crate) struct Zones;
+pub(crate) struct Zones {
+    pub(crate) threads: usize,
+}
 
 impl Engine for Zones {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
@@ -112,7 +113,7 @@ impl Engine for Zones {
             asked: pass.asked.filter(|it| !incidental.contains(it)),
             ..Findings::default()
         };
-        let mut strategy = Strategy::new(pass);
+        let mut strategy = Strategy::new(pass, self.threads);
         loop {
             let product = strategy.product(program, findings.open(), incidental);
             let mut round = Round::new(product, &mut strategy, &mut findings);

@@ -11,6 +11,7 @@ use smallvec::SmallVec;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::Zone;
 use super::edge::{Edge, EdgeId, LocationId};
+use super::rates::Rates;
 use super::successor::Abstraction;
 use crate::Progress;
 
@@ -46,6 +47,9 @@ pub(super) struct Reach {
     pub(super) prefers_few_timers: bool,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
+    is_helped: bool,
+    /// The locations that have begun to wait, and that no helper has got. Some may no longer wait.
+    undelegated: Vec<LocationId>,
     taken: Vec<bool>,
     /// Each edge that was taken in the time of a clock, with the number of that clock in its source.
     pub(super) references: BTreeSet<(EdgeId, u8)>,
@@ -61,6 +65,8 @@ impl Reach {
             earlier: None,
             prefers_few_timers: false,
             waiting: BTreeMap::new(),
+            is_helped: false,
+            undelegated: Vec::new(),
             taken: Vec::new(),
             references: BTreeSet::new(),
             zones: 0,
@@ -181,6 +187,9 @@ impl Reach {
                 false => usize::MAX,
             };
             self.waiting.entry(key).or_default().push_back(at);
+            if self.is_helped {
+                self.undelegated.push(at);
+            }
         }
         self.zones -= stored.len();
         stored.retain(|it| !subsumes(&part, &it.0));
@@ -239,6 +248,18 @@ impl Reach {
         self.waiting.values_mut().find_map(VecDeque::pop_front)
     }
 
+    /// Offers the automaton's helpers the newest waiting locations, which a breadth-first search needs last.
+    fn delegate(&mut self, automaton: &mut Automaton, current: LocationId) {
+        // A search at other rates follows known edges.
+        self.is_helped = self.abstraction.rates == Rates::Any && automaton.has_helpers();
+        let newest = std::iter::from_fn(|| self.undelegated.pop()).filter(|it| *it != current);
+        let waiting = newest.filter_map(|at| {
+            let (part, _) = self.stored[&at].iter().rfind(|it| it.1)?;
+            Some((at, &part.zone))
+        });
+        automaton.delegate(&self.abstraction, waiting);
+    }
+
     /// Adds the successors of a location's waiting zones.
     pub(super) fn explore(
         &mut self,
@@ -246,6 +267,7 @@ impl Reach {
         at: LocationId,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) {
+        self.delegate(automaton, at);
         let stored = self.stored.entry(at).or_default().iter_mut();
         let parts: SmallVec<[Part; 2]> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))

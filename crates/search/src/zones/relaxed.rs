@@ -73,7 +73,7 @@ impl Relaxed {
             let Some(at) = reach.next(automaton, &|_, _| true) else {
                 return Ok(true);
             };
-            let violated = automaton.states.remainder(at).violated;
+            let violated = automaton.violated(at);
             if !violated.is_empty() {
                 return Err(violated.checks());
             }

@@ -73,6 +73,7 @@ impl<'a> Round<'a> {
         }
         let mut automaton = Automaton::new(product, &strategy.symmetric);
         automaton.options.merges_wakeups = strategy.merges_wakeups;
+        automaton.options.threads = strategy.threads;
         Round {
             automaton,
             asked,
@@ -268,6 +269,7 @@ impl<'a> Round<'a> {
             let Some(mut search) = relaxation.start(&program, safety, &renamed) else {
                 continue;
             };
+            search.automaton.options.threads = self.strategy.threads;
             let expected = (is_unpaced && fills_links).then_some(Cutoff::InFlightBound);
             match search.advance(budget, expected.as_slice()) {
                 Ok(true) => {
@@ -373,7 +375,7 @@ impl<'a> Round<'a> {
             false => 0,
         };
         self.facts.insert(at, Known { facts, faults });
-        let violated = self.automaton.states.remainder(at).violated.checks();
+        let violated = self.automaton.violated(at).checks();
         for property in violated
             .iter()
             .filter(|it| !self.findings.violations.contains_key(it))
@@ -398,14 +400,7 @@ impl<'a> Round<'a> {
             contains: &|automaton, at| {
                 property.map_or_else(
                     || is_error(automaton, at),
-                    |it| {
-                        automaton
-                            .states
-                            .remainder(at)
-                            .violated
-                            .checks()
-                            .contains(it)
-                    },
+                    |it| automaton.violated(at).checks().contains(it),
                 )
             },
             distances: Distances::to(&self.automaton, self.reach.taken(), suspects),
@@ -434,7 +429,7 @@ impl<'a> Round<'a> {
     fn record_path(&mut self, property: CheckId, found: Witness, is_cheapest: bool) {
         let faults = found.faults;
         let mut witness = shrink::improve(&self.automaton.product, found, &|automaton, at| {
-            let violated = automaton.states.remainder(at).violated;
+            let violated = automaton.violated(at);
             violated.checks().contains(property)
         });
         let is_cheapest = is_cheapest && witness.faults <= faults;

@@ -40,14 +40,7 @@ pub(super) fn refute(
     levels: &[Loops],
 ) -> Option<Witness> {
     let goal = Goal {
-        contains: &|automaton, at| {
-            automaton
-                .states
-                .remainder(at)
-                .violated
-                .checks()
-                .contains(property)
-        },
+        contains: &|automaton, at| automaton.violated(at).checks().contains(property),
         distances,
         faults,
     };

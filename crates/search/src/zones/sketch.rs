@@ -79,12 +79,7 @@ impl Sketch {
     }
 
     fn is_goal(&self, automaton: &Automaton, at: LocationId) -> bool {
-        automaton
-            .states
-            .remainder(at)
-            .violated
-            .checks()
-            .contains(self.property)
+        automaton.violated(at).checks().contains(self.property)
     }
 
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {

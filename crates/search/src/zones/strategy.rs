@@ -29,10 +29,11 @@ pub(super) struct Strategy {
     pub(super) sketch: Option<Arc<Sketch>>,
     /// Whether it comes from a large search, so that this one is probably large too.
     pub(super) expects_large: bool,
+    pub(super) threads: usize,
 }
 
 impl Strategy {
-    pub(super) fn new(pass: &Pass) -> Strategy {
+    pub(super) fn new(pass: &Pass, threads: usize) -> Strategy {
         let reduces = pass.program.properties.selected.is_none();
         let mut symmetric = match reduces {
             true => symmetry::interchangeable(&pass.program),
@@ -51,6 +52,7 @@ impl Strategy {
                 .as_ref()
                 .is_some_and(|it| it.is_from_large_search),
             failures: BTreeMap::new(),
+            threads,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The successors of a zone, under a chosen over-approximation.
 
 use std::borrow::Cow;
+use std::ops::Range;
 use std::rc::Rc;
 
 use fencepost_semantics::interpreter::Event;
@@ -154,6 +155,25 @@ impl Abstraction {
         zone
     }
 
+    /// All actions of a location, or the delivery that comes first.
+    pub(super) fn tried_actions(
+        &self,
+        automaton: &Automaton,
+        at: LocationId,
+        zone: &Zone,
+    ) -> Range<usize> {
+        let actions = automaton.actions(at);
+        let is_delivery = |it: &Action| {
+            matches!(it.event, Event::Deliver { .. })
+                && it.guard.is_some()
+                && self.enable(automaton, at, it.guard, zone).is_some()
+        };
+        let first = self
+            .delivers_first
+            .then(|| actions.iter().position(is_delivery));
+        first.flatten().map_or(0..actions.len(), |it| it..it + 1)
+    }
+
     /// The edges that are enabled somewhere in a zone and that `allows` accepts, each with its successor.
     pub(super) fn successors(
         &self,
@@ -168,16 +188,7 @@ impl Abstraction {
         let before_expiries = self.enable(automaton, at, None, zone);
         // Following an edge may execute actions of other locations, so all of this one's come first.
         let mut enabled = SmallVec::<[_; 16]>::new();
-        let actions = automaton.actions(at);
-        let is_delivery = |it: &Action| {
-            matches!(it.event, Event::Deliver { .. })
-                && it.guard.is_some()
-                && self.enable(automaton, at, it.guard, zone).is_some()
-        };
-        let first = self
-            .delivers_first
-            .then(|| actions.iter().position(is_delivery));
-        for action in first.flatten().map_or(0..actions.len(), |it| it..it + 1) {
+        for action in self.tried_actions(automaton, at, zone) {
             let guard = automaton.actions(at)[action].guard;
             let known = automaton.taken_edges(at, action);
             if known.is_some_and(|mut edges| !edges.any(|it| allows(it, &automaton.edges[it]))) {

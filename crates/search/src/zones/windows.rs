@@ -7,11 +7,12 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::timed::{Site, Timer};
+use foldhash::fast::FixedState;
+use indexmap::IndexMap;
 
 use super::dbm::Window;
 use super::rates::Rates;
-use super::states::States;
 
 /// The windows are kept for this many choices of rates.
 const MAX_RATES: usize = 8;
@@ -20,6 +21,8 @@ type ByList = Vec<Option<Rc<[Window]>>>;
 
 #[derive(Default)]
 pub(super) struct Windows {
+    /// The lists of timers, by their numbers in the automaton's store.
+    lists: IndexMap<u32, Arc<[Timer]>, FixedState>,
     /// For each list of timers, their windows at any rates.
     pub(super) of_list: Vec<Rc<[Window]>>,
     /// The deadline of all pauses, unless that is the program's.
@@ -39,28 +42,28 @@ impl Windows {
         }
     }
 
-    /// Adds the lists of timers that are new.
-    pub(super) fn extend(&mut self, program: &Program, states: &States) {
-        for list in self.of_list.len()..states.timer_lists() {
-            let timers = states.listed_timers(list);
-            let mut windows = Rates::Any.windows(program, timers);
-            for timer in (0..timers.len()).filter(|it| matches!(timers[*it].site, Site::Pause(_))) {
-                let max = &mut Rc::make_mut(&mut windows)[timer].max;
-                *max = self.pause_length.or(*max);
-                self.pauses.push((list, timer));
-            }
-            self.of_list.push(windows);
+    /// Returns the position of a list of timers, which has this number in the store.
+    pub(super) fn add(&mut self, program: &Program, number: u32, timers: &Arc<[Timer]>) -> usize {
+        if let Some(list) = self.lists.get_index_of(&number) {
+            return list;
         }
+        let (list, mut windows) = (self.lists.len(), Rates::Any.windows(program, timers));
+        for timer in (0..timers.len()).filter(|it| matches!(timers[*it].site, Site::Pause(_))) {
+            let max = &mut Rc::make_mut(&mut windows)[timer].max;
+            *max = self.pause_length.or(*max);
+            self.pauses.push((list, timer));
+        }
+        self.of_list.push(windows);
+        self.lists.insert(number, Arc::clone(timers));
+        list
+    }
+
+    pub(super) fn timers(&self, list: usize) -> &[Timer] {
+        &self.lists[list]
     }
 
     /// [`Rates::windows`] of a list of timers, which takes several divisions for each.
-    pub(super) fn at_rates(
-        &self,
-        program: &Program,
-        states: &States,
-        list: usize,
-        rates: &Rates,
-    ) -> Rc<[Window]> {
+    pub(super) fn at_rates(&self, program: &Program, list: usize, rates: &Rates) -> Rc<[Window]> {
         let mut all = self.at_rates.borrow_mut();
         let at = all
             .iter()
@@ -73,8 +76,8 @@ impl Windows {
                 all.len() - 1
             });
         let known = &mut all[at].1;
-        known.resize(states.timer_lists(), None);
-        let compute = || rates.windows(program, states.listed_timers(list));
+        known.resize(self.lists.len(), None);
+        let compute = || rates.windows(program, self.timers(list));
         let windows = known[list].get_or_insert_with(compute);
         debug_assert_eq!(*windows, compute());
         Rc::clone(windows)

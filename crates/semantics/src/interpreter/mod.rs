@@ -60,7 +60,7 @@ pub use event::{Choices, Event};
 pub use evidence::Evidence;
 pub use execute::Workspace;
 pub use observation::{ClearedBy, Observation, ObservedValue, Provenance, Response, Values};
-pub use product::{ObservedStep, Product, ProductState};
+pub use product::{ObservedStep, Product, ProductState, TrialProduct};
 pub use readings::{describe_id, describe_instant, describe_stamp};
 pub use run::{ExecutedCode, ModelError};
 pub use state::{

@@ -60,6 +60,38 @@ pub struct ObservedStep {
     pub branches: Vec<(CodeId, Pc, bool)>,
 }
 
+/// A copy of a product for steps that may never count. It records their cutoffs and subjects separately.
+pub struct TrialProduct {
+    /// The copy.
+    pub product: Product,
+    original: Product,
+}
+
+impl TrialProduct {
+    /// One that has recorded nothing.
+    #[must_use]
+    pub fn of(original: &Product) -> TrialProduct {
+        let product = Product {
+            monitors: Arc::new(original.monitors.with_own_subjects()),
+            cutoffs: Arc::default(),
+            ..original.clone()
+        };
+        let original = original.clone();
+        TrialProduct { product, original }
+    }
+
+    /// Whether its steps would have added anything to the original's records.
+    #[must_use]
+    pub fn has_news(&self) -> bool {
+        let (own, original) = (&self.product, &self.original);
+        own.cutoffs.bits() & !original.cutoffs.bits() != 0
+            || !own
+                .monitors
+                .subjects()
+                .is_within(original.monitors.subjects())
+    }
+}
+
 impl Product {
     /// The product for a program and a set of properties.
     #[must_use]

@@ -64,6 +64,22 @@ impl Subjects {
         }
     }
 
+    pub(super) fn empty_copy(&self) -> Subjects {
+        Subjects {
+            sharing: self.sharing.clone(),
+            clients: self.clients.iter().map(|_| AtomicU64::new(0)).collect(),
+            rivals: AtomicU64::new(0),
+            ..*self
+        }
+    }
+
+    pub(crate) fn is_within(&self, other: &Subjects) -> bool {
+        let pairs = self.clients.iter().zip(&other.clients);
+        pairs
+            .chain([(&self.rivals, &other.rivals)])
+            .all(|(own, other)| own.load(Relaxed) & !other.load(Relaxed) == 0)
+    }
+
     /// The sentence for a property that [`Subjects::absent`] returns.
     #[must_use]
     pub fn absence(property: Property) -> Option<&'static str> {

@@ -47,9 +47,7 @@ impl ActionKey {
         guard: Option<usize>,
     ) -> ActionKey {
         match (event, guard) {
-            (&Event::Act { thread, .. }, _) => {
-                ActionKey::Step(thread, automaton.states.thread(at, thread.into()).pc)
-            }
+            (&Event::Act { thread, .. }, _) => ActionKey::Step(thread, automaton.pc(at, thread)),
             (Event::Deliver { letter, .. }, _) => {
                 ActionKey::Delivery(automaton.program().network.link_of(*letter))
             }

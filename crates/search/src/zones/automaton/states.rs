@@ -2,6 +2,7 @@
 
 use std::hash::Hash;
 use std::mem::take;
+use std::sync::Arc;
 
 use fencepost_semantics::interpreter::timed::Timer;
 use fencepost_semantics::interpreter::{
@@ -20,7 +21,7 @@ pub(super) struct States {
     keys: Table<Box<[u32]>>,
     /// What is left of a state without the other parts.
     remainders: Table<ProductState>,
-    timers: Table<Vec<Timer>>,
+    timers: Table<Arc<[Timer]>>,
     memories: Table<Vec<u16>>,
     threads: Parts<ThreadState>,
     services: Parts<ServiceState>,
@@ -99,14 +100,14 @@ fn number<T: Clone + Eq + Hash>(table: &mut Table<T>, part: &T, likely: Option<&
     }
     let known = table.get_index_of(part);
     let number = known.unwrap_or_else(|| table.insert_full(part.clone()).0);
+    narrow(number)
+}
+
+pub(super) fn narrow(number: usize) -> u32 {
     u32::try_from(number).expect("memory runs out first")
 }
 
 impl States {
-    pub(super) fn len(&self) -> usize {
-        self.keys.len()
-    }
-
     /// Returns the state's number, and leaves it as it is. New states get consecutive numbers. It is fastest if the
     /// state resembles the one with the number `similar`.
     pub(super) fn insert(&mut self, node: &mut ProductState, similar: Option<usize>) -> usize {
@@ -114,7 +115,9 @@ impl States {
         let (lists, memory) = (Lists::take(&mut node.state), take(&mut node.memory));
         let mut key = Key::new();
         key.push(number(&mut self.remainders, node, similar.first()));
-        key.push(number(&mut self.timers, &lists.timers, None));
+        let known = self.timers.get_index_of(&lists.timers[..]);
+        let timers = known.unwrap_or_else(|| self.timers.insert_full(lists.timers[..].into()).0);
+        key.push(narrow(timers));
         key.push(number(&mut self.memories, &memory, similar.get(2)));
         self.threads.insert(&lists.threads, &mut key, similar);
         self.services.insert(&lists.services, &mut key, similar);
@@ -128,7 +131,7 @@ impl States {
 
     pub(super) fn get(&self, id: usize) -> ProductState {
         let mut node = self.remainder(id).clone();
-        node.state.timers = self.timers[self.timer_list(id)].clone();
+        node.state.timers = self.timers(id).1.to_vec();
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
         node.state.threads = self.threads.get(&mut key);
@@ -159,7 +162,7 @@ impl States {
         }
         let state = &mut node.state;
         if old[1] != key[1] {
-            state.timers.clone_from(&self.timers[key[1] as usize]);
+            self.timers[key[1] as usize][..].clone_into(&mut state.timers);
         }
         node.memory.clone_from(&self.memories[key[2] as usize]);
         let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
@@ -175,17 +178,10 @@ impl States {
         &self.remainders[self.keys[id][0] as usize]
     }
 
-    pub(super) fn timer_lists(&self) -> usize {
-        self.timers.len()
-    }
-
-    pub(super) fn listed_timers(&self, list: usize) -> &[Timer] {
-        &self.timers[list]
-    }
-
-    /// The number of a state's list of timers. New lists get consecutive ones.
-    pub(super) fn timer_list(&self, id: usize) -> usize {
-        self.keys[id][1] as usize
+    /// A state's list of timers, and the number of that list.
+    pub(super) fn timers(&self, id: usize) -> (u32, &Arc<[Timer]>) {
+        let list = self.keys[id][1];
+        (list, &self.timers[list as usize])
     }
 
     pub(super) fn thread(&self, id: usize, thread: usize) -> &ThreadState {
