@@ -144,9 +144,9 @@ def main() -> None:
     # Keeps the garbage collector from copying the pages of the imported modules.
     if hasattr(gc, "freeze"):
         gc.freeze()
-    serve()
     if log:
         sys.meta_path.insert(0, ImportLog(log))
+    serve()
     worker.run(code)
 
 
