@@ -1,12 +1,16 @@
 //! The JSON report of an audit.
 
+use std::collections::BTreeMap;
+
 use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
+use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use super::Audit;
 
 /// Increases when a field is removed or changes meaning.
 const FORMAT: u32 = 1;
+const TERMS: &str = "terms";
 
 /// The report, with a trailing newline.
 #[must_use]
@@ -27,14 +31,37 @@ pub fn report(audit: &Audit) -> String {
         "typical_lease_ns": audit.summary.typical_lease,
         "empty_check": audit.empty_check(),
         "properties": properties.collect::<Value>(),
-        "terms": audit.terms.iter().map(|it| term(audit, it)).collect::<Value>(),
+        TERMS: null,
         "legal_order": report.has_legal_order,
         "near_misses": near_misses.collect::<Value>(),
         "refused_writes": report.refused_writes,
         "assumptions": report.assumptions,
         "warnings": report.warnings,
     });
-    format!("{value:#}\n")
+    let fields = value.as_object().into_iter().flatten();
+    let fields = fields.map(|(name, value)| match name.as_str() {
+        TERMS => (name, Field::Terms(audit)),
+        _ => (name, Field::Other(value)),
+    });
+    let text = serde_json::to_string_pretty(&BTreeMap::from_iter(fields));
+    text.expect("all keys are strings") + "\n"
+}
+
+/// A log can have millions of terms, so each is converted only while it is written.
+enum Field<'a> {
+    Terms(&'a Audit),
+    Other(&'a Value),
+}
+
+impl Serialize for Field<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Field::Terms(audit) => {
+                serializer.collect_seq(audit.terms.iter().map(|it| term(audit, it)))
+            }
+            Field::Other(value) => value.serialize(serializer),
+        }
+    }
 }
 
 fn property(audit: &Audit, result: &PropertyResult) -> Value {

@@ -113,10 +113,13 @@ impl Filter {
         let mut mid_line = self.mid_line;
         let mut rest = text;
         while let Some(c) = rest.chars().next() {
-            let colour = if self.keeps_colour { colour(rest) } else { "" };
-            if !colour.is_empty() {
-                output.push_str(colour);
-                rest = &rest[colour.len()..];
+            let kept = match c {
+                ESCAPE if self.keeps_colour => colour(rest),
+                _ => harmless_start(rest, mid_line),
+            };
+            if !kept.is_empty() {
+                output.push_str(kept);
+                rest = &rest[kept.len()..];
                 continue;
             }
             let is_unsafe = is_control(rest)
@@ -132,6 +135,12 @@ impl Filter {
         }
         output
     }
+}
+
+/// The leading characters that need no closer look: an indentation, or printable ASCII within a line.
+fn harmless_start(text: &str, mid_line: bool) -> &str {
+    let is_harmless = |it: &u8| *it == b' ' || mid_line && it.is_ascii_graphic() && *it != b'[';
+    &text[..text.bytes().take_while(is_harmless).count()]
 }
 
 /// The leading SGR (colour or weight) escape sequence, or an empty string.
