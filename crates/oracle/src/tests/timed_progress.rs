@@ -152,3 +152,17 @@ fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
         "violated"
     );
 }
+
+/// The untimed relaxation would prove safety with over twice as many zones, and leave progress to a second search.
+#[test]
+#[ignore = "exhaustive"]
+fn one_search_decides_etcd_with_three_clients() {
+    let settings = ["client.worker.copies=3"];
+    let model = model(catalogue::text("etcd-mutex"), Some("defaults"), &settings);
+    let findings = check(&model, applicable(&model), Some(150_000)).unwrap();
+    assert_eq!(
+        [Property::GrantOverlap, Property::StuckLock].map(|it| findings.verdict(it, &[]).word()),
+        ["proved within bounds"; 2]
+    );
+    assert_eq!(findings.log.entries().len(), 1);
+}

@@ -8,6 +8,7 @@ mod parallel;
 mod pauses;
 mod regressions;
 mod symbolic;
+mod timed_threads;
 mod user_properties;
 mod vacuity;
 mod zeno;

@@ -242,8 +242,11 @@ impl<'a> Round<'a> {
         let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
         let cutoffs = &self.automaton.product.cutoffs;
         let fills_links = self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound);
+        // Progress needs the timed automaton anyway, so a large relaxation would only add to it.
+        let has_incidental = self.automaton.product.asked.checks() != self.asked;
         // With message delays, the untimed automaton is usually larger than one whose timing works.
         let untimed = match program.network.is_instant() {
+            true if has_incidental && !is_pace_free => Some(2 * LARGE),
             true => Some(usize::MAX),
             false => {
                 (is_settled && has_failed && !is_pace_free && !fills_links).then_some(2 * LARGE)

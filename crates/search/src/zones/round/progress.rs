@@ -7,7 +7,7 @@ use fencepost_semantics::property::CheckId;
 use super::{LARGE, Round};
 use crate::counterexample::Counterexample;
 use crate::findings::{Findings, Undecided};
-use crate::zones::{Answer, lifting, liveness};
+use crate::zones::{Answer, lifting, liveness, rates};
 
 impl Round<'_> {
     /// Decides them on the complete over-approximation. `false` if one needs a round with fewer reductions.
@@ -58,9 +58,9 @@ impl Round<'_> {
     }
 
     /// Looks for lassos among what has been explored. A round with reductions ends at its second probe whose candidates
-    /// yield none.
+    /// yield none, or at its first if they cannot be lifted.
     pub(super) fn probe_liveness(&mut self) -> ControlFlow<()> {
-        let had_candidate = self.has_candidate;
+        let is_last_try = self.has_candidate || !self.can_lift();
         for property in self.asked.iter().filter(|it| it.is_liveness()) {
             let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
             let answer = liveness::probe(automaton, property, reach, facts, usize::MAX);
@@ -71,7 +71,7 @@ impl Round<'_> {
                         break;
                     }
                 }
-                Answer::Undecided if self.automaton.is_reduced() && had_candidate => {
+                Answer::Undecided if self.automaton.is_reduced() && is_last_try => {
                     self.reduce_less();
                     return Break(());
                 }
@@ -82,15 +82,23 @@ impl Round<'_> {
         Continue(())
     }
 
+    /// With drift, most cycles need one clock at two rates. Trying them pays only while wake-ups are merged too.
+    fn can_lift(&self) -> bool {
+        self.automaton.options.merges_wakeups
+            || rates::drifting(self.automaton.program()).is_empty()
+    }
+
     /// Turns a candidate of a reduced automaton into a lasso, if a search without reductions would be large.
     fn lifted(
         &mut self,
         property: CheckId,
         answer: Answer<Counterexample>,
     ) -> Answer<Counterexample> {
+        let can_lift = self.can_lift();
         let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
         if matches!(answer, Answer::Undecided)
             && automaton.is_reduced()
+            && can_lift
             && reach.zones >= LARGE
             && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
         {
