@@ -1,8 +1,7 @@
-//! Measures `fencepost test` on `examples/applications/billing`. Needs Redis, PostgreSQL, and a `python3` with that
-//! example's requirements.
+//! Measures `fencepost test` on `examples/applications`, in processor time of the whole process tree. The examples must be
+//! prepared as their README says.
 //!
-//! `cargo bench --bench applications -- [first-failure] [search] [repeat] [-- OPTION...]` selects measurements, and passes
-//! options such as `--fork` to each test. `kafka` and `hdfs` search the pauses of those examples, which `maven.sh` builds.
+//! `cargo bench --bench applications -- [WORK...] [--against BINARY --its-examples DIR]` also compares with release 0.6.0.
 
 #![allow(
     clippy::print_stdout,
@@ -11,93 +10,186 @@
 
 mod command;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
-use command::{Fallible, Fencepost, Run};
+use fencepost_test_support::process::processor_seconds;
+use serde_json::Value;
+
+use command::{Fallible, Fencepost};
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/applications");
-const FIRST_FAILURE_TARGET: u32 = 15;
-const SEARCH_TARGET: u32 = 120;
-const PAUSES_TARGET: u32 = 300;
+const REPEATED: &str = "billing/plain.toml --fork --kinds pause-reply,restart --yields 0";
+const PARTS: usize = 8;
+
+/// A name, the arguments of both releases, and the options that release 0.6.0 lacks or refuses there. `--expect` gets a
+/// file of that release's format, so that both run the same schedules.
+const COMPARED: [(&str, &str, &str); 6] = [
+    ("answer", "billing/plain.toml --fork", "--fail-fast"),
+    ("guard", "billing/guard.toml --fork --expect", ""),
+    ("module", "billing/module.toml --expect", "--fork"),
+    (
+        "invoices",
+        "invoices/key.toml --kinds pause,crash --yields 0 --expect",
+        "",
+    ),
+    (
+        "kafka",
+        "kafka/shared-id.toml --kinds pause --yields 0 --expect",
+        "",
+    ),
+    (
+        "hdfs",
+        "hdfs/stops.toml --kinds crash --yields 0 --expect",
+        "",
+    ),
+];
 
 #[derive(clap::Parser)]
 struct Options {
     /// What to measure
-    #[arg(value_parser = ["first-failure", "search", "repeat", "kafka", "hdfs"], default_values = ["first-failure", "search", "repeat"])]
-    measurements: Vec<String>,
+    #[arg(default_values = ["answer", "guard", "partition", "repeat"])]
+    #[arg(value_parser = Vec::from_iter(COMPARED.iter().map(|it| it.0).chain(["partition", "repeat", "celery", "rq", "bullmq"])))]
+    work: Vec<String>,
     /// How many searches `repeat` compares
     #[arg(long, default_value_t = 10)]
     runs: usize,
+    /// The prepared examples
+    #[arg(long, value_name = "DIR", default_value = EXAMPLES)]
+    examples: PathBuf,
+    /// Compare with this executable
+    #[arg(long, value_name = "PATH", requires = "its_examples")]
+    against: Option<PathBuf>,
+    /// The prepared examples of its release
+    #[arg(long, value_name = "DIR", requires = "against")]
+    its_examples: Option<PathBuf>,
     #[command(flatten)]
     fencepost: Fencepost,
-    /// More options for `fencepost test`
-    #[arg(last = true)]
-    test_options: Vec<String>,
+}
+
+struct Release<'a> {
+    binary: &'a Path,
+    examples: &'a Path,
+}
+
+struct Test {
+    seconds: f64,
+    report: Value,
+}
+
+impl Options {
+    fn own(&self) -> Release<'_> {
+        let (binary, examples) = (&self.fencepost.binary, &self.examples);
+        Release { binary, examples }
+    }
+
+    fn other(&self) -> Option<Release<'_>> {
+        let (binary, examples) = (self.against.as_ref()?, self.its_examples.as_ref()?);
+        Some(Release { binary, examples })
+    }
+}
+
+impl Release<'_> {
+    /// On one thread. `billing/module.toml` is `guard.toml` with `python3 -m`.
+    fn test(&self, arguments: &str) -> Fallible<Test> {
+        let billing = self.examples.join("billing");
+        let module = tempfile::Builder::new()
+            .suffix(".toml")
+            .tempfile_in(&billing)?;
+        let guard = fs::read_to_string(billing.join("guard.toml"))?;
+        fs::write(&module, guard.replace("billing.py", "-m billing"))?;
+
+        let expectations = tempfile::NamedTempFile::new()?;
+        fs::write(&expectations, "format = 4")?;
+
+        let mut command = Command::new(std::path::absolute(self.binary)?);
+        command.args(["test", "--threads=1", "--format=json"]);
+        for word in arguments.split_whitespace() {
+            match word {
+                "billing/module.toml" => command.arg(std::path::absolute(module.path())?),
+                "--expect" => command.arg(word).arg(expectations.path()),
+                _ => command.arg(word),
+            };
+        }
+        let (seconds, output) = processor_seconds(command.current_dir(self.examples))?;
+        let report =
+            serde_json::from_str(&output).map_err(|_| format!("{arguments}: no report"))?;
+        Ok(Test { seconds, report })
+    }
+}
+
+impl Test {
+    fn failed_checks(&self) -> BTreeSet<String> {
+        let properties = self.report["properties"].as_array().into_iter().flatten();
+        let failed = properties.filter(|it| !it["findings"][0].is_null());
+        failed.map(|it| it["name"].to_string()).collect()
+    }
+
+    fn cells(&self) -> String {
+        let status = self.report["status"].as_str().unwrap_or_default();
+        let schedules = &self.report["schedules"]["run"];
+        format!("{status} | {schedules} | {:.1}", self.seconds)
+    }
 }
 
 fn main() -> Fallible<()> {
     let options: Options = command::options();
-    println!("Options: --threads 2 {}\n", options.test_options.join(" "));
-    let mut measurements = options.measurements.iter();
-    measurements.try_for_each(|it| match it.as_str() {
-        "first-failure" => first_failure(&options),
-        "search" => search(&options, "billing/guard.toml", SEARCH_TARGET),
-        "kafka" => search(
-            &options,
-            "kafka/shared-id.toml --kinds pause --yields 0",
-            PAUSES_TARGET,
-        ),
-        "hdfs" => search(
-            &options,
-            "hdfs/stops.toml --kinds pause --yields 0",
-            PAUSES_TARGET,
-        ),
-        _ => repeat(&options),
-    })
-}
-
-fn test(options: &Options, arguments: &str) -> Fallible<Run> {
-    let line = format!("test --threads 2 --format json {arguments}");
-    let mut command = options.fencepost.command(line.split(' '));
-    command.args(&options.test_options).current_dir(EXAMPLES);
-    Run::of(&mut [command])
-}
-
-/// Finds the shortest `--timeout`, in whole seconds, with which the search of the bug fails.
-fn first_failure(options: &Options) -> Fallible<()> {
-    let fails_within = |seconds: u32| {
-        test(options, &format!("billing/plain.toml --timeout {seconds}s"))
-            .map(|it| it.exit_code == 1)
-    };
-    let (mut too_short, mut enough) = (0, FIRST_FAILURE_TARGET);
-    while !fails_within(enough)? {
-        if enough >= SEARCH_TARGET {
-            return Err(format!("plain.toml does not fail within {enough} s").into());
-        }
-        (too_short, enough) = (enough, 2 * enough);
-    }
-    while enough - too_short > 1 {
-        let middle = too_short.midpoint(enough);
-        if fails_within(middle)? {
-            enough = middle;
-        } else {
-            too_short = middle;
+    println!(
+        "| Work | Result | Schedules | Processor seconds | Other release: result | Schedules | Processor seconds | Speed |"
+    );
+    println!("|---|---|--:|--:|---|--:|--:|--:|");
+    for work in &options.work {
+        match (work.as_str(), COMPARED.iter().find(|it| it.0 == work)) {
+            (_, Some(row)) => compare(&options, row)?,
+            ("partition", _) => partition(&options.own())?,
+            ("repeat", _) => repeat(&options)?,
+            (queue, _) => {
+                let fork = if queue == "bullmq" { "" } else { "--fork" };
+                for (file, option) in [("plain", "--fail-fast"), ("key", "")] {
+                    let test = options
+                        .own()
+                        .test(&format!("{queue}/{file}.toml {fork} {option}"))?;
+                    println!("| {queue}/{file} | {} |", test.cells());
+                }
+            }
         }
     }
-    println!("plain.toml fails within {enough} s; the target is {FIRST_FAILURE_TARGET} s");
     Ok(())
 }
 
-/// A search that must pass.
-fn search(options: &Options, arguments: &str, target: u32) -> Fallible<()> {
-    let run = test(options, arguments)?;
-    if run.exit_code != 0 {
-        return Err(format!("{arguments} ends with exit code {}", run.exit_code).into());
-    }
-    let schedules = run.json()?["schedules"].take();
+fn compare(options: &Options, (name, arguments, new_options): &(&str, &str, &str)) -> Fallible<()> {
+    let own = options.own().test(&format!("{arguments} {new_options}"))?;
+    let Some(other) = options.other().map(|it| it.test(arguments)).transpose()? else {
+        println!("| {name} | {} |", own.cells());
+        return Ok(());
+    };
+    let speed = other.seconds / own.seconds;
     println!(
-        "{arguments} passes {} schedules, of which {} diverge, in {:.1} s; the target is {target} s",
-        schedules["run"], schedules["diverged"], run.seconds
+        "| {name} | {} | {} | {speed:.2} |",
+        own.cells(),
+        other.cells()
+    );
+    match own.failed_checks() == other.failed_checks() {
+        true => Ok(()),
+        false => Err(format!("the releases have different findings for {name}").into()),
+    }
+}
+
+/// The slowest part of a search, against the whole.
+fn partition(release: &Release<'_>) -> Fallible<()> {
+    let test = |option: &str| release.test(&format!("billing/guard.toml --fork {option}"));
+    let (whole, mut parts) = (test("")?, Vec::new());
+    for part in 1..=PARTS {
+        parts.push(test(&format!("--partition {part}/{PARTS}"))?);
+    }
+    parts.sort_by(|a, b| b.seconds.total_cmp(&a.seconds));
+    let speed = whole.seconds / parts[0].seconds;
+    println!(
+        "| partition | {} | {} | {speed:.2} |",
+        parts[0].cells(),
+        whole.cells()
     );
     Ok(())
 }
@@ -106,7 +198,7 @@ fn search(options: &Options, arguments: &str, target: u32) -> Fallible<()> {
 fn repeat(options: &Options) -> Fallible<()> {
     let mut results = BTreeMap::<String, usize>::new();
     for _ in 0..options.runs {
-        let report = test(options, "billing/plain.toml")?.json()?;
+        let report = options.own().test(REPEATED)?.report;
         let findings = report["properties"][0]["findings"].as_array();
         let findings = findings.ok_or("the report has no check")?.iter();
         let findings =

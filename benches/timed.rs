@@ -1,7 +1,7 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
-//! `cargo bench --bench timed -- [question] [replicas] [two] [three] [scale]` selects tables; without arguments it prints all.
-//! `-- --against BINARY --models DIR` instead compares with another version, on the model files of that version.
+//! `cargo bench --bench timed -- [question] [replicas] [largest] [two] [three] [scale]` selects tables; without arguments it prints all.
+//! `--against BINARY` adds another version to `replicas`. With `--models DIR`, it instead compares both on those model files.
 
 #![allow(
     clippy::print_stdout,
@@ -19,7 +19,7 @@ use serde_json::Value;
 
 use command::{Fallible, Fencepost, median};
 
-const TABLES: [&str; 5] = ["question", "replicas", "two", "three", "scale"];
+const TABLES: [&str; 6] = ["question", "replicas", "largest", "two", "three", "scale"];
 
 /// The models of the smaller tables.
 const SYSTEMS: [&str; 6] = [
@@ -32,16 +32,16 @@ const SYSTEMS: [&str; 6] = [
 ];
 
 /// The models that are slow with three clients and message delays.
-const SLOW_SYSTEMS: [&str; 8] = [
+const SLOW_SYSTEMS: [&str; 6] = [
     "chubby",
     "redis-failover",
     "patroni",
     "dynamodb-lock-client",
     "etcd-election",
     "redlock",
-    "zookeeper",
-    "etcd-mutex",
 ];
+
+const ROUNDS: usize = 3;
 
 /// Requests take 1 to 50 ms, a pause reaches 8 s, and clocks drift by 1%.
 const QUESTION: [&str; 3] = [
@@ -57,8 +57,8 @@ struct Options {
     /// The tables to print
     #[arg(value_parser = TABLES, default_values = TABLES)]
     tables: Vec<String>,
-    /// Compare `check` and `margin` with this executable
-    #[arg(long, value_name = "PATH", requires = "models")]
+    /// Compare with this executable
+    #[arg(long, value_name = "PATH")]
     against: Option<PathBuf>,
     /// The directory of model files that both get
     #[arg(long, value_name = "DIR", requires = "against")]
@@ -74,12 +74,14 @@ fn main() -> Fallible<()> {
         models,
         fencepost,
     } = command::options();
-    if let Some((other, models)) = against.zip(models) {
-        return compare(&fencepost, &other, &models);
+    if let Some((other, models)) = against.as_ref().zip(models) {
+        return compare(&fencepost, other, &models);
     }
+    let other = against.map(|binary| Fencepost { binary });
     tables.iter().try_for_each(|table| match table.as_str() {
         "question" => question(&fencepost),
-        "replicas" => replicas(&fencepost),
+        "replicas" => replicas(&fencepost, other.as_ref()),
+        "largest" => largest(&fencepost),
         "two" => sizes(&fencepost, 2),
         "three" => sizes(&fencepost, 3),
         _ => scale(&fencepost),
@@ -208,22 +210,76 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
     Ok(())
 }
 
-/// All properties with three clients, on one thread.
-fn replicas(fencepost: &Fencepost) -> Fallible<()> {
-    println!("\n| Model | Zones | Time (s) | Peak MB |\n|---|--:|--:|--:|");
+/// All properties with three clients, on one and on two threads. The commands of a row take turns.
+fn replicas(fencepost: &Fencepost, other: Option<&Fencepost>) -> Fallible<()> {
+    println!(
+        "\n| Model | Zones | Time (s) | Peak MB | Two threads: speed | Memory | Other executable: time | Memory |"
+    );
+    println!("|---|--:|--:|--:|--:|--:|--:|--:|");
     for system in SLOW_SYSTEMS {
-        let options = ["--clients=3", "--threads=1", "--timeout=60", "--set"];
-        let run = run(
-            fencepost,
-            &[&["check", system][..], &options, &QUESTION[..1]].concat(),
-        )?;
-        let stopped = match run.report["runs"][0]["complete"] == true {
-            true => "",
-            false => "over ",
+        let check = |fencepost, threads| {
+            let options = ["--clients=3", threads, "--set", QUESTION[0]];
+            run(fencepost, &[&["check", system][..], &options].concat())
+        };
+        let mut rounds = Vec::new();
+        for _ in 0..ROUNDS {
+            let mut runs = vec![
+                check(fencepost, "--threads=1")?,
+                check(fencepost, "--threads=2")?,
+            ];
+            if runs[0].zones() != runs[1].zones() {
+                return Err(format!("the zones of {system} depend on the threads").into());
+            }
+            runs.extend(other.map(|it| check(it, "--threads=1")).transpose()?);
+            rounds.push(runs);
+        }
+        let memory = |at: usize| median(&rounds, |it| it[at].peak_mb / it[0].peak_mb);
+        print!(
+            "| `{system}` | {} | {:.1} | {:.0} | {:.2} | {:.2} |",
+            rounds[0][0].zones(),
+            median(&rounds, |it| it[0].seconds),
+            median(&rounds, |it| it[0].peak_mb),
+            median(&rounds, |it| it[0].seconds / it[1].seconds),
+            memory(1)
+        );
+        match other {
+            Some(_) => println!(
+                " {:.2} | {:.2} |",
+                median(&rounds, |it| it[2].seconds / it[0].seconds),
+                memory(2)
+            ),
+            None => println!(),
+        }
+    }
+    Ok(())
+}
+
+/// The same for the largest models, once, on two threads and for at most ten minutes.
+fn largest(fencepost: &Fencepost) -> Fallible<()> {
+    println!("\n| Model | Network | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|");
+    let delays = ["--set", QUESTION[0]];
+    for (system, network, settings) in [
+        ("etcd-mutex", "Instant", &[][..]),
+        ("etcd-mutex", "Delays", &delays),
+        ("zookeeper", "Delays", &delays),
+    ] {
+        let options = [
+            "check",
+            system,
+            "--clients=3",
+            "--threads=2",
+            "--timeout=600",
+        ];
+        let run = run(fencepost, &[&options[..], settings].concat())?;
+        let first = &run.report["runs"][0];
+        let stopped = if first["complete"] == true {
+            ""
+        } else {
+            "over "
         };
         println!(
-            "| `{system}` | {stopped}{} | {:.1} | {:.0} |",
-            run.report["runs"][0]["states"], run.seconds, run.peak_mb
+            "| `{system}` | {network} | {stopped}{} | {:.0} | {:.0} |",
+            first["states"], run.seconds, run.peak_mb
         );
     }
     Ok(())

@@ -41,6 +41,32 @@ pub fn measure(commands: &mut [Command]) -> io::Result<Measured> {
     })
 }
 
+/// Runs a command, and returns the user and system time of its whole process tree, with its output.
+///
+/// This process adopts the descendants whose parents were killed, which `time` would miss. It must have no other children.
+#[cfg(target_os = "linux")]
+pub fn processor_seconds(command: &mut Command) -> io::Result<(f64, String)> {
+    use nix::sys::resource::{UsageWho, getrusage};
+    use nix::sys::time::TimeValLike;
+
+    let used = || {
+        let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
+        io::Result::Ok((usage.user_time() + usage.system_time()).num_milliseconds() as f64 / 1e3)
+    };
+    nix::sys::prctl::set_child_subreaper(true)?;
+    let (mut file, before) = (tempfile::tempfile()?, used()?);
+    drop(command.stdout(file.try_clone()?).spawn()?);
+    while nix::sys::wait::wait() != Err(nix::errno::Errno::ECHILD) {}
+    file.rewind()?;
+    Ok((used()? - before, io::read_to_string(file)?))
+}
+
+/// Needs Linux.
+#[cfg(not(target_os = "linux"))]
+pub fn processor_seconds(_: &mut Command) -> io::Result<(f64, String)> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
 /// The peak resident size of a process so far. `None` once it has ended.
 fn peak_bytes(process: u32) -> Option<usize> {
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
