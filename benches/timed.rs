@@ -104,6 +104,13 @@ impl Run {
         }
     }
 
+    /// The time of a `check`, without its search for a fix.
+    fn search_seconds(&self) -> f64 {
+        self.report["runs"][0]["seconds"]
+            .as_f64()
+            .unwrap_or(f64::NAN)
+    }
+
     /// The result of a `margin`.
     fn edges(&self) -> Fallible<String> {
         let summary = self.report["summary"].as_str().ok_or("no summary")?;
@@ -213,9 +220,9 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
 /// All properties with three clients, on one and on two threads. The commands of a row take turns.
 fn replicas(fencepost: &Fencepost, other: Option<&Fencepost>) -> Fallible<()> {
     println!(
-        "\n| Model | Zones | Time (s) | Peak MB | Two threads: speed | Memory | Other executable: time | Memory |"
+        "\n| Model | Zones | Time (s) | Peak MB | Two threads: speed | Without `Fix` | Memory | Other executable: time | Without `Fix` | Memory |"
     );
-    println!("|---|--:|--:|--:|--:|--:|--:|--:|");
+    println!("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
     for system in SLOW_SYSTEMS {
         let check = |fencepost, threads| {
             let options = ["--clients=3", threads, "--set", QUESTION[0]];
@@ -233,28 +240,28 @@ fn replicas(fencepost: &Fencepost, other: Option<&Fencepost>) -> Fallible<()> {
             runs.extend(other.map(|it| check(it, "--threads=1")).transpose()?);
             rounds.push(runs);
         }
-        let memory = |at: usize| median(&rounds, |it| it[at].peak_mb / it[0].peak_mb);
-        print!(
-            "| `{system}` | {} | {:.1} | {:.0} | {:.2} | {:.2} |",
+        let ratios = |slow: usize, fast: usize| {
+            format!(
+                " {:.2} | {:.2} | {:.2} |",
+                median(&rounds, |it| it[slow].seconds / it[fast].seconds),
+                median(&rounds, |it| it[slow].search_seconds()
+                    / it[fast].search_seconds()),
+                median(&rounds, |it| it[slow.max(fast)].peak_mb / it[0].peak_mb)
+            )
+        };
+        println!(
+            "| `{system}` | {} | {:.1} | {:.0} |{}{}",
             rounds[0][0].zones(),
             median(&rounds, |it| it[0].seconds),
             median(&rounds, |it| it[0].peak_mb),
-            median(&rounds, |it| it[0].seconds / it[1].seconds),
-            memory(1)
+            ratios(0, 1),
+            other.map(|_| ratios(2, 0)).unwrap_or_default()
         );
-        match other {
-            Some(_) => println!(
-                " {:.2} | {:.2} |",
-                median(&rounds, |it| it[2].seconds / it[0].seconds),
-                memory(2)
-            ),
-            None => println!(),
-        }
     }
     Ok(())
 }
 
-/// The same for the largest models, once, on two threads and for at most ten minutes.
+/// The same for the largest models, once, on one thread and for at most ten minutes.
 fn largest(fencepost: &Fencepost) -> Fallible<()> {
     println!("\n| Model | Network | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|");
     let delays = ["--set", QUESTION[0]];
@@ -267,7 +274,7 @@ fn largest(fencepost: &Fencepost) -> Fallible<()> {
             "check",
             system,
             "--clients=3",
-            "--threads=2",
+            "--threads=1",
             "--timeout=600",
         ];
         let run = run(fencepost, &[&options[..], settings].concat())?;

@@ -129,20 +129,23 @@ impl Session {
         })
     }
 
-    /// Searches for the fixes of one model's checks. One thread of this process does that, so that a limit on states
-    /// always stops it at the same point.
+    /// Searches for the fixes of one model's checks, in this process. A limit on states must always stop that at the same
+    /// point, so a model in ticks gets one thread.
     pub(super) fn advise(&mut self, checks: &mut [CheckResult], wanted: WantedFixes) {
         if self.is_worker() {
             return;
         }
         let engine = match self.backend {
-            Backend::Fast(engine) | Backend::Cluster(engine, _) => Fast {
-                threads: 1,
-                ..engine
-            },
+            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine,
             Backend::Interpreted(_) => Fast::default(),
         };
-        let mut search = |query: &Query, limits: &Limits| answer(&engine, query, limits).ok();
+        let mut search = |query: &Query, limits: &Limits| {
+            let threads = match query.model.program.timing {
+                Some(_) => engine.threads,
+                None => 1,
+            };
+            answer(&Fast { threads, ..engine }, query, limits).ok()
+        };
         advise(checks, wanted, &mut self.budget, &mut search);
     }
 
