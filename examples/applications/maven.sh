@@ -28,4 +28,5 @@ home=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/ *java.home = //
     } | sed -n 's/\.class$//p'
 } >build/class-list
 java @build/java.options -Xshare:dump -XX:SharedClassListFile=build/class-list -XX:SharedArchiveFile=build/classes.jsa >build/archive.log
-echo "-XX:SharedArchiveFile=\"$PWD/build/classes.jsa\" -Xlog:disable" >>build/java.options
+# Moving so large an archive to a random address would take as long as it saves.
+echo "-XX:SharedArchiveFile=\"$PWD/build/classes.jsa\" -XX:ArchiveRelocationMode=0 -Xlog:disable" >>build/java.options

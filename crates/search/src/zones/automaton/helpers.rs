@@ -51,7 +51,7 @@ pub(super) struct Helpers {
 }
 
 impl Helpers {
-    fn least_busy(&self) -> Option<usize> {
+    fn first_with_room(&self) -> Option<usize> {
         (0..self.all.len()).find(|it| self.backlogs[*it].load(Ordering::Relaxed) < 2)
     }
 }
@@ -153,7 +153,7 @@ impl Automaton {
         let Role::Helped(helpers) = &self.role else {
             return;
         };
-        let Some(helper) = helpers.least_busy() else {
+        let Some(helper) = helpers.first_with_room() else {
             return;
         };
         let job = |(at, zone): (LocationId, &Zone)| {
