@@ -145,6 +145,8 @@ pub(crate) struct Comparison {
     pub(crate) difference: Option<Difference>,
     /// The same in words. Each sentence starts with a space.
     pub(crate) sentences: String,
+    /// What to try before the usual repair.
+    pub(crate) advice: Option<String>,
     /// For the whole timeline.
     pub(crate) remarks: Vec<(usize, String)>,
     /// The steps that have led to it.
@@ -409,6 +411,7 @@ pub(crate) struct Findings {
     pub(crate) loose_match_warning: Option<String>,
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
+    pub(crate) can_replay_setup: bool,
     /// The first schedule with a commit that could not be delayed.
     pub(crate) undelayed_commit: Option<Schedule>,
     /// For each kind of fault, the first schedule of an application and the digest of its steps.

@@ -119,11 +119,13 @@ impl Failure {
                 "If that is soon enough, set {}.",
                 recovery_setting(recovery)
             ),
-            _ => self
-                .symptom
-                .repair(difference)
-                .unwrap_or_default()
-                .to_owned(),
+            _ => {
+                let advice = example
+                    .comparison
+                    .as_ref()
+                    .and_then(|it| it.advice.as_deref());
+                Vec::from_iter(advice.into_iter().chain(self.symptom.repair(difference))).join(" ")
+            }
         }
     }
 }
@@ -350,6 +352,9 @@ impl Report {
                 shown_duration(baseline.recovery),
                 self.stall_bound()
             );
+        }
+        if self.findings.can_replay_setup {
+            text += " Where possible, `setup` was replayed; FENCEPOST_TRACE=0 runs it each time.";
         }
         text + " Races between a copy's threads are not explored." + &self.server_bounds()
     }

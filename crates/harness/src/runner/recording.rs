@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::fs::{self, Permissions};
+use std::fs::{self, FileTimes, Metadata};
 use std::path::{Path, PathBuf};
 
 use nix::unistd::geteuid;
@@ -30,7 +30,7 @@ struct File {
     path: PathBuf,
     /// `None` for a directory.
     content: Option<Vec<u8>>,
-    permissions: Permissions,
+    metadata: Metadata,
 }
 
 pub(crate) struct Recording {
@@ -49,7 +49,7 @@ fn collect_files(directory: &Path, files: &mut Vec<File>) -> std::io::Result<boo
         files.push(File {
             path: path.clone(),
             content,
-            permissions: metadata.permissions(),
+            metadata: metadata.clone(),
         });
         if !(metadata.is_file() || metadata.is_dir() && collect_files(&path, files)?) {
             return Ok(false);
@@ -109,8 +109,14 @@ impl Recording {
                 None => fs::create_dir_all(path)?,
             }
         }
-        let mut files = self.files.iter().rev();
-        Ok(files.try_for_each(|it| fs::set_permissions(&it.path, it.permissions.clone()))?)
+        // A program may take its files oldest first.
+        for File { path, metadata, .. } in self.files.iter().rev() {
+            let times = FileTimes::new().set_accessed(metadata.accessed()?);
+            let file = fs::File::open(path)?;
+            file.set_times(times.set_modified(metadata.modified()?))?;
+            file.set_permissions(metadata.permissions())?;
+        }
+        Ok(())
     }
 }
 

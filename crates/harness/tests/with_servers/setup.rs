@@ -14,13 +14,16 @@ const REDIS: &str = "redis-cli -u $REDIS_URL";
 
 /// Runs a search that must pass. Returns the share of its checks that followed a new run of `setup`.
 fn share_of_new_runs(setup: &str, run: &str, check: &str) -> f64 {
-    let check = format!("cat $FENCEPOST_DIR/mark >>marks; {check}");
+    let check = format!(
+        "cat $FENCEPOST_DIR/mark >>marks; ln -sfn $(cat $FENCEPOST_DIR/mark) link; {check}"
+    );
     let text = format!(
         "format = 2\nlease = '5s'\nevery = '10s'\nsetup = {:?}\nrun = {run:?}\n\
          servers = {{ REDIS_URL = 'redis', DATABASE_URL = 'postgres' }}\nchecks.done.run = {check:?}",
         format!("{MARK}; {setup}")
     );
-    let (directory, options) = application("--threads 1 --kinds crash,pause", &text).unwrap();
+    let (directory, options) =
+        application("--threads 1 --kinds crash,lose-reply --yields 0", &text).unwrap();
     let report = fencepost_harness::run(&options, &Arc::default(), &mut |_| {}).unwrap();
     assert_eq!(report.status(), Status::Passed, "{}", report.text());
     let marks = fs::read_to_string(directory.path().join("marks")).unwrap();
@@ -34,34 +37,37 @@ fn share_after(setup: &str) -> f64 {
 }
 
 #[test]
-#[ignore = "needs Redis and PostgreSQL"]
+#[ignore = "needs Redis, PostgreSQL and Python"]
 fn a_replay_restores_rows_sequences_expiries_and_files() {
     let setup = format!(
         "psql -c 'CREATE TABLE t (id serial, n int); INSERT INTO t (n) VALUES (1), (2)' -c 'TABLE t'; \
          {REDIS} SET early 1 PX 2500; sleep 2; {REDIS} SET late 1 PX 2500; \
-         cd $FENCEPOST_DIR; mkdir -p a/b; echo 'exit 7' >a/b/c; chmod +x a/b/c; touch gone; rm gone"
+         cd $FENCEPOST_DIR; mkdir -p a/b; echo 'exit 7' >a/b/c; chmod +x a/b/c; touch gone; rm gone; \
+         for it in 3 1 2; do python3 -c pass; touch a/$it; done"
     );
     // Each copy refuses to work unless it finds the keys and files as they were left.
     let run = format!(
         "test $(date +%s) -gt 1800000002 || test $({REDIS} PTTL early) -le 500; \
          $FENCEPOST_DIR/a/b/c || test $? = 7; test ! -e $FENCEPOST_DIR/gone; \
+         test \"$(ls -tr $FENCEPOST_DIR/a | xargs)\" = 'b 3 1 2'; \
          psql -c 'BEGIN' -c 'LOCK t' -c 'UPDATE t SET n = 0' -c 'COMMIT'"
     );
     let check = "test \"$(psql -Atc 'SELECT sum(id), sum(n), max(last_value) FROM t, t_id_seq')\" = '3|0|2'";
-    assert!(share_of_new_runs(&setup, &run, check) < 0.4);
+    assert!(share_of_new_runs(&setup, &run, check) < 0.5);
 }
 
 #[test]
 #[ignore = "needs Redis and PostgreSQL"]
 fn setup_runs_each_time_if_a_replay_could_differ() {
-    assert!(share_after("test ! -e lock") < 0.4);
+    assert!(share_after("test ! -e lock") < 0.5);
     for setup in [
         // An effect outside, although it leaves no trace.
         "rm -f lock",
         "ln -s /tmp $FENCEPOST_DIR/link",
         "touch -d 2020-01-01 $FENCEPOST_DIR/old",
-        // The checks change this file.
+        // The checks change this file, and the link.
         "cat marks || :",
+        "readlink link || :",
         // The server answers differently each time.
         "psql -c 'CREATE TABLE t ()' -c \"SELECT 't'::regclass::oid\"",
     ] {

@@ -6,13 +6,11 @@ use std::collections::BTreeSet;
 
 use super::difference::Runs;
 use super::excerpt::excerpt;
-use super::writes::{Targets, Write, WriteKind, place, writes};
+use super::origin::Origin;
+use super::writes::{Targets, Write, WriteKind, writes};
 use crate::findings::{Comparison, Difference};
 use crate::runner::record::Record;
 use crate::schedule::Millis;
-
-/// How many unusual commands of a pipeline are quoted.
-const MOST_QUOTED: usize = 3;
 
 /// The writes of copies that run alone.
 #[derive(Debug, Default)]
@@ -38,21 +36,6 @@ impl PassingRuns {
             routine: kinds_from(work),
             writes: runs.pop().unwrap_or_default(),
         }
-    }
-
-    /// The writes of a new kind, in the first request since the fault that has any.
-    fn first_unusual<'a>(&self, record: &Record, failing: &'a [Write]) -> Vec<&'a Write> {
-        let fault = record.applied.first().map(|it| it.from).unwrap_or_default();
-        let (before, after) = failing.split_at(failing.partition_point(|it| it.point.at < fault));
-        let known = BTreeSet::from_iter(before.iter().map(|it| &it.kind));
-        let mut unusual = Vec::from_iter(
-            after
-                .iter()
-                .filter(|it| !self.kinds.contains(&it.kind) && !known.contains(&it.kind)),
-        );
-        let first = unusual.first().map(|it| it.point.at);
-        unusual.retain(|it| Some(it.point.at) == first);
-        unusual
     }
 
     /// A check may read a view or a pattern of keys. Then all work on its servers counts.
@@ -90,30 +73,21 @@ impl PassingRuns {
             Difference::Missing => end,
             _ => finding.write.position(),
         };
-        let mut end = position;
+        let (mut end, mut targets) = (position, Targets::of_write(finding.write));
+        let mut origin = Origin::second_start(&all, finding.write);
         if finding.difference == Difference::Changed
-            && let Some((write, sentence)) = runs.lost_update(record)
+            && let Some((write, steps, sentence)) = runs.lost_update(record)
         {
             (finding.difference, end) = (Difference::LostUpdate, end.max(write.position()));
             finding.sentence += &format!(" {sentence}");
+            origin = Origin::shared_claim(record, seen, steps);
         }
-        let (mut targets, mut remarks, mut sentences) =
-            (Targets::of_write(finding.write), Vec::new(), String::new());
-        let unusual = self.first_unusual(record, &all);
-        if let Some(first) = unusual.first().filter(|it| it.position() < position) {
-            unusual
-                .iter()
-                .for_each(|it| targets.merge(&Targets::of_write(it)));
-            let quoted = Vec::from_iter(unusual.iter().take(MOST_QUOTED).map(ToString::to_string))
-                .join(", ");
-            remarks.push((
-                first.position(),
-                "unusual: a copy that runs alone sends no such write".to_owned(),
-            ));
-            sentences = format!(
-                " {} is the first write that a lone copy never sends: {quoted}.",
-                place(first.point)
-            );
+        let origin = origin.or_else(|| Origin::unusual(record, &all, &self.kinds));
+        let (mut remarks, mut sentences, mut advice) = (Vec::new(), String::new(), None);
+        if let Some(origin) = origin.filter(|it| it.point.at.step + 1 < position) {
+            targets.merge(&origin.targets);
+            remarks.push((origin.point.at.step + 1, origin.remark));
+            (sentences, advice) = (format!(" {}", origin.sentence), origin.advice);
         }
         remarks.push((position, finding.remark));
         Comparison {
@@ -121,6 +95,7 @@ impl PassingRuns {
             sentences: format!("{sentences} {}", finding.sentence),
             excerpt: excerpt(record, &targets, &remarks, end, result),
             remarks,
+            advice,
             outputs,
         }
     }
@@ -197,6 +172,18 @@ mod tests {
                 "B GET n, A SET n 1, B SET n 5",
                 Some(Difference::LostUpdate),
                 " B's #3 is `SET n 5`, where a passing run has `SET n 2`. A's #2 comes between B's #1 and #3, which read and write the same data.",
+            ),
+            (
+                "A PUSH taken 1, B PUSH taken 2, B GET n, A SET n 1, B SET n 5",
+                Some(Difference::LostUpdate),
+                " Both copies go on after the same request, A's #1 and B's #2, and then work at once. \
+                 B's #5 is `SET n 5`, where a passing run has `SET n 2`. A's #4 comes between B's #3 and #5, which read and write the same data.",
+            ),
+            (
+                "A PUSH todo job:1234, A SET n job:1234, A DEL todo job:1234, B PUSH todo job:1234, A SET n job:1234",
+                Some(Difference::Extra),
+                " B's #4, `PUSH todo job:1234`, starts the work on `job:1234` again, as A's #1 did. \
+                 A's #5, `SET n job:1234`, repeats A's #2. A passing run does not have it.",
             ),
             (
                 "A SET n 1, B GET n, B SET n 5",

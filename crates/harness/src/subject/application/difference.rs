@@ -5,7 +5,7 @@ use std::hash::Hash;
 
 use super::writes::{Targets, Write, WriteKind, place};
 use crate::findings::Difference;
-use crate::runner::record::Record;
+use crate::runner::record::{FaultPoint, Record};
 
 pub(super) struct Finding<'a> {
     pub(super) difference: Difference,
@@ -129,8 +129,12 @@ impl<'a> Runs<'a> {
             })
     }
 
-    /// The first write whose key or table a rival has written since its copy read it, and a sentence on that.
-    pub(super) fn lost_update(&self, record: &Record) -> Option<(&'a Write, String)> {
+    /// The first write whose key or table a rival has written since its copy read it, with that read and the rival's
+    /// write, and a sentence on them.
+    pub(super) fn lost_update(
+        &self,
+        record: &Record,
+    ) -> Option<(&'a Write, [FaultPoint; 2], String)> {
         self.failing.iter().find_map(|&write| {
             let (targets, own) = (Targets::of_write(write), write.point);
             let mut earlier = record
@@ -150,7 +154,7 @@ impl<'a> Runs<'a> {
                 place(read),
                 own.request
             );
-            Some((write, sentence))
+            Some((write, [read, rival], sentence))
         })
     }
 }

@@ -17,6 +17,7 @@ mod expected_request;
 mod healing;
 mod late_imports;
 mod loose_matches;
+mod origin;
 mod plan;
 mod recovery;
 mod runs;
@@ -149,6 +150,7 @@ impl Subject for ApplicationTest {
             Ok((calibration::calibrate(test, lane)?, servers))
         })?;
         findings.baseline = self.baseline.clone();
+        findings.can_replay_setup = self.setup_inputs.is_some();
         let servers = self.application.servers.iter();
         let files = servers.filter_map(|it| it.kind.file());
         let ignored = BTreeSet::from_iter(files.flat_map(|it| it.ignored.names()));

@@ -17,24 +17,26 @@ use crate::runner::lane::{Lane, SECOND};
 use crate::runner::recording::Recording;
 use crate::runner::worker::program::Program;
 
-/// Changes whenever a file does. `None` if there is no such file.
-type Version = Option<[i64; 4]>;
+/// Changes whenever a path does: for what is there, and for what a link there leads to. `None` for no file.
+type Version = [Option<[i64; 4]>; 2];
 
 /// The files outside the test that `setup` looks at, each as it was then.
 pub(super) struct Inputs(Vec<(FileUse, Version)>);
 
 fn version(file_use: &FileUse) -> Version {
     let (FileUse::Inspect(path) | FileUse::Read(path) | FileUse::Connect(path)) = file_use else {
-        return None;
+        return Version::default();
     };
-    let file = path.metadata().ok()?;
-    // The entries of a directory matter only if it is listed.
-    let time = match file.is_dir() && !matches!(file_use, FileUse::Read(_)) {
-        true => [0, 0],
-        false => [file.ctime(), file.ctime_nsec()],
-    };
-    let [inode, mode] = [file.ino().cast_signed(), file.mode().into()];
-    Some([inode, mode, time[0], time[1]])
+    [path.symlink_metadata(), path.metadata()].map(|file| {
+        let file = file.ok()?;
+        // The entries of a directory matter only if it is listed.
+        let time = match file.is_dir() && !matches!(file_use, FileUse::Read(_)) {
+            true => [0, 0],
+            false => [file.ctime(), file.ctime_nsec()],
+        };
+        let [inode, mode] = [file.ino().cast_signed(), file.mode().into()];
+        Some([inode, mode, time[0], time[1]])
+    })
 }
 
 fn is_within(path: &Path, directory: &Path) -> bool {
@@ -63,7 +65,7 @@ impl Inputs {
                     }
                 }
                 // glibc looks for the name service's cache.
-                FileUse::Connect(_) if version.is_none() => inputs.push((file_use, None)),
+                FileUse::Connect(_) if version == [None; 2] => inputs.push((file_use, version)),
                 _ => return None,
             }
         }
