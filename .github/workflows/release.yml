@@ -31,14 +31,20 @@ jobs:
           - { target: x86_64-pc-windows-msvc, runner: windows-latest }
     runs-on: ${{ matrix.runner }}
     container: ${{ matrix.container }}
-    timeout-minutes: 45
+    timeout-minutes: 75
     env:
       TARGET: ${{ matrix.target }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - name: Build with profile-guided optimisation
+        if: runner.os == 'Linux'
+        run: |
+          rustup component add llvm-tools
+          .ci/release-build "$TARGET"
       - name: Build
+        if: runner.os != 'Linux'
         run: cargo install --locked --path . --target "$TARGET" --root installed
       - name: The binary gives the expected verdicts
         run: installed/bin/fencepost check study-guide no-expiry
