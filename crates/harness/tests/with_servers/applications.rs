@@ -282,7 +282,7 @@ fn a_request_that_a_lone_copy_does_not_repeat_is_no_evidence() {
     // Only A's second run, which is the long one, has more than one request. B always has.
     let file = script(
         "echo >> runs",
-        "$redis SET n 1; test $FENCEPOST_NAME = A -a $(wc -l < runs) != 4 || $get; sleep 9999",
+        "$redis SET n 1; test $FENCEPOST_NAME = A -a $(wc -l < runs) != 5 || $get; sleep 9999",
     );
     let error = run("--threads 1 --faults 0", &file)
         .unwrap_err()

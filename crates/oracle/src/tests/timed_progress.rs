@@ -160,9 +160,8 @@ fn one_search_decides_etcd_with_three_clients() {
     let settings = ["client.worker.copies=3"];
     let model = model(catalogue::text("etcd-mutex"), Some("defaults"), &settings);
     let findings = check(&model, applicable(&model), Some(150_000)).unwrap();
-    assert_eq!(
-        [Property::GrantOverlap, Property::StuckLock].map(|it| findings.verdict(it, &[]).word()),
-        ["proved within bounds"; 2]
-    );
+    for property in [Property::GrantOverlap, Property::StuckLock] {
+        assert!(findings.verdict(property, &[]).is_proof(), "{property}");
+    }
     assert_eq!(findings.log.entries().len(), 1);
 }
