@@ -161,7 +161,7 @@ fn one_search_decides_etcd_with_three_clients() {
     let model = model(catalogue::text("etcd-mutex"), Some("defaults"), &settings);
     let findings = check(&model, applicable(&model), Some(150_000)).unwrap();
     for property in [Property::GrantOverlap, Property::StuckLock] {
-        assert!(findings.verdict(property, &[]).is_proof(), "{property}");
+        assert!(findings.verdict(property, &[]).is_proof(), "{property:?}");
     }
     assert_eq!(findings.log.entries().len(), 1);
 }
