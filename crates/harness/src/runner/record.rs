@@ -584,3 +584,33 @@ impl Record {
             && self.has_round_left(worker, rounds)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn write(node: usize, text: &'static str) -> Exchange {
+        let point = FaultPoint {
+            node,
+            ..FaultPoint::start(0)
+        };
+        Exchange::of(point, "", text, true)
+    }
+
+    #[test]
+    fn a_write_is_most_alike_the_same_write_of_a_rival() {
+        let lock = write(0, "SET shop payment");
+        let [begin, record, again] =
+            ["shop b", "shop b payment", "shop payment again"].map(|it| write(1, it));
+        let late = write(1, "shop a payment");
+        let paired = |writes: &[&Exchange]| {
+            late.most_alike(writes.iter().copied())
+                .unwrap()
+                .text
+                .clone()
+        };
+        assert_eq!(paired(&[&lock, &begin, &record, &again]), record.text);
+        assert_eq!(paired(&[&lock, &begin]), begin.text);
+        assert_eq!(paired(&[&lock]), lock.text);
+    }
+}

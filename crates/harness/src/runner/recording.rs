@@ -9,7 +9,6 @@ use nix::unistd::geteuid;
 
 use crate::error::Result;
 use crate::schedule::Millis;
-use crate::server::node::Node;
 use crate::server::nodes::Nodes;
 use crate::server::socket::Peer;
 
@@ -74,7 +73,7 @@ impl Recording {
             if !close(nodes, &mut connections, &call.open)? {
                 return Ok(false);
             }
-            advance(nodes, &mut now, call.time)?;
+            nodes.advance(&mut now, call.time)?;
             let node = &mut nodes[call.node];
             let (peer, _) = match connections.entry(call.connection) {
                 Entry::Occupied(entry) => entry.into_mut(),
@@ -98,7 +97,7 @@ impl Recording {
         if !close(nodes, &mut connections, &[])? {
             return Ok(false);
         }
-        advance(nodes, &mut now, self.end)?;
+        nodes.advance(&mut now, self.end)?;
         self.write_files().map(|()| true)
     }
 
@@ -135,17 +134,4 @@ fn close(
         nodes[node].settle()?;
     }
     Ok(true)
-}
-
-/// Moves the servers' clocks from `now` to `time`, through each of their timers.
-fn advance(nodes: &mut Nodes, now: &mut Millis, time: Millis) -> Result<()> {
-    while *now < time {
-        let timers = nodes.iter().filter_map(Node::next_timer);
-        *now = timers.fold(time, Millis::min).max(*now + 1);
-        for node in nodes.iter_mut() {
-            node.set_time(*now)?;
-            node.expire_due_timers()?;
-        }
-    }
-    Ok(())
 }

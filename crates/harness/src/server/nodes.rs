@@ -85,6 +85,19 @@ impl Nodes {
         keys.into_iter().map(|it| it.2.clone()).collect()
     }
 
+    /// Moves the servers' clocks from `now` to `time`, through each of their timers.
+    pub(crate) fn advance(&mut self, now: &mut Millis, time: Millis) -> Result<()> {
+        while *now < time {
+            let timers = self.iter().filter_map(Node::next_timer);
+            *now = timers.fold(time, Millis::min).max(*now + 1);
+            self.iter_mut().try_for_each(|it| it.set_time(*now))?;
+            for node in self.iter_mut() {
+                node.expire_due_timers()?;
+            }
+        }
+        Ok(())
+    }
+
     pub(crate) fn name(&self, node: usize) -> &str {
         &self.names[node]
     }

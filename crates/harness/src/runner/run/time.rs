@@ -18,15 +18,10 @@ impl<D: Driver> Run<'_, D> {
 
     /// Lets the servers run alone until the workers start.
     pub(super) fn wait_for_start(&mut self) -> Result<()> {
-        while self.record.now < self.schedule.start {
-            let timers = self.lane.nodes.iter().filter_map(Node::next_timer);
-            self.record.now = timers
-                .fold(self.schedule.start, Millis::min)
-                .max(self.record.now + 1);
-            self.lane.set_time(self.record.now)?;
-            for node in self.lane.nodes.hosts() {
-                self.lane.nodes[node].expire_due_timers()?;
-            }
+        let start = self.schedule.start;
+        if self.record.now < start {
+            self.lane.nodes.advance(&mut self.record.now, start)?;
+            self.lane.set_time(start)?;
         }
         Ok(())
     }

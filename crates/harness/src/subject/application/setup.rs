@@ -81,7 +81,7 @@ impl ApplicationTest {
     /// The time is zero afterwards.
     pub(super) fn set_up(&self, lane: &mut Lane) -> Result<()> {
         self.empty_servers(lane)?;
-        let Some(program) = self.setup_program(lane)? else {
+        let Some(script) = &self.application.setup else {
             return Ok(());
         };
         let inputs = self.setup_inputs.as_ref().filter(|_| lane.can_replay);
@@ -96,6 +96,7 @@ impl ApplicationTest {
                 recording.end
             }
             _ => {
+                let program = self.setup_program(lane, script)?;
                 let Finished { at, calls, .. } = self.run_setup(lane, program)?;
                 if is_repeatable {
                     lane.recording = Recording::new(calls, &all_files(lane), at);
@@ -111,7 +112,7 @@ impl ApplicationTest {
     pub(super) fn find_setup_inputs(&self, lane: &mut Lane) -> Result<Option<Inputs>> {
         // With a server file, each run has another date, which `setup` may write.
         let can_try = !lane.nodes.has_file() && Mechanism::can_trace();
-        let Some(program) = self.setup_program(lane)?.filter(|_| can_try) else {
+        let Some(script) = self.application.setup.as_ref().filter(|_| can_try) else {
             return Ok(None);
         };
         self.empty_servers(lane)?;
@@ -119,7 +120,7 @@ impl ApplicationTest {
         let traced = Program {
             mechanism: Mechanism::Tracer,
             logs_files: true,
-            ..program
+            ..self.setup_program(lane, script)?
         };
         match self.run_setup(lane, traced) {
             Ok(Finished { file_uses, .. }) => Ok(Inputs::of(
@@ -133,10 +134,8 @@ impl ApplicationTest {
         }
     }
 
-    fn setup_program(&self, lane: &Lane) -> Result<Option<Program>> {
-        let script = self.application.setup.as_ref();
-        let program = script.map(|it| self.command(lane, "`setup`".to_owned(), it));
-        program.transpose()
+    fn setup_program(&self, lane: &Lane, script: &str) -> Result<Program> {
+        self.command(lane, "`setup`".to_owned(), script)
     }
 
     fn empty_servers(&self, lane: &mut Lane) -> Result<()> {
