@@ -247,6 +247,23 @@ fn a_lease_that_covers_the_job_is_a_fix() {
 }
 
 #[test]
+fn a_parameter_of_the_variants_faults_is_no_candidate() {
+    let model = LONG_JOB.replace("\"30s\"", "\"2m\", \"network.delay\" = \"ttl\"");
+    assert_eq!(fix(&model, "--clients 2"), None);
+}
+
+#[test]
+fn ticks_of_the_file_are_no_candidate_for_a_timed_variant() {
+    let code = &LONG_JOB[LONG_JOB.find("[service").unwrap()..LONG_JOB.find("[[variant").unwrap()];
+    let model = format!(
+        "format = 6\nname = 'job'\nparameter = {{ ttl = 3, work = 0 }}\n{code}\
+         [[variant]]\nname = 'ticks'\nexpect = {{ belief-overlap = 'proved' }}\n\
+         [[variant]]\nname = 'timed'\nset = {{ 'time.step' = '10ms', ttl = '90s', work = '100s' }}"
+    );
+    assert_eq!(fix(&model, "--variant timed --clients 2"), None);
+}
+
+#[test]
 fn ci_reports_have_only_the_checked_fix() {
     let model = template::text("t");
     let stale = model.replacen("    bar = token\n", "", 1);

@@ -102,7 +102,9 @@ impl<'a> Configuration<'a> {
             .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
         for (variant, settings, all) in &self.variants {
-            let is_repair = |it: &&Change| is_of_system(&it.key, &self.settings);
+            let is_repair = |it: &&Change| {
+                is_of_system(&it.key, &self.settings) && !is_used_by_faults(&it.key, settings)
+            };
             let changes = Vec::from_iter(all.iter().filter(is_repair).cloned());
             let distance = all.len() - changes.len();
             let expected = Verdicts::expected(variant, settings);
@@ -165,8 +167,10 @@ impl<'a> Configuration<'a> {
             .changed(&changes)
             .or_else(|| self.with_variant(source.variant, &changes))
             .or_else(|| {
-                // Some do not fit this configuration, such as ticks among durations.
-                changes.retain(|it| self.changed(std::slice::from_ref(it)).is_some());
+                // Some do not fit this configuration, such as ticks among durations. The rest of the file's values
+                // belong with those.
+                let fits = |it: &Change| self.changed(std::slice::from_ref(it)).is_some();
+                changes.retain(|it| source.stated.contains(it) && fits(it));
                 self.changed(&changes)
             });
         let all = changes.len();
@@ -282,8 +286,12 @@ pub(super) fn is_of_system(key: &str, own: &Settings) -> bool {
         Some("client") => [".program", ".code"].iter().any(|it| key.ends_with(it)),
         _ => true,
     };
-    let mut fault_words = own
+    is_of_system && !is_used_by_faults(key, own) && is_configurable(own, key)
+}
+
+fn is_used_by_faults(key: &str, settings: &Settings) -> bool {
+    let mut words = settings
         .faults()
         .flat_map(|(_, value)| value.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)));
-    is_of_system && !fault_words.any(|it| it == key) && is_configurable(own, key)
+    words.any(|it| it == key)
 }

@@ -68,8 +68,7 @@ pub(crate) fn advise(
 ) {
     let (violations, states) = match &*checks {
         [check] if !check.plan.checks_expectations() && wanted.of_configuration => {
-            let states = trials::cost(&check.plan, check.statistics().states).saturating_mul(2);
-            (vec![reported(check)], states.clamp(MIN_STATES, MAX_STATES))
+            (vec![reported(check)], allowed_states(check))
         }
         all if wanted.of_variants && all.iter().all(is_as_expected) => (expected(all), MIN_STATES),
         _ => return,
@@ -79,6 +78,15 @@ pub(crate) fn advise(
     let all = Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &mut trials)));
     for (check, advice) in checks.iter_mut().zip(all) {
         check.advice = advice;
+    }
+}
+
+fn allowed_states(check: &CheckResult) -> usize {
+    let states = trials::cost(&check.plan, check.statistics().states).saturating_mul(2);
+    // So many zones take longer than the check did, and would rarely be enough for a proof of all properties.
+    match states > MAX_STATES && check.plan.model.program.timing.is_some() {
+        true => MIN_STATES,
+        false => states.clamp(MIN_STATES, MAX_STATES),
     }
 }
 
