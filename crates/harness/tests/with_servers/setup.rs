@@ -63,10 +63,12 @@ fn setup_runs_each_time_if_a_replay_could_differ() {
     for setup in [
         // An effect outside, although it leaves no trace.
         "rm -f lock",
+        "rm -f /proc/self/cwd/lock",
         "ln -s /tmp $FENCEPOST_DIR/link",
         "touch -d 2020-01-01 $FENCEPOST_DIR/old",
         // The checks change this file, and the link.
         "cat marks || :",
+        "cat /dev/fd/3/marks 3<. || :",
         "readlink link || :",
         // The server answers differently each time.
         "psql -c 'CREATE TABLE t ()' -c \"SELECT 't'::regclass::oid\"",

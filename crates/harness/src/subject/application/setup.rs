@@ -49,6 +49,22 @@ fn is_virtual(path: &Path) -> bool {
     is_in("/proc") || is_in("/sys") || is_in("/dev") && !is_in("/dev/shm")
 }
 
+/// Whether it leads on through a link of a process, such as `/proc/self/cwd/f` or `/dev/fd/3/f`. The trace lacks the target.
+fn is_indirect(path: &Path) -> bool {
+    let is_link = |it: &Path| {
+        it.ends_with("cwd")
+            || it.ends_with("root")
+            || it.parent().is_some_and(|it| it.ends_with("fd"))
+    };
+    is_virtual(path) && path.ancestors().skip(1).any(is_link)
+}
+
+/// Whether what is written there is lost, or is the command's output.
+fn is_sink(path: &Path) -> bool {
+    let sinks = ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/tty"];
+    sinks.iter().any(|it| path == Path::new(it))
+}
+
 impl Inputs {
     /// `None` if the command has an effect outside `own`, whose files are recorded.
     fn of(uses: BTreeSet<FileUse>, own: &Path, lane: &Path) -> Option<Inputs> {
@@ -56,10 +72,10 @@ impl Inputs {
         for file_use in uses {
             let version = version(&file_use);
             match &file_use {
-                FileUse::Write(path) if is_within(path, own) || is_virtual(path) => {}
+                FileUse::Write(path) if is_within(path, own) || is_sink(path) => {}
                 // Its clock.
                 FileUse::Write(path) if path.parent() == Some(lane) => {}
-                FileUse::Inspect(path) | FileUse::Read(path) => {
+                FileUse::Inspect(path) | FileUse::Read(path) if !is_indirect(path) => {
                     if !is_within(path, lane) && !is_virtual(path) {
                         inputs.push((file_use, version));
                     }
