@@ -14,8 +14,9 @@ fn a_defect_that_needs_two_waiters_fails_and_its_fix_passes() {
         ("third_contender", "--workload long", "long,short,short/B:"),
         ("takeover_race", CRASHES, "short,short,short/A:4:crash/"),
     ] {
+        let options = format!("--fail-fast {options}");
         let [buggy, fixed] =
-            ["buggy", "fixed"].map(|it| supported(options, &format!("reported/{script}.py {it}")));
+            ["buggy", "fixed"].map(|it| supported(&options, &format!("reported/{script}.py {it}")));
         assert_eq!(buggy.status(), Status::Failed, "{}", buggy.text());
         assert!(buggy.text().contains(schedule), "{}", buggy.text());
         assert_eq!(fixed.status(), Status::Passed, "{}", fixed.text());

@@ -36,8 +36,9 @@ fn a_default_search_tells_each_departure_from_its_fix() {
             "Failed: failed-release",
         ),
     ] {
+        let options = format!("--fail-fast {options}");
         let [buggy, fixed] =
-            ["buggy", "fixed"].map(|it| supported(options, &format!("reported/{script}.py {it}")));
+            ["buggy", "fixed"].map(|it| supported(&options, &format!("reported/{script}.py {it}")));
         assert!(
             buggy.text().lines().next().unwrap().contains(name),
             "{}",
