@@ -255,6 +255,7 @@ fn a_parameter_of_the_variants_faults_is_no_candidate() {
 #[test]
 fn ticks_of_the_file_are_no_candidate_for_a_timed_variant() {
     let code = &LONG_JOB[LONG_JOB.find("[service").unwrap()..LONG_JOB.find("[[variant").unwrap()];
+    let code = code.replace("wait work", "if work > 0\n          wait work");
     let model = format!(
         "format = 6\nname = 'job'\nparameter = {{ ttl = 3, work = 0 }}\n{code}\
          [[variant]]\nname = 'ticks'\nexpect = {{ belief-overlap = 'proved' }}\n\
