@@ -15,7 +15,8 @@ app.conf.broker_transport_options = {
 }
 
 
-@app.task(acks_late=True, autoretry_for=(OSError,), default_retry_delay=1)
+# The default of three retries would not outlast an outage of the payment service.
+@app.task(acks_late=True, autoretry_for=(OSError,), default_retry_delay=5, max_retries=None)
 def charge(order: int) -> None:
     headers = {"Idempotency-Key": f"order-{order}"} if os.environ["VERSION"] == "key" else {}
     urlopen(Request(f"{os.environ['PAYMENT_URL']}/charge/{order}", headers=headers, method="POST"), timeout=5).close()
