@@ -64,7 +64,7 @@ pub(super) struct Audit {
     /// The unit of leases that are plain numbers [default: that of --time-unit]
     #[arg(long, value_name = "UNIT")]
     ttl_unit: Option<Unit>,
-    /// The zone of times that have none: UTC, or an offset such as +01:00; FILE=ZONE for one file (repeatable)
+    /// The zone of times that have none: UTC, an offset such as +01:00, or a name such as Europe/Berlin; FILE=ZONE for one file (repeatable)
     #[arg(long, value_name = "ZONE", allow_hyphen_values = true, value_parser = zone)]
     time_zone: Vec<(Option<String>, Zone)>,
     /// A regular expression for a line that the program logs only when it starts (repeatable)

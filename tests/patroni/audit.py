@@ -1,6 +1,7 @@
 """Audits two real Patroni nodes, and compares the report with the roles that PostgreSQL reports.
 
-Usage, as root and with Patroni's interpreter: audit.py FENCEPOST
+Usage, as root and with Patroni's interpreter: audit.py FENCEPOST [DIRECTORY...]
+Each directory has an older release of Patroni, whose restarts are tried too.
 """
 
 import json
@@ -28,14 +29,15 @@ def free_ports(count):
         return [it.getsockname()[1] for it in servers]
 
 
-def spawn(command, log):
-    environment = {"PATH": os.defpath, "TZ": "UTC", "HOME": str(log.parent)}
+def spawn(command, log, release=""):
+    environment = {"PATH": os.defpath, "TZ": "UTC", "HOME": str(log.parent), "PYTHONPATH": release}
     with log.open("a") as file:
         return psutil.Popen(command, stdout=file, stderr=file, cwd=log.parent, env=environment, user="nobody")
 
 
 class Node:
-    def __init__(self, directory, name, etcd, port, api_port):
+    def __init__(self, directory, name, etcd, release, port, api_port):
+        self.release = release
         self.name, self.port, self.api = name, port, f"127.0.0.1:{api_port}"
         self.data, self.log, self.config = (directory / f"{name}{it}" for it in ("", ".log", ".yml"))
         self.patroni = None
@@ -61,7 +63,7 @@ class Node:
         self.config.write_text(json.dumps(config))
 
     def start(self):
-        self.patroni = spawn([sys.executable, "-m", "patroni", self.config], self.log)
+        self.patroni = spawn([sys.executable, "-m", "patroni", self.config], self.log, self.release)
 
     def kill(self):
         if self.patroni and self.patroni.poll() is None:
@@ -85,7 +87,7 @@ class Node:
 class Cluster:
     """`a` is the first leader. While it waits, it records the roles."""
 
-    def __init__(self, directory, cleanup):
+    def __init__(self, directory, cleanup, release):
         ports = free_ports(6)
         client, peer = (f"http://127.0.0.1:{it}" for it in ports[:2])
         options = (
@@ -95,7 +97,8 @@ class Cluster:
         etcd = spawn(["etcd", *options.split()], directory / "etcd.out")
         cleanup.callback(etcd.wait)
         cleanup.callback(etcd.kill)
-        self.a, self.b = Node(directory, "a", client, *ports[2:4]), Node(directory, "b", client, *ports[4:])
+        self.a = Node(directory, "a", client, release, *ports[2:4])
+        self.b = Node(directory, "b", client, release, *ports[4:])
         self.primaries, self.had_two_primaries = [], False
         for node, role in (self.a, LEADS), (self.b, FOLLOWS):
             cleanup.callback(node.kill)
@@ -132,6 +135,14 @@ def killed_leader(cluster):
     cluster.wait_for(cluster.a, FOLLOWS)
 
 
+def restarted_leader(cluster):
+    cluster.a.patroni.terminate()
+    cluster.a.patroni.wait()
+    cluster.wait_for(cluster.b, LEADS)
+    cluster.a.start()
+    cluster.wait_for(cluster.a, FOLLOWS)
+
+
 def paused_leader(cluster):
     cluster.a.patroni.suspend()
     cluster.wait_for(cluster.b, LEADS)
@@ -158,11 +169,11 @@ def promotion_by_hand(cluster):
     cluster.wait_for(cluster.a, LEADS)
 
 
-def run(scenario, has_two_primaries):
+def run(scenario, has_two_primaries, release=""):
     with ExitStack() as cleanup:
         directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         shutil.chown(directory, "nobody")
-        cluster = Cluster(directory, cleanup)
+        cluster = Cluster(directory, cleanup, release)
         scenario(cluster)
         logs = [cluster.a.log, cluster.b.log]
         audit = subprocess.run([sys.argv[1], "audit", "--format=json", *logs], capture_output=True, text=True)
@@ -171,11 +182,16 @@ def run(scenario, has_two_primaries):
         assert audit.returncode == int(has_two_primaries), evidence
         leaders = dict.fromkeys(it["client"] for it in json.loads(audit.stdout)["terms"])
         assert list(leaders) == cluster.primaries, evidence
-        print(f"{scenario.__name__}: two primaries: {has_two_primaries}; exit code {audit.returncode}", flush=True)
+        name = f"{scenario.__name__} {Path(release).name}".strip()
+        print(f"{name}: two primaries: {has_two_primaries}; exit code {audit.returncode}", flush=True)
 
 
 if __name__ == "__main__":
-    for sound in switchover, killed_leader:
+    for sound in switchover, killed_leader, restarted_leader:
         run(sound, has_two_primaries=False)
     for unsound in paused_leader, retaken_key, promotion_by_hand:
         run(unsound, has_two_primaries=True)
+    for older in sys.argv[2:]:
+        for sound in killed_leader, restarted_leader:
+            run(sound, has_two_primaries=False, release=older)
+        run(paused_leader, has_two_primaries=True, release=older)

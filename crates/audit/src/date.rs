@@ -1,10 +1,14 @@
-//! Calendar times and zones, as loggers and databases write them.
+//! Calendar times, as loggers and databases write them.
 
-use std::fmt;
-use std::str::FromStr;
+use std::borrow::Cow;
 
-use chrono::format::{Parsed, StrftimeItems};
-use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::fmt::rfc2822::DateTimeParser;
+use jiff::fmt::strtime::BrokenDownTime;
+
+use crate::time::Nanos;
+use crate::zone::{Offset, Zone};
 
 /// In none of these can the day be taken for the month.
 const FORMATS: [&str; 5] = [
@@ -14,29 +18,6 @@ const FORMATS: [&str; 5] = [
     "%Y%m%dT%H%M%S%.f",
     "%d/%b/%Y:%H:%M:%S%.f",
 ];
-
-/// An offset from UTC.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Zone(FixedOffset);
-
-impl Zone {
-    pub(crate) const UTC: Zone = Zone(FixedOffset::east_opt(0).expect("a valid offset"));
-
-    pub(crate) fn east(nanos: i64) -> Option<Zone> {
-        FixedOffset::east_opt(
-            TimeDelta::nanoseconds(nanos)
-                .num_seconds()
-                .try_into()
-                .ok()?,
-        )
-        .map(Zone)
-    }
-
-    /// The nanoseconds by which it is ahead of UTC.
-    pub(crate) fn offset(self) -> i64 {
-        i64::from(self.0.local_minus_utc()) * 1_000_000_000
-    }
-}
 
 /// The part of the date that a timestamp lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,70 +35,86 @@ pub(crate) struct Calendar {
 }
 
 impl Calendar {
-    pub(crate) fn show(self, nanos: i64) -> String {
-        let time =
-            DateTime::from_timestamp_nanos(nanos).with_timezone(&self.zone.unwrap_or(Zone::UTC).0);
+    pub(crate) fn show(self, nanos: Nanos) -> String {
+        let offset = self.zone.map(|it| it.offset_at(nanos));
+        let time = civil(nanos.saturating_add(offset.map_or(0, Offset::nanos)));
         let date = match self.missing {
             Missing::Nothing => "%F ",
             Missing::Year => "%b %-d ",
             Missing::Date => "",
         };
-        let zone = self
-            .zone
-            .map_or("", |it| if it == Zone::UTC { "Z" } else { "%:z" });
-        time.format(&format!("{date}%T%.f{zone}")).to_string()
-    }
-}
-
-impl FromStr for Zone {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Zone, String> {
-        let upper = text.to_ascii_uppercase();
-        let offset = match upper.strip_prefix("UTC").or(upper.strip_prefix("GMT")) {
-            Some("") => "Z",
-            rest => rest.unwrap_or(&upper),
+        let fraction = match time.subsec_nanosecond() {
+            0 => "",
+            it if it % 1_000_000 == 0 => "%.3f",
+            it if it % 1_000 == 0 => "%.6f",
+            _ => "%.9f",
         };
-        let mut parsed = Parsed::new();
-        chrono::format::parse(&mut parsed, offset, StrftimeItems::new("%#z"))
-            .and_then(|()| parsed.to_fixed_offset())
-            .map(Zone)
-            .map_err(|_| "write the zone as `UTC`, or as an offset such as `+01:00`".to_owned())
+        let zone = match offset {
+            Some(Offset::UTC) => "Z".to_owned(),
+            other => other.map(|it| it.to_string()).unwrap_or_default(),
+        };
+        format!("{}{zone}", time.strftime(&format!("{date}%T{fraction}")))
     }
 }
 
-impl fmt::Display for Zone {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "UTC{}", self.0)
-    }
+pub(crate) fn timestamp(nanos: Nanos) -> Timestamp {
+    Timestamp::from_nanosecond(nanos.into()).expect("within 292 years of 1970")
+}
+
+/// The date and the time of day, for nanoseconds since the start of 1970 in the same zone.
+pub(crate) fn civil(nanos: Nanos) -> DateTime {
+    jiff::tz::Offset::UTC.to_datetime(timestamp(nanos))
+}
+
+/// The inverse of [`civil`].
+pub(crate) fn since_1970(time: DateTime) -> Option<Nanos> {
+    let time = jiff::tz::Offset::UTC.to_timestamp(time).ok()?;
+    time.as_nanosecond().try_into().ok()
 }
 
 /// The nanoseconds since 1970. Nothing, unless the text starts with a date and a time of day.
-pub(crate) fn parse(text: &str, default: Option<Zone>) -> Option<Result<i64, String>> {
-    let standard =
-        DateTime::parse_from_rfc3339(text).or_else(|_| DateTime::parse_from_rfc2822(text));
+pub(crate) fn parse(text: &str, default: Option<Zone>) -> Option<Result<Nanos, String>> {
+    let text = without_digits_below_a_nanosecond(text);
+    let standard = text
+        .parse()
+        .or_else(|_| DateTimeParser::new().parse_timestamp(&*text));
     if let Ok(time) = standard {
-        return time.timestamp_nanos_opt().map(Ok);
+        return time.as_nanosecond().try_into().ok().map(Ok);
     }
     let text = text.replace(',', ".");
-    let read = |format| NaiveDateTime::parse_and_remainder(&text, format).ok();
-    let (local, rest) = FORMATS.into_iter().find_map(read)?;
+    let read = |format| BrokenDownTime::parse_prefix(format, &text).ok();
+    let (local, length) = FORMATS.into_iter().find_map(read)?;
+    let local = since_1970(local.to_datetime().ok()?)?;
     // Go and Java add the name of the zone to its offset.
-    let mut words = rest.split([' ', '[', ']']).filter(|it| !it.is_empty());
+    let mut words = text[length..]
+        .split([' ', '[', ']'])
+        .filter(|it| !it.is_empty());
     let offset = words.clone().find(|it| it.starts_with(['+', '-']));
-    let zone = match words.next() {
-        Some("UTC" | "GMT") => offset.unwrap_or("UTC").parse(),
-        Some(zone) => zone.parse(),
-        None => default.ok_or_else(|| {
+    let offset = match (words.next(), default) {
+        (Some("UTC" | "GMT"), _) => offset.unwrap_or("UTC").parse(),
+        (Some(zone), _) => zone.parse(),
+        (None, Some(zone)) => match zone.offsets_of(local) {
+            [first, second] if first == second => Ok(first),
+            _ => Err(format!(
+                "{zone} changes its clocks at this time, so the time is ambiguous; log times with their offset"
+            )),
+        },
+        (None, None) => Err(
             "expected a time with its zone; give that of the log, as in `--time-zone UTC`"
-                .to_owned()
-        }),
+                .to_owned(),
+        ),
     };
-    let nanos = |zone: Zone| {
-        local
-            .and_local_timezone(zone.0)
-            .single()?
-            .timestamp_nanos_opt()
+    offset.map(|it| local.checked_sub(it.nanos())).transpose()
+}
+
+fn without_digits_below_a_nanosecond(text: &str) -> Cow<'_, str> {
+    let Some((_, rest)) = text.rsplit_once(['.', ',']) else {
+        return text.into();
     };
-    zone.map(nanos).transpose()
+    match rest.bytes().take_while(u8::is_ascii_digit).count() {
+        ..=9 => text.into(),
+        digits => [&text[..text.len() - rest.len() + 9], &rest[digits..]]
+            .concat()
+            .into(),
+    }
 }

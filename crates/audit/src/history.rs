@@ -1,7 +1,7 @@
 //! The events of an audit, stored compactly.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 
 use foldhash::fast::FixedState;
@@ -35,15 +35,20 @@ pub(crate) enum Begins {
     EarlierHold,
 }
 
+/// No election leaves its lock free for so long, unless it has an error. It is a little less than zones differ.
+pub(crate) const LONG_WAIT: Nanos = 25 * 60 * crate::time::SECOND;
+
 /// How far a hold may reach beyond its events.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Extent {
     pub(crate) from: Option<Bound>,
     pub(crate) until: Option<Bound>,
-    /// The likeliest start of a restart before `until`, and a pattern for its line.
+    /// A line before `until` that is like the first of its log, and a pattern for both.
     pub(crate) restart: Option<(Place, Name)>,
     /// When its lease expires, if its first line states that with a zone.
     pub(crate) expiry: Option<Nanos>,
+    /// Since when its client has been a candidate without an error. Only set after a [`LONG_WAIT`].
+    pub(crate) waiting_since: Option<Nanos>,
     /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
 }
@@ -126,8 +131,7 @@ pub struct History {
     pub(crate) has_possible_extents: bool,
     /// Whether its locks should always have a holder, which alone logs an end.
     pub(crate) is_election: bool,
-    /// For each client whose times have no zone, the time of its first line.
-    pub(crate) first_lines_without_zone: BTreeMap<Name, Nanos>,
+    pub(crate) clients_without_zone: BTreeSet<Name>,
     /// The possible extents of holds, by the index of their first event.
     pub(crate) extents: BTreeMap<usize, Extent>,
     /// Whether a profile has assigned all lines of such logs to one client.

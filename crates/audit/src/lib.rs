@@ -42,9 +42,9 @@ mod read;
 mod report;
 mod summary;
 mod time;
+mod zone;
 
 pub use check::{Options, check, check_with_terms};
-pub use date::Zone;
 pub use error::Error;
 pub use event::{Event, Op, Outcome};
 pub use history::History;
@@ -54,3 +54,4 @@ pub use read::{Alias, Dialect, Profile, Reader, Restart};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
 pub use time::{FOREVER, Nanos, Unit, show as show_duration};
+pub use zone::Zone;

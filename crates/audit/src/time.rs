@@ -2,10 +2,11 @@
 
 use std::str::FromStr;
 
-use chrono::NaiveTime;
+use jiff::civil::Time;
 use serde::Serializer;
 
-use crate::date::{self, Zone};
+use crate::date;
+use crate::zone::Zone;
 
 /// A time or a duration in nanoseconds.
 pub type Nanos = i64;
@@ -73,8 +74,8 @@ impl Unit {
             // Java writes `PT30S`, and SQL `00:00:30`.
             let iso = || with_unit(&text.strip_prefix("PT")?.to_ascii_lowercase());
             let interval = || {
-                let time = NaiveTime::parse_from_str(text, "%H:%M:%S%.f").ok()?;
-                (time - NaiveTime::MIN).num_nanoseconds()
+                let time = Time::strptime("%H:%M:%S%.f", text).ok()?;
+                time.duration_since(Time::MIN).as_nanos().try_into().ok()
             };
             let nanos = with_unit(text).or_else(iso).or_else(interval);
             let expected = format!("a number of {}, or a duration such as `1.5s`", self.name());

@@ -6,55 +6,46 @@ use std::ops::Range;
 use super::clocks::Timeline;
 use super::collector::{Collector, Evidence};
 use super::lock::{Lock, Span};
-use crate::history::Name;
+use crate::history::{LONG_WAIT, Name};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::{Nanos, SECOND, show};
 
 const MINUTE: Nanos = 60 * SECOND;
 
-/// The differences that two zones can explain. Zones are at least 15 minutes apart, and an overlap shortens a gap.
+/// The differences that two zones can explain. Zones are at least 15 minutes apart.
 const ZONE_DIFFERENCES: Range<Nanos> = 10 * MINUTE + 1..27 * 60 * MINUTE;
-
-/// The gaps after a leader's last line that are too long to show a handover.
-const SILENCES: Range<Nanos> = MINUTE + 1..ZONE_DIFFERENCES.end;
 
 /// Returns a number for the zone of each client whose expiry times show it.
 pub(super) fn find(lock: &Lock, found: &mut Collector<'_>) -> BTreeMap<Name, usize> {
-    let history = found.timeline.history;
-    if history.first_lines_without_zone.is_empty() {
+    if found.timeline.history.clients_without_zone.is_empty() {
         return BTreeMap::new();
     }
     let mut holds = Vec::from_iter(&lock.beliefs);
     holds.sort_by_key(|it| it.from);
-    if history.is_election {
-        gaps(&holds, found);
-    }
+    waits(&holds, found);
     expiries(&holds, found)
 }
 
-/// An election soon replaces its leader.
-fn gaps(holds: &[&Span], found: &mut Collector<'_>) {
+/// A candidate that waits for a free lock soon gets it.
+fn waits(holds: &[&Span], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     for pair in holds.windows(2) {
         let (old, new) = (pair[0], pair[1]);
-        let first_lines = &timeline.history.first_lines_without_zone;
-        let first_line = first_lines.get(&timeline.client_name(new.first));
-        // A leader that logs neither renewals nor an end may lead in silence, so only the start of the next log tells.
+        let waiting_since = new.extent(timeline).and_then(|it| it.waiting_since);
+        // A leader that logs neither renewals nor an end may lead in silence.
         let is_silent = old.from == old.until && !old.has_end(timeline);
-        let (next, what) = match first_line.filter(|_| is_silent) {
-            Some(time) => (*time, "log"),
-            None => (new.from.time, "hold"),
-        };
-        let gap = next.saturating_sub(old.possible(timeline).until.time);
-        if next.saturating_sub(old.until.time) >= ZONE_DIFFERENCES.start
-            && SILENCES.contains(&gap)
+        let free_since = old.possible(timeline).until.time;
+        let wait = new.from.time.saturating_sub(free_since);
+        if waiting_since.is_some_and(|it| it <= free_since)
+            && !is_silent
+            && (LONG_WAIT..ZONE_DIFFERENCES.end).contains(&wait)
             && let Some(hold) = without_zone(timeline, old, new)
         {
             doubt(old, new, found, |first, second| {
                 format!(
-                    "{second}'s {what} begins {} after the last sign of {first}'s hold, so different zones may hide an overlap. If all logs are in UTC, pass `--time-zone=UTC`. Otherwise give each file its zone, as in `--time-zone={}=+01:00`",
-                    show(gap),
+                    "{second} waits for the lock without an error, but gets it only {} after the last sign of {first}'s hold. Different zones would explain that, and may hide an overlap. If all logs are in UTC, pass `--time-zone=UTC`. Otherwise give each file its zone, as in `--time-zone={}=+01:00`",
+                    show(wait),
                     file(timeline, hold)
                 )
             });
@@ -62,7 +53,8 @@ fn gaps(holds: &[&Span], found: &mut Collector<'_>) {
     }
 }
 
-/// The holders of a lock ask for the same lease, and state its expiry with a zone.
+/// The holders of a lock usually ask for the same lease, and state its expiry with a zone. A difference is thus one of
+/// zones, or a changed lease. It does not matter which if there is no overlap either way.
 fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize> {
     let timeline = found.timeline;
     let mut leases = BTreeMap::new();
@@ -73,16 +65,25 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
     }
     let mut leases = Vec::from_iter(leases.into_values());
     leases.sort_by_key(|(lease, _)| *lease);
-    let (mut zones, mut zone, mut previous) = (BTreeMap::new(), 0, None);
+    // How far the clock of each zone is behind that of the first.
+    let mut lags = vec![0];
+    let (mut zones, mut differences, mut previous) = (BTreeMap::new(), Vec::new(), None);
     for (longer, old) in leases {
         if let Some((shorter, new)) = previous.replace((longer, old))
             && let difference = longer.saturating_sub(shorter)
             && ZONE_DIFFERENCES.contains(&difference)
             && let Some(hold) = without_zone(timeline, old, new)
         {
-            zone += 1;
-            let sign = if hold.first == new.first { '+' } else { '-' };
             let minutes = (difference + 15 * MINUTE / 2) / (15 * MINUTE) * 15;
+            lags.push(lags[lags.len() - 1] + minutes * MINUTE);
+            differences.push((old, new, hold, difference, minutes));
+        }
+        zones.insert(timeline.client_name(old.first), lags.len() - 1);
+    }
+    let overlaps = |lags: &[Nanos]| zones_overlap(timeline, holds, &zones, lags);
+    if !differences.is_empty() && (overlaps(&lags) || overlaps(&vec![0; lags.len()])) {
+        for (old, new, hold, difference, minutes) in differences {
+            let sign = if hold.first == new.first { '+' } else { '-' };
             doubt(old, new, found, |first, second| {
                 format!(
                     "By the expiry times that they log, {second}'s clock is {} ahead of {first}'s, so their holds cannot be compared. Give each file its zone, as in `--time-zone={}={sign}{:02}:{:02}`. If their leases differ instead, give both the same zone",
@@ -93,9 +94,32 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
                 )
             });
         }
-        zones.insert(timeline.client_name(old.first), zone);
     }
     zones
+}
+
+/// Whether holds of two zones may overlap, once each is moved by the lag of its zone.
+fn zones_overlap(
+    timeline: &Timeline<'_>,
+    holds: &[&Span],
+    zones: &BTreeMap<Name, usize>,
+    lags: &[Nanos],
+) -> bool {
+    let mut periods = Vec::from_iter(holds.iter().filter_map(|hold| {
+        let zone = *zones.get(&timeline.client_name(hold.first))?;
+        let Span { from, until, .. } = hold.possible(timeline);
+        Some((
+            [from, until].map(|it| it.time.saturating_add(lags[zone])),
+            zone,
+        ))
+    }));
+    periods.sort_unstable();
+    let mut ends = vec![Nanos::MIN; lags.len()];
+    periods.into_iter().any(|([from, until], zone)| {
+        ends[zone] = ends[zone].max(until);
+        let mut others = ends.iter().enumerate().filter(|(it, _)| *it != zone);
+        others.any(|(_, end)| from < *end)
+    })
 }
 
 fn lease(timeline: &Timeline<'_>, hold: &Span) -> Option<Nanos> {
@@ -106,10 +130,10 @@ fn lease(timeline: &Timeline<'_>, hold: &Span) -> Option<Nanos> {
 /// One of two clients' holds whose times have no zone.
 fn without_zone<'a>(timeline: &Timeline<'_>, old: &'a Span, new: &'a Span) -> Option<&'a Span> {
     let client = |it: &Span| timeline.client_name(it.first);
-    let first_lines = &timeline.history.first_lines_without_zone;
+    let clients = &timeline.history.clients_without_zone;
     let hold = [new, old]
         .into_iter()
-        .find(|it| first_lines.contains_key(&client(it)));
+        .find(|it| clients.contains(&client(it)));
     hold.filter(|_| client(old) != client(new))
 }
 

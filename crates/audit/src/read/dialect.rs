@@ -5,9 +5,9 @@ use std::str::FromStr;
 
 use super::names::{NAMES, OP, index_of};
 use super::profile::{Profile, Restart};
-use crate::date::Zone;
 use crate::event::{Op, Outcome};
 use crate::time::{Nanos, Unit};
+use crate::zone::Zone;
 
 /// What the user says about the files of a history.
 #[derive(Clone, Debug, Default)]

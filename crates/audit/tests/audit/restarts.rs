@@ -4,7 +4,7 @@ use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
 use fencepost_audit::{Dialect, History, Profile, Reader, Restart};
 
 use crate::profiles::{
-    ACQUIRED, ATTEMPT, Layout, Log, files, finding, klog, python, spring, two_logs, verdict,
+    ACQUIRED, ATTEMPT, FAILED, Layout, Log, files, finding, klog, python, spring, two_logs, verdict,
 };
 use crate::{read_with, report};
 
@@ -68,8 +68,49 @@ fn a_demotion_may_last_until_a_line_shows_its_end() {
 }
 
 #[test]
-fn a_repeated_first_line_is_a_restart_only_if_the_user_says_so() {
+fn the_lines_of_an_older_patroni_before_its_first_role_are_its_start() {
+    let unchanged = "No PostgreSQL configuration items changed, nothing to reload.";
+    let (selected, down) = (
+        "Selected new etcd server http://a:2379",
+        "Postgresql is not running.",
+    );
+    let demoted = "demoting self because I do not have the lock and I was a leader";
+    let owner = "Lock owner: b; I am a";
+    let cases: [(Log<'_>, _); 8] = [
+        (&[(30, selected), (33, unchanged), (34, down)], NotSeen),
+        (
+            &[
+                (30, unchanged),
+                (31, owner),
+                (32, "trying to bootstrap from leader 'b'"),
+            ],
+            NotSeen,
+        ),
+        (
+            &[(30, "Can not get cluster from dcs"), (31, NO_DCS)],
+            NotSeen,
+        ),
+        // A running leader logs these too.
+        (&[(1, unchanged), (30, NO_DCS), (31, down)], Possible),
+        (
+            &[(25, selected), (26, NO_DCS), (33, unchanged), (34, down)],
+            Possible,
+        ),
+        (&[(30, unchanged)], Possible),
+        (&[(30, owner)], Possible),
+        // PostgreSQL has outlived Patroni.
+        (&[(30, unchanged), (31, owner), (32, demoted)], Violated),
+    ];
+    for (rest, expected) in cases {
+        let history = two_logs(python, &[&[(0, LEADS)], rest].concat(), &[(20, LEADS)]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+    }
+}
+
+#[test]
+fn a_repeated_first_line_is_a_restart_if_the_process_then_is_a_candidate() {
     let banner = "loading the configuration from /etc/app";
+    let rival = [(20, ACQUIRED)];
     let log = [
         (0, banner),
         (1, ATTEMPT),
@@ -77,12 +118,26 @@ fn a_repeated_first_line_is_a_restart_only_if_the_user_says_so() {
         (5, "work"),
         (30, banner),
         (31, "ready"),
+    ];
+    for (rest, expected) in [
+        (&[(50, ATTEMPT)][..], NotSeen),
+        (&[(40, banner), (50, ATTEMPT)], Possible),
+        (&[], Possible),
+    ] {
+        let history = two_logs(klog, &[&log, rest].concat(), &rival);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+    }
+    // This log lacks the start of its process.
+    let cut = [
+        (0, "synced orders"),
+        (2, ACQUIRED),
+        (30, "synced orders"),
         (50, ATTEMPT),
     ];
-    let rival = [(20, ACQUIRED)];
-    let history = two_logs(klog, &log, &rival);
-    assert_eq!(verdict(&history), Possible);
-    let (message, pattern) = (finding(&history), "loading.the.configuration.from");
+    assert_eq!(verdict(&two_logs(klog, &cut, &rival)), Possible);
+
+    let message = finding(&two_logs(klog, &log, &rival));
+    let pattern = "loading.the.configuration.from";
     assert!(
         message.ends_with(&format!("like logs/a.log:5, pass `--restart={pattern}`")),
         "{message}"
@@ -94,6 +149,40 @@ fn a_repeated_first_line_is_a_restart_only_if_the_user_says_so() {
         verdict(&with_restart("ready", klog, &log, &rival)),
         Possible
     );
+}
+
+#[test]
+fn a_line_that_no_start_has_logged_is_not_suggested() {
+    let log = [(0, LEADS), (10, "Got response from b"), (25, NO_DCS)];
+    let message = finding(&two_logs(python, &log, &[(20, LEADS)]));
+    assert!(message.ends_with("`--restart=PATTERN`"), "{message}");
+}
+
+#[test]
+fn a_leader_that_gives_up_before_the_takeover_may_go_on_logging() {
+    let (begins, ends) = ("shutting down", "HTTP server stopped");
+    let released = "released the lease shop/orders";
+    let cases: [(Log<'_>, _); 7] = [
+        (&[(19, begins), (25, ends)], NotSeen),
+        (&[(19, released), (25, "flushing metrics")], NotSeen),
+        (&[(21, begins), (25, ends)], Possible),
+        (&[(21, released), (25, ends)], Possible),
+        (
+            &[(19, begins), (22, "billed order 7"), (25, ends)],
+            Possible,
+        ),
+        (&[(19, begins), (25, FAILED)], Violated),
+        (&[(19, released), (25, FAILED)], Violated),
+    ];
+    for (rest, expected) in cases {
+        let history = two_logs(klog, &[&[(0, ACQUIRED)], rest].concat(), &[(20, ACQUIRED)]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+        let is_stated = report(&history)
+            .assumptions
+            .concat()
+            .contains("no more work");
+        assert!(is_stated || expected != NotSeen);
+    }
 }
 
 #[test]

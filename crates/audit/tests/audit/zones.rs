@@ -1,10 +1,10 @@
 //! Logs whose times have no zone.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
-use fencepost_audit::{Dialect, History, Reader};
+use fencepost_audit::{Dialect, History, Reader, Zone};
 
 use crate::profiles::{ACQUIRED, ATTEMPT, FAILED, finding, verdict};
-use crate::report;
+use crate::{read_with, report};
 
 /// Messages, each with its hour and minute.
 type Log<'a> = &'a [(&'a str, &'a str)];
@@ -30,7 +30,7 @@ fn read(a: Log<'_>, b: Log<'_>, zones: [Option<&str>; 2]) -> History {
 }
 
 #[test]
-fn a_long_gap_between_leaders_needs_the_zones() {
+fn a_long_wait_for_a_free_lock_needs_the_zones() {
     let a = [("10:00", ACQUIRED), ("10:06", FAILED), ("14:00", ATTEMPT)];
     let b = [("08:00", ATTEMPT), ("11:05", ACQUIRED)];
     for (zones, expected) in [
@@ -38,6 +38,7 @@ fn a_long_gap_between_leaders_needs_the_zones() {
         ([None, Some("UTC")], Possible),
         ([Some("UTC"), None], NotSeen),
         ([Some("UTC"), Some("+01:00")], Violated),
+        ([Some("Europe/London"), Some("Europe/Berlin")], Violated),
     ] {
         assert_eq!(verdict(&read(&a, &b, zones)), expected, "{zones:?}");
     }
@@ -54,11 +55,81 @@ fn a_long_gap_between_leaders_needs_the_zones() {
 }
 
 #[test]
-fn a_silent_leader_needs_the_zones_only_if_the_logs_are_far_apart() {
-    let a = [("10:00", ACQUIRED), ("10:20", "work")];
-    for (begins, expected) in [("10:01", NotSeen), ("11:01", Possible)] {
-        let b = [(begins, ATTEMPT), ("11:10", ACQUIRED)];
-        assert_eq!(verdict(&read(&a, &b, [None; 2])), expected, "{begins}");
+fn a_quiet_period_alone_is_no_sign_of_different_zones() {
+    let (silent, failed) = (
+        [("10:00", ACQUIRED), ("10:20", "work")],
+        [("10:00", ACQUIRED), ("10:20", FAILED)],
+    );
+    let error = "error retrieving resource lock shop/orders: connection refused";
+    let cases: [(Log<'_>, Log<'_>); 6] = [
+        // A redeployment, and one after scaling to zero.
+        (&silent, &[("11:01", ATTEMPT), ("11:02", ACQUIRED)]),
+        (&failed, &[("11:01", ATTEMPT), ("11:02", ACQUIRED)]),
+        (
+            &failed,
+            &[("10:01", ATTEMPT), ("11:01", ATTEMPT), ("11:02", ACQUIRED)],
+        ),
+        (&silent, &[("10:01", ATTEMPT), ("11:02", ACQUIRED)]),
+        // Outages.
+        (&failed, &[("10:01", ATTEMPT), ("10:36", ACQUIRED)]),
+        (
+            &failed,
+            &[("10:01", ATTEMPT), ("12:19", error), ("12:20", ACQUIRED)],
+        ),
+    ];
+    for (a, b) in cases {
+        let history = read(a, b, [None; 2]);
+        assert_eq!(verdict(&history), NotSeen, "{a:?} {b:?}");
+        assert!(
+            report(&history)
+                .assumptions
+                .concat()
+                .contains("same offset")
+        );
+    }
+}
+
+#[test]
+fn a_replica_that_follows_a_leader_for_an_hour_after_its_last_line_needs_the_zones() {
+    let (leads, follows) = (
+        "no action. I am the leader with the lock",
+        "no action. I am a secondary",
+    );
+    let a = [("10:00", leads), ("10:06", leads)];
+    let b = ["10:00", "10:20", "10:40", "11:00"].map(|it| (it, follows));
+    let b = [&b[..], &[("11:05", leads)]].concat();
+    assert_eq!(verdict(&read(&a, &b, [None; 2])), Possible);
+    let stopped_meanwhile = [b[0], b[3], b[4]];
+    assert_eq!(verdict(&read(&a, &stopped_meanwhile, [None; 2])), NotSeen);
+}
+
+#[test]
+fn a_named_zone_has_summer_time() {
+    let read = |text: &str| {
+        let mut dialect = Dialect::default();
+        dialect.zone = Some("Europe/Berlin".parse().unwrap());
+        read_with(text, dialect)
+    };
+    let span = |history: &History| history.event(1).start - history.event(0).start;
+    let minutes = |count: i64| count * 60_000_000_000;
+    let event = |at: &str| format!("op=hold client=A start='2026-{at}:00'\n").replace('\'', "\"");
+    let across = read(&(event("03-29 01:50") + &event("03-29 03:10"))).unwrap();
+    assert_eq!(span(&across), minutes(20));
+    let error = read(&event("10-25 02:30")).unwrap_err().to_string();
+    assert!(
+        error.contains("Europe/Berlin changes its clocks"),
+        "{error}"
+    );
+
+    // The second line is in the repeated hour.
+    let log = format!(
+        "2026-10-25 02:50:00 {ACQUIRED}\n2026-10-25 02:10:00 {FAILED}\n2026-10-25 03:00:00 {ATTEMPT}\n2026-10-25 03:01:00 {ATTEMPT}"
+    );
+    let history = read(&log).unwrap();
+    assert_eq!(span(&history), minutes(20));
+    assert!(report(&history).warnings.concat().contains("ambiguous"));
+    for name in ["Europe/Berln", "CET"] {
+        assert!(name.parse::<Zone>().unwrap_err().contains("Europe/Berlin"));
     }
 }
 
@@ -79,22 +150,13 @@ fn the_expiry_of_a_task_shows_its_zone() {
 }
 
 #[test]
-fn other_lines_bridge_a_long_gap_only_up_to_the_next_log() {
-    let a = [("10:55", ACQUIRED), ("11:02", FAILED)];
-    for (last, zones, expected) in [
-        ("10:50", [None, None], Possible),
-        ("10:50", [Some("+01:00"), Some("UTC")], Violated),
-        ("10:50", [Some("UTC"), None], NotSeen),
-        ("10:54", [None, None], NotSeen),
-    ] {
-        let b = [("10:01", ACQUIRED), (last, "work")];
-        assert_eq!(verdict(&read(&a, &b, zones)), expected, "{last} {zones:?}");
-    }
-    let follower = [("10:03", ATTEMPT), ("15:00", ACQUIRED)];
-    assert_eq!(
-        verdict(&read(&follower, &[("10:01", ACQUIRED)], [None; 2])),
-        NotSeen
-    );
+fn a_changed_lease_passes_if_no_reading_has_an_overlap() {
+    let locked =
+        |until| format!("Locked 'job', lock will be held at most until 2026-03-04T{until}:00Z");
+    let finished = "Task finished, lock 'job' released";
+    let a = [("10:00", &*locked("10:05")), ("10:02", finished)];
+    let b = [("10:30", &*locked("11:35")), ("10:32", finished)];
+    assert_eq!(verdict(&read(&a, &b, [None; 2])), NotSeen);
 }
 
 #[test]

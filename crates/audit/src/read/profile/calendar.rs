@@ -1,12 +1,13 @@
 //! Infers the years, dates and zones that timestamps lack.
 
-use chrono::{DateTime, Datelike, Months};
+use jiff::{Span, Timestamp};
 
-use super::log::{Activity, Log, Mark, Shows};
+use super::log::{Activity, Log, Mark};
 use super::stamp::Stamp;
-use crate::date::{Calendar, Missing, Zone};
+use crate::date::{self, Calendar, Missing};
 use crate::history::History;
 use crate::time::{Nanos, SECOND};
+use crate::zone::{Offset, Zone};
 
 const MINUTE: Nanos = 60 * SECOND;
 const DAY: Nanos = 24 * 60 * MINUTE;
@@ -34,14 +35,8 @@ impl Stamp {
 
     fn after(self, periods: i64) -> Nanos {
         let in_years = || {
-            let time = DateTime::from_timestamp_nanos(self.local);
-            let months = Months::new((periods.abs() * 12).try_into().ok()?);
-            let time = if periods < 0 {
-                time.checked_sub_months(months)
-            } else {
-                time.checked_add_months(months)
-            };
-            time?.timestamp_nanos_opt()
+            let years = Span::new().try_years(periods).ok()?;
+            date::since_1970(date::civil(self.local).checked_add(years).ok()?)
         };
         let linear = self
             .local
@@ -54,18 +49,18 @@ impl Stamp {
     }
 
     /// The zone in which it is within a minute of the time that a collector gave its line.
-    pub(super) fn zone_by(self, collected: Nanos) -> Option<Zone> {
+    pub(super) fn zone_by(self, collected: Nanos) -> Option<Offset> {
         let difference = self
             .after(self.periods_to(collected))
             .saturating_sub(collected);
         let offset = nearest(difference, 15 * MINUTE).saturating_mul(15 * MINUTE);
-        Zone::east(offset).filter(|_| difference.abs_diff(offset) < MINUTE.unsigned_abs())
+        Offset::east(offset).filter(|_| difference.abs_diff(offset) < MINUTE.unsigned_abs())
     }
 
     /// The time since 1970, if nothing is missing.
     pub(super) fn absolute(self) -> Option<Nanos> {
         let zone = self.zone.filter(|_| self.missing == Missing::Nothing)?;
-        Some(self.local.saturating_sub(zone.offset()))
+        Some(self.local.saturating_sub(zone.nanos()))
     }
 }
 
@@ -82,7 +77,7 @@ pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
             .or(pair[0].zone)
             .zip(second.zone.or(pair[1].zone));
         let step = (second.local - first.local)
-            .saturating_sub(zones.map_or(0, |(old, new)| new.offset() - old.offset()));
+            .saturating_sub(zones.map_or(0, |(old, new)| new.nanos() - old.nanos()));
         (step.abs() < first.disorder()).then_some(step.signum())
     };
     marks.windows(2).filter_map(direction).sum::<i64>() < 0
@@ -96,25 +91,45 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         return;
     };
     let collected = logs.iter().filter_map(|it| it.last_collected).max();
-    let is_leap_day = |it: Stamp| DateTime::from_timestamp_nanos(it.local).ordinal() == 60;
-    let end = collected.unwrap_or_else(|| {
-        last.after(if stamps().any(|it| is_leap_day(it.1)) {
-            0
-        } else {
-            2
-        })
-    });
-    let mut later = vec![None; logs.len()];
+    let is_leap_day = |it: Stamp| date::civil(it.local).day_of_year() == 60;
+    let is_named = |it| known_zone(it).is_some_and(Zone::is_named);
+    let end = match collected {
+        Some(end) => end,
+        // The dates of summer time depend on the year.
+        None if last.missing != Missing::Nothing && stamps().any(is_named) => {
+            let end = latest_past(last);
+            let day = date::civil(end).date();
+            history.assume(&format!(
+                "for the offsets of named zones, the logs end on {day}"
+            ));
+            end
+        }
+        None if stamps().any(|it| is_leap_day(it.1)) => last.after(0),
+        None => last.after(2),
+    };
+    // The local time and the time in UTC of each log's next line.
+    let mut later = vec![None::<(Nanos, Nanos)>; logs.len()];
+    let mut ambiguous = Vec::new();
     for (mark, stamp) in stamps().rev() {
-        let target = later[mark.log].map_or(end, |it: Nanos| {
+        let target = later[mark.log].map_or(end, |(it, _)| {
             it.saturating_sub(stamp.period() / 2 - stamp.disorder())
         });
         let local = stamp.after(stamp.periods_to(target));
-        later[mark.log] = Some(local);
-        let start = local.saturating_sub(known_zone((mark, stamp)).map_or(0, Zone::offset));
+        let offsets = known_zone((mark, stamp)).map_or([Offset::UTC; 2], |it| it.offsets_of(local));
+        let [first, second] = offsets.map(|it| local.saturating_sub(it.nanos()));
+        let is_in_order = later[mark.log].is_none_or(|(_, next)| second <= next);
+        let start = if is_in_order { second } else { first };
+        ambiguous.extend((first != second).then_some(mark.record));
+        later[mark.log] = Some((local, start));
         let record = &mut history.records[mark.record];
         (record.start, record.end) = (start, start.saturating_add(record.end - record.start));
     }
+    ambiguous.reverse();
+    history.warn(
+        "times that a change of the zone's clocks makes ambiguous",
+        &ambiguous,
+        "Each is read as the later one, if that keeps its log in order",
+    );
 
     let shown_zone = stamps().find_map(known_zone);
     match (stamps().find(|it| known_zone(*it).is_none()), shown_zone) {
@@ -140,11 +155,17 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
 }
 
 pub(super) fn zone_of(mark: &Mark, log: &Log) -> Option<Zone> {
-    mark.stamp?
-        .zone
-        .or(log.given_zone)
-        .or(mark.zone)
-        .or(log.zone)
+    let collected = mark.zone.or(log.zone).map(Zone::fixed);
+    let stated = mark.stamp?.zone.map(Zone::fixed);
+    stated.or(log.given_zone).or(collected)
+}
+
+/// The last time at which the timestamp was current, in any zone.
+fn latest_past(stamp: Stamp) -> Nanos {
+    let now = Timestamp::now().as_second().saturating_mul(SECOND);
+    let periods = stamp.periods_to(now);
+    let is_future = stamp.after(periods) > now.saturating_add(DAY);
+    stamp.after(periods - i64::from(is_future))
 }
 
 /// Fills in the activity of each log. Its other lines take what their times lack from its last event, and never move an event.
@@ -156,7 +177,7 @@ pub(super) fn date_activity(history: &History, marks: &[Mark], logs: &mut [Log])
             time: record.start,
             pid: mark.pid,
             line: record.line,
-            shows: Shows::LockUse,
+            shows: mark.shows,
         });
         last_events[mark.log] = Some((record.start, zone_of(mark, log)));
     }
@@ -182,8 +203,10 @@ pub(super) fn date_activity(history: &History, marks: &[Mark], logs: &mut [Log])
                 continue;
             }
             stamp.missing = stamp.missing.max(calendar.missing);
-            let offset = zone.map_or(0, |it| stamp.zone.unwrap_or(it).offset());
-            let time = stamp.after(stamp.periods_to(near)).saturating_sub(offset);
+            let local = stamp.after(stamp.periods_to(near));
+            // Of two readings, the later one can only lengthen a possible hold.
+            let offset = zone.map(|it| stamp.zone.unwrap_or_else(|| it.offsets_of(local)[1]));
+            let time = local.saturating_sub(offset.map_or(0, Offset::nanos));
             log.activity.push(Activity {
                 time,
                 pid,

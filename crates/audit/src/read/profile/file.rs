@@ -8,7 +8,8 @@ use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{SourceText, SpecError, toml};
 use regex::{Regex, RegexSet};
 
-use super::{Definition, EXPIRY, Kind, Meaning, Profile, Rule, Template};
+use super::log::Shows;
+use super::{Definition, EXPIRY, Kind, Meaning, Profile, Restart, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};
 use crate::time::{FOREVER, Nanos, Unit};
@@ -16,7 +17,8 @@ use crate::time::{FOREVER, Nanos, Unit};
 type Parsed<T> = Result<T, SpecError>;
 
 const PROFILE_KEYS: &[&str] = &[
-    "name", "assumes", "skew", "writer", "kind", "restart", "rule", "when",
+    "name", "assumes", "skew", "writer", "kind", "restart", "startup", "shutdown", "release",
+    "rule", "when",
 ];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
@@ -34,10 +36,10 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
             "name" => profile.name = string(node)?.to_owned(),
             "assumes" => profile.assumes = Some(string(node)?.to_owned()),
             "skew" => profile.skew = Some(duration(&value)?),
-            "restart" => {
-                let restart = string(node)?.parse();
-                profile.restart = Some(restart.map_err(|why: String| error(node, &why))?);
-            }
+            "restart" => profile.signs.push((sign(node)?, Shows::Restart)),
+            "startup" => profile.signs.push((sign(node)?, Shows::Startup)),
+            "shutdown" => profile.signs.push((sign(node)?, Shows::Shutdown)),
+            "release" => profile.signs.push((sign(node)?, Shows::Release)),
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
             "kind" => {
                 profile.kind =
@@ -59,6 +61,12 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
         .collect::<Option<Vec<_>>>()
         .and_then(|it| RegexSet::new(it).ok());
     Ok(Profile(Arc::new(profile)))
+}
+
+fn sign(node: &Node) -> Parsed<Restart> {
+    string(node)?
+        .parse()
+        .map_err(|why: String| error(node, &why))
 }
 
 fn duration(value: &Field<'_>) -> Parsed<Nanos> {

@@ -7,7 +7,7 @@ use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
 use super::{Kind, Meaning, calendar, threads};
 use crate::event::Op;
-use crate::history::{Begins, Bound, Extent, History, Name};
+use crate::history::{Begins, Bound, Extent, History, LONG_WAIT, Name};
 use crate::place::Place;
 use crate::time::Nanos;
 
@@ -28,7 +28,9 @@ enum State {
         last: usize,
         is_complete: bool,
     },
+    /// It has been a candidate from `first` on, without a long silence.
     Idle {
+        first: usize,
         last: usize,
     },
 }
@@ -75,11 +77,9 @@ pub(super) fn follow(
         lines.map_or(&[][..], Vec::as_slice)
     };
     for mark in marks.iter().filter(|it| it.stamp.is_some()) {
-        let client = history.records[mark.record].client;
-        if calendar::zone_of(mark, &logs[mark.log]).is_none()
-            && let Some((first, _)) = activity_of(client).first()
-        {
-            history.first_lines_without_zone.insert(client, first.time);
+        if history.has_possible_extents && calendar::zone_of(mark, &logs[mark.log]).is_none() {
+            let client = history.records[mark.record].client;
+            history.clients_without_zone.insert(client);
         }
     }
     let (mut contradictions, mut restarts) = (Vec::new(), BTreeSet::new());
@@ -139,21 +139,6 @@ fn bound_at(line: &Activity, log: &Log) -> Bound {
     }
 }
 
-/// The place and the pattern of the line that is the likeliest to be the first of a restart.
-fn after_longest_silence(from: Nanos, lines: &[Logged<'_>]) -> Option<(Place, Name)> {
-    let previous = [from]
-        .into_iter()
-        .chain(lines.iter().map(|(line, _)| line.time));
-    let ((line, log), _) = lines
-        .iter()
-        .zip(previous)
-        .max_by_key(|((line, _), previous)| line.time - previous)?;
-    match line.shows {
-        Shows::Silence(pattern) => Some((bound_at(line, log).place, pattern)),
-        _ => None,
-    }
-}
-
 /// One client and one lock.
 struct Holder<'a> {
     history: &'a mut History,
@@ -192,6 +177,9 @@ impl<'a> Holder<'a> {
                 if meaning == HOLD {
                     self.may_begin_earlier(index, state);
                 }
+                if let State::Idle { first, .. } = state {
+                    self.note_wait(first, index);
+                }
                 State::Holding {
                     first: index,
                     last: index,
@@ -199,7 +187,11 @@ impl<'a> Holder<'a> {
             }
             (Meaning::Idle, _) => {
                 self.abandon(state, Some(index));
-                State::Idle { last: index }
+                let first = match state {
+                    State::Idle { first, last } if !self.is_long_wait(last, index) => first,
+                    _ => index,
+                };
+                State::Idle { first, last: index }
             }
             (Meaning::Event(Op::Drop | Op::Lost), _) => self.end(state, index, true),
             (Meaning::Demoting, _) => {
@@ -207,6 +199,20 @@ impl<'a> Holder<'a> {
                 self.end(state, index, false)
             }
             _ => state,
+        }
+    }
+
+    fn is_long_wait(&self, from: usize, until: usize) -> bool {
+        self.time(until).saturating_sub(self.time(from)) >= LONG_WAIT
+    }
+
+    /// Records how long a candidate has waited for the hold that begins at `hold`. An error explains the wait before it.
+    fn note_wait(&mut self, idle: usize, hold: usize) {
+        if self.history.is_election && self.is_long_wait(idle, hold) {
+            let mut lines = self.lines_in(self.time(idle), self.time(hold)).iter();
+            let error = lines.rfind(|(line, _)| line.shows == Shows::Skipped);
+            let since = error.map_or(self.time(idle), |(line, _)| line.time);
+            self.extent(hold).waiting_since = Some(since);
         }
     }
 
@@ -269,8 +275,17 @@ impl<'a> Holder<'a> {
         let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
         let lines = self.lines_in(from.saturating_add(1), until);
         let pid = self.marks[last].pid;
-        let restart = restart::find(lines, pid);
-        let (before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        let is_idle = next.is_some_and(|it| self.marks[it].meaning == Meaning::Idle);
+        let idle_at = (is_idle && matches!(state, State::Holding { .. })).then_some(until);
+        let restart = restart::find(lines, pid, idle_at, self.first_line());
+        let (mut before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        if let Some(last) = restart::resignation(before).filter(|it| it + 1 < before.len())
+            && self.history.is_election
+        {
+            self.history
+                .assume("a leader does no more work once it logs its release or its shutdown");
+            before = &before[..=last];
+        }
         if let Some((new, log)) = after.first()
             && (!self.has_siblings || restart::is_start(new, pid))
         {
@@ -299,9 +314,22 @@ impl<'a> Holder<'a> {
         let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
         if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
+            let suggestion = self.first_line().and_then(|pattern| {
+                let (line, log) = before[restart::like_first(before, pattern)?];
+                Some((bound_at(line, log).place, pattern))
+            });
             let extent = self.extent(first);
             extent.until = Some(bound_at(line, log));
-            extent.restart = after_longest_silence(from, before);
+            extent.restart = suggestion;
+        }
+    }
+
+    /// A pattern for the client's first line, if that may be from a start. A process starts as a candidate.
+    fn first_line(&self) -> Option<Name> {
+        let may_be_start = !self.history.is_election || self.marks[0].meaning == Meaning::Idle;
+        match self.activity.first()?.0.shows {
+            Shows::Silence(pattern) if may_be_start => Some(pattern),
+            _ => None,
         }
     }
 
@@ -313,7 +341,7 @@ impl<'a> Holder<'a> {
 
     /// A hold without a logged start may reach back to the last known role, or else to the first line of its process.
     fn may_begin_earlier(&mut self, first: usize, before: State) {
-        let bound = if let State::Idle { last } | State::Ended { last, .. } = before {
+        let bound = if let State::Idle { last, .. } | State::Ended { last, .. } = before {
             Some(self.bound(last))
         } else {
             let pid = self.marks[first].pid;

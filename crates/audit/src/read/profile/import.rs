@@ -10,7 +10,6 @@ use super::{
     EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, processes,
     restart,
 };
-use crate::date::Zone;
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
 use crate::read::BadLine;
@@ -19,6 +18,7 @@ use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
 use crate::time::Nanos;
+use crate::zone::Zone;
 
 /// The state of the file that is being read.
 #[derive(Debug, Default)]
@@ -151,10 +151,10 @@ impl Import {
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
         let shows = if dialect.restarts.iter().any(|it| it.fits(line)) {
             Shows::StatedRestart
-        } else if self.is_restart(line) {
-            Shows::Restart
+        } else if let Some(sign) = self.sign(line) {
+            sign
         } else if has_rule {
-            Shows::LockUse
+            Shows::Skipped
         } else if self.logs[log].is_silent_before(time)
             && let Some(pattern) = line.messages().next().and_then(restart::suggested_pattern)
         {
@@ -174,15 +174,13 @@ impl Import {
     }
 
     /// A file can begin with a restart, before any line has selected the profile.
-    fn is_restart(&self, line: &Line<'_>) -> bool {
+    fn sign(&self, line: &Line<'_>) -> Option<Shows> {
         let profiles = match &self.profile {
             Some(profile) => std::slice::from_ref(profile),
             None => &builtin::PROFILES[..],
         };
-        profiles
-            .iter()
-            .filter_map(|it| it.0.restart.as_ref())
-            .any(|it| it.fits(line))
+        let mut signs = profiles.iter().flat_map(|it| &it.0.signs);
+        signs.find(|(it, _)| it.fits(line)).map(|(_, shows)| *shows)
     }
 
     fn push<'a>(
@@ -245,6 +243,7 @@ impl Import {
         history.push(&event, line)?;
         let expiry = found.captures.as_ref().and_then(|it| it.name(EXPIRY));
         let expiry = expiry.and_then(|it| self.stamps.leading(it.as_str())?.absolute());
+        let sign = (meaning == Meaning::Skip).then(|| self.sign(found.line));
         self.marks.push(Mark {
             record: history.len() - 1,
             log,
@@ -253,6 +252,7 @@ impl Import {
             stamp,
             zone: self.logs[log].zone,
             pid,
+            shows: sign.flatten().unwrap_or(Shows::LockUse),
             ttl,
             expiry,
         });

@@ -3,9 +3,9 @@
 use super::Meaning;
 use super::source::Source;
 use super::stamp::Stamp;
-use crate::date::Zone;
 use crate::history::Name;
 use crate::time::{Nanos, SECOND};
+use crate::zone::{Offset, Zone};
 
 /// What is known about a line beside its record.
 #[derive(Debug)]
@@ -17,8 +17,9 @@ pub(super) struct Mark {
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.
-    pub(super) zone: Option<Zone>,
+    pub(super) zone: Option<Offset>,
     pub(super) pid: Option<u32>,
+    pub(super) shows: Shows,
     pub(super) ttl: StoredTtl,
     /// When its lease expires, if the line states that with a zone.
     pub(super) expiry: Option<Nanos>,
@@ -44,8 +45,14 @@ pub(super) struct Activity<Time = Nanos> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shows {
     Nothing,
-    /// A rule fits the line.
+    /// It is a [`Mark`].
     LockUse,
+    /// A rule skips it, as one does an error of the lock service.
+    Skipped,
+    /// The profile's pattern of that name fits it.
+    Startup,
+    Shutdown,
+    Release,
     /// The profile's pattern for a start fits it.
     Restart,
     /// One of `--restart` does.
@@ -64,7 +71,7 @@ pub(super) struct Log {
     /// The zone that the user has given for its file.
     pub(super) given_zone: Option<Zone>,
     /// The latest zone that follows from the collector's times, and the latest of those times.
-    pub(super) zone: Option<Zone>,
+    pub(super) zone: Option<Offset>,
     pub(super) last_collected: Option<Nanos>,
     /// The lines without a mark: the first and the last of each second.
     pub(super) other_lines: Vec<Activity<Stamp>>,

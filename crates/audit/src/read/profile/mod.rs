@@ -22,6 +22,7 @@ use std::sync::Arc;
 use fencepost_document::SpecError;
 use regex::{Captures, Regex, RegexSet};
 
+use self::log::Shows;
 use super::encoding;
 use crate::error::Error;
 use crate::event::Op;
@@ -48,7 +49,8 @@ struct Definition {
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
     kind: Option<Kind>,
-    restart: Option<Restart>,
+    /// Lines that are no events, but show a start or an end of their process. The first that fits counts.
+    signs: Vec<(Restart, Shows)>,
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,

@@ -7,6 +7,8 @@ use regex::Regex;
 
 use super::Line;
 use super::log::{Activity, Log, Shows};
+use crate::history::Name;
+use crate::time::Nanos;
 
 /// A line, and the log that has it.
 pub(super) type Logged<'a> = (&'a Activity, &'a Log);
@@ -27,7 +29,9 @@ impl FromStr for Restart {
     fn from_str(text: &str) -> Result<Restart, String> {
         let pattern = super::file::regex(text)?;
         if pattern.is_match("") {
-            return Err("it matches an empty line; give words that only a start logs".to_owned());
+            return Err(
+                "it matches an empty line; give words that only such a line has".to_owned(),
+            );
         }
         Ok(Restart(pattern))
     }
@@ -39,12 +43,52 @@ fn changes_on_restart(pid: u32) -> bool {
     pid >= 300
 }
 
-/// The index of the first line of a new process: one that only a start logs, or one with the id of another process
+/// The index of the first line of a new process. `idle_at` is the time of a line that shows the client without the lock,
+/// although it has logged no end. It must have started again by then, so a line like the `first` of its log is enough.
+pub(super) fn find(
+    lines: &[Logged<'_>],
+    holder: Option<u32>,
+    idle_at: Option<Nanos>,
+    first: Option<Name>,
+) -> Option<usize> {
+    let repeated = || like_first(lines, idle_at.and(first)?);
+    let start = find_sign(lines, holder).or_else(repeated);
+    let idle = idle_at.map(|time| lines.partition_point(|(line, _)| line.time < time));
+    let end = start.or(idle)?;
+    let earlier = lines[..end].iter().rev();
+    match earlier
+        .take_while(|(line, _)| line.shows == Shows::Startup)
+        .count()
+    {
+        0 => start,
+        count => Some(end - count),
+    }
+}
+
+/// The index of the last line that has the pattern of a log's first line.
+pub(super) fn like_first(lines: &[Logged<'_>], first: Name) -> Option<usize> {
+    lines
+        .iter()
+        .rposition(|(line, _)| line.shows == Shows::Silence(first))
+}
+
+/// The index of the line at which a holder gives up: a release, or the first of some last lines about its shutdown.
+pub(super) fn resignation(lines: &[Logged<'_>]) -> Option<usize> {
+    let shows = || lines.iter().map(|(line, _)| line.shows);
+    let shutdown = shows()
+        .rev()
+        .take_while(|it| *it == Shows::Shutdown)
+        .count();
+    let release = shows().position(|it| it == Shows::Release);
+    release.or((shutdown > 0).then(|| lines.len() - shutdown))
+}
+
+/// The index of the first sign of a new process: a line that only a start logs, or one with the id of another process
 /// that uses the lock. Any other new id may be a child of the holder.
-pub(super) fn find(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
+fn find_sign(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
     let successor = lines
         .iter()
-        .filter(|(line, _)| line.shows == Shows::LockUse)
+        .filter(|(line, _)| matches!(line.shows, Shows::LockUse | Shows::Skipped))
         .find_map(|(line, _)| line.pid.filter(|pid| holder.is_some_and(|it| it != *pid)));
     lines.iter().position(|(line, _)| {
         is_start(line, holder) || successor.is_some() && line.pid == successor

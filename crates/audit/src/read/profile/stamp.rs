@@ -2,14 +2,15 @@
 
 use std::sync::LazyLock;
 
-use chrono::{NaiveDate, NaiveTime};
+use jiff::civil::{Date, Time};
 use regex::Regex;
 
-use crate::date::{Missing, Zone};
+use crate::date::{self, Missing};
 use crate::time::{Nanos, SECOND, Unit};
+use crate::zone::Offset;
 
 /// The year of dates that have none, until it is inferred.
-const LEAP_YEAR: i32 = 1972;
+const LEAP_YEAR: i16 = 1972;
 
 /// Names of zones, and their hours east of UTC. Ambiguous ones, such as `CST` and `IST`, are left out.
 const ZONES: [(&str, i64); 15] = [
@@ -49,13 +50,13 @@ static STAMP: LazyLock<Regex> = LazyLock::new(|| {
 pub(super) struct Stamp {
     /// The time as it is written, counted from 1970.
     pub(super) local: Nanos,
-    pub(super) zone: Option<Zone>,
+    pub(super) zone: Option<Offset>,
     pub(super) missing: Missing,
 }
 
 /// Parses timestamps. It keeps the latest date, since most lines repeat it.
 #[derive(Debug, Default)]
-pub(super) struct Stamps(Option<(String, NaiveDate, Missing)>);
+pub(super) struct Stamps(Option<(String, Date, Missing)>);
 
 impl Stamps {
     /// Appends the timestamps of a text, from the last. An error has the one that is not understood.
@@ -97,29 +98,26 @@ impl Stamps {
             None => ("", &tail[5..]),
         };
         let digits = fraction.bytes().chain([b'0'; 9]).take(9);
-        let nanos = digits.fold(0, |sum, it| sum * 10 + u32::from(it - b'0'));
-        let hour: u32 = head[day.len()..].parse().ok()?;
+        let nanos = digits.fold(0, |sum, it| sum * 10 + i32::from(it - b'0'));
+        let hour: i8 = head[day.len()..].parse().ok()?;
         let (hour, zone) = match rest.split_at_checked(3) {
             Some((" AM", zone)) => (hour % 12, zone),
             Some((" PM", zone)) => (hour % 12 + 12, zone),
             _ => (hour, rest),
         };
-        let time = NaiveTime::from_hms_nano_opt(
+        let time = Time::new(
             hour,
             tail[..2].parse().ok()?,
             tail[3..5].parse().ok()?,
             nanos,
-        )?;
+        )
+        .ok()?;
         let zone = match zone.trim() {
             "" => None,
-            "Z" => Some(Zone::UTC),
+            "Z" => Some(Offset::UTC),
             zone => Some(zone_of(zone)?),
         };
-        let local = date
-            .and_time(time)
-            .and_utc()
-            .timestamp_nanos_opt()
-            .filter(|it| *it >= 0)?;
+        let local = date::since_1970(date.to_datetime(time)).filter(|it| *it >= 0)?;
         Some(Stamp {
             local,
             zone,
@@ -129,19 +127,19 @@ impl Stamps {
 }
 
 /// An offset overrides the name before it.
-fn zone_of(text: &str) -> Option<Zone> {
+fn zone_of(text: &str) -> Option<Offset> {
     if let Some(sign) = text.find(['+', '-']) {
         return text[sign..].parse().ok();
     }
     let (_, hours) = ZONES
         .iter()
         .find(|(names, _)| names.split('|').any(|it| it == text))?;
-    Zone::east(hours * 3600 * SECOND)
+    Offset::east(hours * 3600 * SECOND)
 }
 
-fn date(text: &str) -> Option<(NaiveDate, Missing)> {
+fn date(text: &str) -> Option<(Date, Missing)> {
     let text = text.replace(['-', '/', '.', ',', '@', '_', 'T'], " ");
-    let parse = |text: &str, format: &str| NaiveDate::parse_from_str(text, format).ok();
+    let parse = |text: &str, format: &str| Date::strptime(format, text).ok();
     let in_any_year = |text: &str, format| {
         Some((
             parse(&format!("{LEAP_YEAR} {text}"), format)?,
@@ -150,10 +148,10 @@ fn date(text: &str) -> Option<(NaiveDate, Missing)> {
     };
     let whole = |format| Some((parse(text.trim(), format)?, Missing::Nothing));
     match Vec::from_iter(text.split_whitespace())[..] {
-        [] => Some((NaiveDate::from_yo_opt(LEAP_YEAR, 1)?, Missing::Date)),
+        [] => Some((Date::new(LEAP_YEAR, 1, 1).ok()?, Missing::Date)),
         [klog] if klog.len() == 5 => in_any_year(&klog[1..], "%Y %m%d"),
         [_, _] => in_any_year(text.trim(), "%Y %b %d"),
-        [year, ..] if year.len() >= 4 => whole("%Y %m %d"),
+        [year, ..] if year.len() >= 4 => whole("%Y %m %d").or_else(|| whole("%Y%m%d")),
         _ => whole("%d %b %Y").or_else(|| whole("%b %d %Y")),
     }
 }
@@ -179,7 +177,7 @@ fn since_1970(text: &str) -> Option<Stamp> {
     let local = times.find(|it| (1_000_000_000..4_000_000_000).contains(&(it / SECOND)))?;
     Some(Stamp {
         local,
-        zone: Some(Zone::UTC),
+        zone: Some(Offset::UTC),
         missing: Missing::Nothing,
     })
 }

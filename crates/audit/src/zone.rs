@@ -1,0 +1,124 @@
+//! Time zones: the offsets that logs state, and the zones that users name.
+
+use std::fmt;
+use std::str::FromStr;
+
+use jiff::fmt::strtime::BrokenDownTime;
+use jiff::tz::{self, AmbiguousOffset, TimeZone};
+
+use crate::date;
+use crate::time::{Nanos, SECOND};
+
+/// An offset from UTC, of less than a day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Offset(tz::Offset);
+
+impl Offset {
+    pub(crate) const UTC: Offset = Offset(tz::Offset::UTC);
+
+    pub(crate) fn east(nanos: Nanos) -> Option<Offset> {
+        let seconds = i32::try_from(nanos / SECOND).ok();
+        let seconds = seconds.filter(|it| it.unsigned_abs() < 24 * 3600)?;
+        tz::Offset::from_seconds(seconds).ok().map(Offset)
+    }
+
+    /// How far it is ahead of UTC.
+    pub(crate) fn nanos(self) -> Nanos {
+        Nanos::from(self.0.seconds()) * SECOND
+    }
+}
+
+impl FromStr for Offset {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Offset, String> {
+        let upper = text.to_ascii_uppercase();
+        let offset = upper.strip_prefix("UTC").or(upper.strip_prefix("GMT"));
+        let offset = match (offset, offset.unwrap_or(&upper).trim_start()) {
+            (Some(""), _) | (_, "Z") => return Ok(Offset::UTC),
+            (_, offset) => offset.replace('−', "-").replace([':', ' '], ""),
+        };
+        let read = |format| BrokenDownTime::parse(format, &offset).ok()?.offset();
+        let offset = read("%z").or_else(|| read("%:::z"));
+        offset
+            .and_then(|it| Offset::east(Offset(it).nanos()))
+            .ok_or_else(|| "write the zone as `UTC`, or as an offset such as `+01:00`".to_owned())
+    }
+}
+
+impl fmt::Display for Offset {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sign = if self.0.is_negative() { '-' } else { '+' };
+        let minutes = self.0.seconds().unsigned_abs() / 60;
+        write!(f, "{sign}{:02}:{:02}", minutes / 60, minutes % 60)
+    }
+}
+
+/// An offset from UTC, or a zone of the IANA database, such as `Europe/Berlin`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Zone(Rules);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Rules {
+    Fixed(Offset),
+    /// A `Zone` is `Copy`, so this is kept until the process exits.
+    Named(&'static TimeZone),
+}
+
+impl Zone {
+    pub(crate) fn fixed(offset: Offset) -> Zone {
+        Zone(Rules::Fixed(offset))
+    }
+
+    pub(crate) fn is_named(self) -> bool {
+        matches!(self.0, Rules::Named(_))
+    }
+
+    /// At a time in UTC.
+    pub(crate) fn offset_at(self, time: Nanos) -> Offset {
+        match self.0 {
+            Rules::Fixed(offset) => offset,
+            Rules::Named(zone) => Offset(zone.to_offset(date::timestamp(time))),
+        }
+    }
+
+    /// For a local time. They differ if a change of the clocks repeats or skips it, and the earlier one comes first.
+    pub(crate) fn offsets_of(self, local: Nanos) -> [Offset; 2] {
+        let zone = match self.0 {
+            Rules::Fixed(offset) => return [offset; 2],
+            Rules::Named(zone) => zone,
+        };
+        match zone.to_ambiguous_timestamp(date::civil(local)).offset() {
+            AmbiguousOffset::Unambiguous { offset } => [offset; 2],
+            AmbiguousOffset::Gap { before, after } | AmbiguousOffset::Fold { before, after } => {
+                [before, after]
+            }
+        }
+        .map(Offset)
+    }
+}
+
+impl FromStr for Zone {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Zone, String> {
+        // Names without a region are easy to mistake: `EST` has no summer time, but `CET` has.
+        let named = || {
+            let zone = TimeZone::get(text).ok().filter(|_| text.contains('/'))?;
+            Some(Zone(Rules::Named(Box::leak(Box::new(zone)))))
+        };
+        let zone = text.parse().ok().map(Zone::fixed).or_else(named);
+        zone.ok_or_else(|| {
+            "write the zone as `UTC`, as an offset such as `+01:00`, or as a name such as `Europe/Berlin`".to_owned()
+        })
+    }
+}
+
+impl fmt::Display for Zone {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Rules::Fixed(offset) => write!(f, "UTC{offset}"),
+            Rules::Named(zone) => f.write_str(zone.iana_name().unwrap_or_default()),
+        }
+    }
+}
