@@ -3,6 +3,7 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_language::document::client::MAX_CLIENTS;
+use fencepost_language::document::{Location, SourceText};
 use fencepost_loader::{CLIENT_COUNT, Fencing, Model, ModelFile, Override, broken_limits};
 use fencepost_trace::escape::printable;
 
@@ -91,12 +92,12 @@ impl OverrideArgs {
         let fencing = self
             .fencing
             .iter()
-            .map(|rule| Ok(Override::new(FENCING, rule)));
+            .map(|rule| Ok(of_option("--fencing", FENCING, rule)));
         let set = self.set.iter().map(|set| Override::parse(set));
         let clients = self
             .clients
             .iter()
-            .map(|it| Ok(Override::new(CLIENT_COUNT, it)));
+            .map(|it| Ok(of_option("--clients", CLIENT_COUNT, it)));
         let overrides: Vec<_> = fencing
             .chain(set)
             .chain(clients)
@@ -145,4 +146,10 @@ pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, C
             files.len()
         ))),
     }
+}
+
+/// Its errors quote the option that the user has typed.
+fn of_option(option: &str, key: &str, value: &str) -> Override {
+    let place = Location::new(&SourceText::argument(option, value), 0..value.len());
+    Override::literal(key, place.clone(), value, place)
 }

@@ -83,6 +83,7 @@ impl ModelFile {
         directory: Option<Directory>,
     ) -> Result<ModelFile, Vec<SpecError>> {
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
+        no_file_of_another_command(origin, &document).map_err(|error| vec![error])?;
         let builder = Arc::new(ModelBuilder {
             origin: origin.to_string(),
             directory,
@@ -377,8 +378,49 @@ impl ModelFile {
         if let Some(name) = variant {
             self.variant(name)?.apply(&mut document)?;
         }
-        overridden(document, overrides)
+        overridden(document, overrides).map_err(|error| {
+            let is_fenced = |it: &&Variant| it.name.split('-').any(|it| it == "fenced");
+            let fenced = self.variants.iter().find(is_fenced);
+            let help = fenced.filter(|_| error.suggests(super::overrides::NO_FENCING_RULE));
+            error.help(help.map(|it| format!("try `--variant {}`", it.name)))
+        })
     }
+}
+
+/// One error, instead of one for each key.
+fn no_file_of_another_command(origin: &str, document: &Node) -> Result<(), SpecError> {
+    let file = for_a_shell(origin);
+    for (key, kind, arguments) in [
+        ("checks", "an application file", format!("test {file}")),
+        (
+            "start",
+            "a server file",
+            format!("test --server {file} -- COMMAND"),
+        ),
+        (
+            "rule",
+            "a log profile",
+            format!("audit --profile {file} LOG"),
+        ),
+        (
+            "defects",
+            "an expectations file",
+            format!("test --expect {file} -- COMMAND"),
+        ),
+    ] {
+        if let Some(entry) = document
+            .entry(key)
+            .filter(|_| document.entry("client").is_none())
+        {
+            let (title, label) = (
+                format!("this is {kind}, not a model"),
+                format!("only {kind} has this key"),
+            );
+            return Err(SpecError::at(&entry.key_place, title, label)
+                .help([format!("run: fencepost {arguments}")]));
+        }
+    }
+    Ok(())
 }
 
 fn set_flags(overrides: &[Override]) -> impl Iterator<Item = (&'static str, String)> {

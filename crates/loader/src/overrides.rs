@@ -21,6 +21,9 @@ use super::{faults, keys};
 /// What `--fencing` sets.
 const FENCING: &str = "resource.fencing";
 
+pub(super) const NO_FENCING_RULE: &str =
+    "`--fencing` needs a model with a parameter `fencing`, or one that uses `library/store`";
+
 /// Tables whose keys may be new to the file.
 const OPEN: [&str; 4] = ["adversary", "network", "clock", "time"];
 
@@ -198,10 +201,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
                 "this model has no fencing rule",
                 "nothing to set",
             )
-            .note(
-                "a model in the long form has one if it has a parameter `fencing`, or uses \
-                         `library/store`",
-            ));
+            .help([NO_FENCING_RULE]));
         }
         (None, _) => {
             let names = stores.iter().map(|store| format!("{}.fencing", store.key));

@@ -103,6 +103,14 @@ impl<'a> Configuration<'a> {
             ["network", .., "delay"] => self.delay(key),
             ["network", "partition", "length"] => self.length(key, "times")?,
             ["adversary", .., "pauses", "length"] => self.length(key, "count")?,
+            ["adversary", "pauses", "count"] if self.node("adversary.pauses").is_some() => {
+                let title =
+                    "`pauses` varies the number of pauses, which is not a `count` in this model";
+                return Err(SpecError::new(title).help([
+                    "for their length, use `pause`",
+                    "for their number, add --set 'adversary.pauses={count=1,length=14}'",
+                ]));
+            }
             ["clock", .., "drift"] => (
                 Kind::Drift { is_range },
                 self.deviation(key, &["drift", "rate"]),
