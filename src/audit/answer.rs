@@ -4,7 +4,7 @@ use fencepost_audit::{Finding, PropertyResult};
 use fencepost_language::document::wording::counted;
 
 use super::Audit;
-use super::findings::{counts, duration, place, summary, with_spaced_units};
+use super::findings::{counts, place, rounded, summary, with_spaced_units};
 use crate::check::Conclusion;
 use crate::report::block::Block;
 
@@ -100,7 +100,7 @@ fn contents(audit: &Audit) -> String {
         (", over", summary.span),
         ("; typical lease", summary.typical_lease),
     ] {
-        text.extend(time.map(|it| format!("{label} {}", duration(it))));
+        text.extend(time.map(|it| format!("{label} {}", rounded(it))));
     }
     if audit
         .origin

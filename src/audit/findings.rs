@@ -16,6 +16,15 @@ pub(super) fn duration(nanos: Nanos) -> String {
     }
 }
 
+/// For a length that no verdict depends on: from a second on, whole milliseconds.
+pub(super) fn rounded(nanos: Nanos) -> String {
+    const MILLISECOND: Nanos = 1_000_000;
+    match (1000 * MILLISECOND..FOREVER).contains(&nanos) {
+        true => duration(nanos.saturating_add(MILLISECOND / 2) / MILLISECOND * MILLISECOND),
+        false => duration(nanos),
+    }
+}
+
 /// The checker's messages have `1.5s`, which the JSON report keeps. Text reports write `1.5 s`.
 pub(super) fn with_spaced_units(message: &str) -> String {
     let words = message.split(' ').map(|word| {

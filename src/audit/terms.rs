@@ -5,7 +5,7 @@ use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 
 use super::Audit;
-use super::findings::{duration, time};
+use super::findings::{rounded, time};
 use crate::report::ruled;
 
 /// Without `--verbose`, the report has this many locks, and the last rows of each.
@@ -92,7 +92,7 @@ fn rows(audit: &Audit, periods: &[Period]) -> String {
         [
             time(audit, it.from),
             time(audit, it.until),
-            duration(it.until.saturating_sub(it.from)),
+            rounded(it.until.saturating_sub(it.from)),
         ]
     };
     let rows = Vec::from_iter(periods.iter().map(cells));

@@ -20,12 +20,13 @@ pub(super) fn invocation() -> Invocation {
 /// The command that is running, without an option that takes a value.
 pub(super) fn without_option(option: &str) -> String {
     let mut arguments = std::env::args_os().skip(1);
-    let mut command = program();
+    let (mut command, mut is_of_worker) = (program(), false);
     while let Some(argument) = arguments.next() {
         let argument = argument.to_string_lossy();
-        if argument == option {
+        is_of_worker |= argument == "--";
+        if argument == option && !is_of_worker {
             arguments.next();
-        } else if argument.split_once('=').is_none_or(|it| it.0 != option) {
+        } else if is_of_worker || argument.split_once('=').is_none_or(|it| it.0 != option) {
             command += &format!(" {}", for_a_shell(&argument));
         }
     }

@@ -94,7 +94,9 @@ enum Action {
 /// An error in a subcommand's options shows the usage of that subcommand.
 fn read() -> Result<Cli, clap::Error> {
     let mut command = Cli::command();
-    let matches = command.try_get_matches_from_mut(std::env::args_os())?;
+    let matches = command
+        .try_get_matches_from_mut(std::env::args_os())
+        .map_err(test::explain_conflict)?;
     Cli::from_arg_matches(&matches).map_err(|error| {
         let subcommand = matches.subcommand_name().unwrap_or_default();
         match command.find_subcommand_mut(subcommand) {

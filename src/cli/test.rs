@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use fencepost_harness::{Options, Report};
 
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::test_progress::Progress;
-use super::{CliError, CliResult, ctrl_c, write};
+use super::{CliError, CliResult, ctrl_c, invocation, write};
 use crate::report::formats::files::place;
 use crate::report::html::findings;
 use crate::report::real_code::{self, Case};
@@ -22,6 +23,31 @@ const WORKER_ARGUMENTS: [&str; 11] = [
     "command", "server", "store", "nodes", "lock_key", "lease", "permits", "rounds", "workload",
     "horizon", "history",
 ];
+
+const EXAMPLES: &str = "Examples:
+  An application runs unmodified, and your own checks decide.
+  fencepost new billing --application
+  fencepost test billing.toml --fail-fast
+  fencepost test billing.toml --partition 2/8
+
+  A worker is a short program that uses a lock library, which the test judges.
+  fencepost new worker --worker python
+  fencepost test --fork -- python3 worker.py
+  fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
+  fencepost test --nodes 3 --expect findings.toml -- node worker.mjs";
+
+const DETAILS: &str = "A worker:
+  connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
+  prints `hold`, or `hold TOKEN`;
+  reads the key `data` of the store at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
+  writes the value back with FENCEPOST_NAME appended;
+  prints `drop`, and releases the lock;
+  does that FENCEPOST_ROUNDS times, with a sleep of FENCEPOST_REST_MS in between;
+  sleeps for FENCEPOST_LINGER_MS, and exits.
+
+Exit codes: 0 nothing but notes was found, or just what was accepted or expected; 1 a property is violated or an \
+expectation is not met; 2 invalid arguments, a missing server, a worker that breaks its contract, or a check that cannot run; 3 unknown, \
+because the search was stopped or a violation did not replay.";
 
 /// Test an application or a lock library against real servers, with one fault at a time
 ///
@@ -35,30 +61,10 @@ const WORKER_ARGUMENTS: [&str; 11] = [
  mut_arg("command", |it| it.required(false).required_unless_present("application")),
  override_usage = "fencepost test [OPTIONS] <FILE>\n       fencepost test [OPTIONS] -- <COMMAND>..."
 )]
-#[command(after_help = "A worker:
-  connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
-  prints `hold`, or `hold TOKEN`;
-  reads the key `data` of the store at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
-  writes the value back with FENCEPOST_NAME appended;
-  prints `drop`, and releases the lock;
-  does that FENCEPOST_ROUNDS times, with a sleep of FENCEPOST_REST_MS in between;
-  sleeps for FENCEPOST_LINGER_MS, and exits.
-
-Examples:
-  fencepost new billing --application
-  fencepost test billing.toml --fail-fast
-  fencepost test billing.toml --partition 2/8
-  fencepost new worker --worker python
-  fencepost test --fork -- python3 worker.py
-  fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
-  fencepost test --nodes 3 --expect findings.toml -- node worker.mjs
-
-Exit codes: 0 nothing but notes was found, or just what was accepted or expected; 1 a property is violated or an \
-expectation is not met; 2 invalid arguments, a missing server, a worker that breaks its contract, or a check that cannot run; 3 unknown, \
-because the search was stopped or a violation did not replay.")]
+#[command(after_help = EXAMPLES, after_long_help = format!("{EXAMPLES}\n\n{DETAILS}"))]
 pub(super) struct Test {
     /// An application file, which names a program, its servers and its checks
-    #[arg(value_name = "FILE", value_parser = application_file, conflicts_with_all = WORKER_ARGUMENTS)]
+    #[arg(value_name = "FILE", value_parser = application_file, conflicts_with_all = WORKER_ARGUMENTS, help_heading = "Only for an application (FILE)")]
     application: Option<PathBuf>,
     #[command(flatten)]
     options: Options,
@@ -66,13 +72,38 @@ pub(super) struct Test {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["schedule", "fail_fast", "partition"])]
     save_expect: Option<PathBuf>,
     /// Write the run of --schedule to this file, for `fencepost audit`
-    #[arg(long, value_name = "FILE", requires = "schedule")]
+    #[arg(
+        long,
+        value_name = "FILE",
+        requires = "schedule",
+        help_heading = "Only for workers (-- COMMAND)"
+    )]
     history: Option<PathBuf>,
     /// Also show the measurements, all bounds, and the details of accepted defects
     #[arg(long, short)]
     verbose: bool,
     #[command(flatten)]
     outputs: Outputs,
+}
+
+/// Says why an application file and an option of workers conflict.
+pub(super) fn explain_conflict(mut error: clap::Error) -> clap::Error {
+    let is_file = |kind| {
+        error
+            .get(kind)
+            .is_some_and(|it| it.to_string().contains("[FILE]"))
+    };
+    if error.kind() == ErrorKind::ArgumentConflict
+        && (is_file(ContextKind::InvalidArg) || is_file(ContextKind::PriorArg))
+    {
+        let tip =
+            "that is only for workers; an application file has its own command, servers and lease";
+        error.insert(
+            ContextKind::Suggested,
+            ContextValue::StyledStrs(vec![tip.into()]),
+        );
+    }
+    error
 }
 
 fn application_file(text: &str) -> Result<PathBuf, &'static str> {
@@ -100,13 +131,19 @@ impl Test {
         });
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;
+        let without_timeout = invocation::without_option("--timeout");
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
-                    real_code::text(&report, color, self.verbose)
+                    real_code::text(&report, &without_timeout, color, self.verbose)
                 }),
                 Format::Html => Sanitised::plain(&findings::of_test(&report)),
-                Format::Markdown => as_markdown(&real_code::text(&report, false, self.verbose)),
+                Format::Markdown => as_markdown(&real_code::text(
+                    &report,
+                    &without_timeout,
+                    false,
+                    self.verbose,
+                )),
                 Format::Json => Sanitised::json(&report.json()),
                 Format::Junit => junit_xml(&real_code::suite(
                     self.subject(),

@@ -60,7 +60,7 @@ impl Block {
     pub(crate) fn text(&self, color: bool, verbose: bool) -> String {
         let paint = Paint { color };
         let mut fields = [
-            rows(std::slice::from_ref(&self.result)),
+            rows_after(&format!("{:7} ", self.label), &self.result),
             rows(&self.cause),
             rows(&self.fix),
             rows(&self.replay),
@@ -85,7 +85,7 @@ impl Block {
                 true => paint.by_result(self.conclusion, label),
                 false => paint.strong(label),
             };
-            text += &INDENT[label.len()..];
+            text += &INDENT[label.len().min(INDENT.len() - 1)..];
             text += &(rows.join(&format!("\n{INDENT}")) + "\n");
         }
         text
@@ -150,13 +150,13 @@ fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
 
 /// Wrapped to fit beside the labels.
 fn rows(items: &[String]) -> Vec<String> {
-    let mut rows = Vec::new();
-    for item in items {
-        let text = wrapped(&printable(item), INDENT, INDENT);
-        let lines = text.lines().map(str::trim_start);
-        rows.extend(lines.filter(|it| !it.is_empty()).map(str::to_owned));
-    }
-    rows
+    Vec::from_iter(items.iter().flat_map(|it| rows_after(INDENT, it)))
+}
+
+fn rows_after(label: &str, item: &str) -> Vec<String> {
+    let text = wrapped(&printable(item), &" ".repeat(label.len()), INDENT);
+    let lines = text.lines().map(str::trim_start);
+    Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
 }
 
 /// Each field keeps at least its first row, and says that it was cut.

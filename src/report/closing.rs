@@ -62,6 +62,13 @@ fn without_commands(
         }
         None => block.replay.extend(nothing_to_compare(check)),
     }
+    // The user has not written the built-in store, whose code the cause quotes.
+    let quotes_bar = |it: &&mut String| it.contains(" bar`");
+    if check.plan.model.fencing().is_some()
+        && let Some(cause) = block.cause.iter_mut().find(quotes_bar)
+    {
+        *cause += " `bar` is the highest token that the store has seen.";
+    }
     block
 }
 

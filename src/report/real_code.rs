@@ -10,13 +10,21 @@ use super::formats::annotation::{Annotation, Severity};
 use super::formats::test_suite::{self, Suite};
 use crate::check::Conclusion;
 
-pub(crate) fn text(report: &Report, color: bool, verbose: bool) -> String {
+/// `without_timeout` is the user's command without `--timeout`.
+pub(crate) fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {
     let mut block = block(report.status(), report.result(), &report.diagnoses());
     let (body, hint) = match verbose {
         true => (report.text(), ""),
         false => (report.brief_text(), " --verbose lists all bounds."),
     };
     block.scope.push(report.scope() + hint);
+    if report.is_of_one_schedule() {
+        // It would repeat the user's own command.
+        block.next.clear();
+    }
+    if report.has_timed_out() && report.status() == Status::Unknown {
+        block.next.push(without_timeout.to_owned());
+    }
     let (first, rest) = body.split_once('\n').unwrap_or((&body, ""));
     let first = Paint { color }.by_result(block.conclusion, first);
     format!(

@@ -14,7 +14,7 @@ fn the_options_of_workers_are_refused_for_an_application() {
     assert!(stdout(&run("new job --application")).ends_with("fencepost test job.toml\n"));
     assert!(run("new model").status.success());
     for (arguments, message) in [
-        ("job.toml --lease 5s", "cannot be used with"),
+        ("job.toml --lease 5s", "that is only for workers"),
         ("job.toml -- worker", "cannot be used with"),
         ("job.toml --kinds isolate", "only for workers"),
         ("job.toml --schedule short,short", "is one of workers"),

@@ -147,7 +147,7 @@ fn the_block_names_a_limit_and_an_expected_violation() {
     );
     let text = stdout(&run("check get-then-del"));
     assert!(
-        field(&text, "PASSED")
+        field(&text, "AS EXPECTED")
             .unwrap()
             .contains("Violations are expected in two-commands")
     );

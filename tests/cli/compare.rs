@@ -297,7 +297,7 @@ fn an_html_report_changes_no_other_report() {
     let directory = directory_with(&[("one.toml", &one), ("other.toml", &other)]);
     let options = "--format human --format html --out r.html --format json --out r.json";
     let output = run_in(&directory, &format!("check one.toml other.toml {options}"));
-    assert_eq!(field(&shows(&output, 0, &["PASSED"]), "Fix"), None);
+    assert_eq!(field(&shows(&output, 0, &["AS EXPECTED"]), "Fix"), None);
     let json = std::fs::read_to_string(directory.path().join("r.json")).unwrap();
     assert!(!json.contains("\"fix\"") && !json.contains("\"comparison\""));
 }

@@ -31,6 +31,7 @@ mod limits;
 mod lsp;
 mod margin;
 mod margin_remedies;
+mod messages;
 mod model_directories;
 mod options;
 mod parameter_limits;

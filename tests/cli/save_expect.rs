@@ -169,5 +169,10 @@ fn a_variant_without_expect_says_so() {
         field(&report, "Cause").unwrap(),
         "plain-lock, variant v: it has no `expect`"
     );
-    assert!(report.ends_with("fencepost check model.toml --variant v --save-expect\n"));
+    assert!(
+        field(&report, "FAILED")
+            .unwrap()
+            .starts_with("No expectation is recorded yet")
+    );
+    assert!(report.contains("Next    fencepost check model.toml --variant v --save-expect\n"));
 }

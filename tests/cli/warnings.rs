@@ -91,5 +91,9 @@ fn an_intended_vacuous_proof_has_no_warning() {
 #[test]
 fn a_new_model_has_no_warning() {
     let model = fencepost_loader::template::text("t");
-    shows(&check_text(&model, &["--deny-warnings"]), 0, &["PASSED"]);
+    shows(
+        &check_text(&model, &["--deny-warnings"]),
+        0,
+        &["AS EXPECTED"],
+    );
 }

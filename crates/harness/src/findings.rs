@@ -428,6 +428,8 @@ pub(crate) struct Findings {
     pub(crate) kinds_of_other_parts: BTreeSet<Kind>,
     /// Whether a timeout, Ctrl-C, an error or a failure ended the search.
     pub(crate) was_stopped: bool,
+    /// Whether `--timeout` has stopped it.
+    pub(crate) has_timed_out: bool,
     pub(crate) has_ended_at_failure: bool,
     /// That error, which came after a finding.
     pub(crate) error: Option<String>,

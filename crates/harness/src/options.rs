@@ -24,6 +24,9 @@ use crate::schedule::{
 use crate::server_file::ServerFile;
 use crate::server_kind::{ServerKind, ServerParser};
 
+const APPLICATIONS: &str = "Only for an application (FILE)";
+const WORKERS: &str = "Only for workers (-- COMMAND)";
+
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
 const DEFAULT_YIELDS: u8 = 2;
@@ -95,61 +98,62 @@ impl ValueEnum for Accepted {
 #[command(about = None, long_about = None)]
 pub struct Options {
     /// The lock server to start: one of these names, or the path of a server file, whose commands are run
-    #[arg(long, value_parser = ServerParser, default_value = "redis", help_heading = "Servers")]
+    #[arg(long, value_parser = ServerParser, default_value = "redis", help_heading = WORKERS)]
     pub(crate) server: ServerKind,
 
     /// The data store to start; except for Redis, one of the same kind as --server is that server
-    #[arg(long, value_enum, default_value = "redis", help_heading = "Servers")]
+    #[arg(long, value_enum, default_value = "redis", help_heading = WORKERS)]
     pub(crate) store: StoreKind,
 
     /// Number of independent Redis servers; a lock needs a majority
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = "Servers")]
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = WORKERS)]
     pub(crate) nodes: u8,
 
     /// Number of replicas of Redis or PostgreSQL behind the lock's port; adds the faults of a failover
-    #[arg(long, value_name = "N", default_value_t = 0, value_parser = value_parser!(u8).range(0..=4), help_heading = "Servers")]
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = value_parser!(u8).range(0..=4), help_heading = "Set-up")]
     pub(crate) replicas: u8,
 
     /// The key, node or advisory lock that shows who has the lock [default: found by trying each]
-    #[arg(long, value_name = "KEY", help_heading = "Servers")]
+    #[arg(long, value_name = "KEY", help_heading = WORKERS)]
     pub(crate) lock_key: Option<String>,
 
     /// The lease that workers are told to use; work and faults are measured in leases
-    #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = "Workers")]
+    #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = WORKERS)]
     pub(crate) lease: Millis,
 
     /// Number of workers, or of copies of an application [default: one more than --permits, and another in a few schedules]
-    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Workers")]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Set-up")]
     workers: Option<u8>,
 
     /// How many workers may hold at once, for a semaphore
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..MOST_WORKERS as i64), help_heading = "Workers")]
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..MOST_WORKERS as i64), help_heading = WORKERS)]
     permits: u8,
 
     /// How often each worker takes the lock, with the same lock object [default: 1, and 2 in one schedule]
-    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=20), help_heading = "Workers")]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=20), help_heading = WORKERS)]
     rounds: Option<u8>,
 
     /// The work of A, or of each worker: short, long or endless, as in `long,short` (repeatable) [default: all three]
-    #[arg(long, value_name = "WORK", help_heading = "Workers")]
+    #[arg(long, value_name = "WORK", help_heading = WORKERS)]
     workload: Vec<Workload>,
 
     /// Start a Python script, module or console script faster: run its imports once, and fork it for each start
-    #[arg(long, help_heading = "Workers")]
+    #[arg(long, help_heading = "Set-up")]
     pub(crate) fork: bool,
 
-    /// Seed of the workers' random numbers
-    #[arg(long, value_name = "N", default_value_t = 1, help_heading = "Workers")]
+    /// Seed of the programs' random numbers
+    #[arg(long, value_name = "N", default_value_t = 1, help_heading = "Set-up")]
     pub(crate) seed: u16,
 
     /// Most faults in one schedule
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(0..=2), help_heading = "Schedules")]
     pub(crate) faults: u8,
 
-    /// Kinds of fault to try, separated by commas [default: all but restart-empty, delete-key and jumps of a server's clock]
+    /// Kinds of fault to try, separated by commas. `fencepost explain` lists them [default: all but restart-empty, delete-key and jumps of a server's clock]
     #[arg(
         long,
         value_name = "KIND",
+        hide_possible_values = true,
         value_enum,
         value_delimiter = ',',
         help_heading = "Schedules"
@@ -165,11 +169,11 @@ pub struct Options {
     budget: Option<NonZeroUsize>,
 
     /// How many leases a run goes on after its last fault or progress
-    #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = "Schedules")]
+    #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = WORKERS)]
     pub(crate) horizon: u64,
 
     /// How long the copies of an application get after the last fault [default: the file's `recovery`]
-    #[arg(long, value_name = "DURATION", value_parser = recovery, help_heading = "Schedules")]
+    #[arg(long, value_name = "DURATION", value_parser = recovery, help_heading = APPLICATIONS)]
     pub(crate) recovery: Option<Millis>,
 
     /// Run only this schedule, as in `short,short/A:3:pause`, and print its whole timeline
@@ -201,8 +205,14 @@ pub struct Options {
     #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
     pub(crate) timeout: Option<Duration>,
 
-    /// Defects that do not fail the test, separated by commas; `lease` is what every lease suffers without a fence
-    #[arg(long, value_enum, value_name = "NAME", value_delimiter = ',')]
+    /// Defects that do not fail the test, separated by commas; `lease` is what every lease suffers without a fence. `fencepost explain` lists them
+    #[arg(
+        long,
+        value_enum,
+        value_name = "NAME",
+        value_delimiter = ',',
+        hide_possible_values = true
+    )]
     pub(crate) accept: Vec<Accepted>,
 
     /// Fail if there is a warning
@@ -224,7 +234,7 @@ pub struct Options {
     pub expect: Option<PathBuf>,
 
     /// The command that starts one worker
-    #[arg(last = true, required = true, value_name = "COMMAND")]
+    #[arg(last = true, required = true, value_name = "COMMAND", help_heading = WORKERS)]
     pub command: Vec<String>,
 }
 
@@ -342,7 +352,7 @@ impl Options {
         if let Some(name) = self.accept.iter().find(|it| !fits(it)).map(name_of) {
             return Err(Error::new(match self.application {
                 Some(_) => format!(
-                    "`{name}` is a finding only of workers; an application can accept crash-loop and stalled-copy"
+                    "`--accept {name}` is for lock libraries. For the checks of an application, use --expect. It can only accept crash-loop and stalled-copy"
                 ),
                 None => format!("`{name}` is a finding only of an application; leave it out"),
             }));

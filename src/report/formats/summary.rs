@@ -49,12 +49,18 @@ pub(in crate::report) fn block(
         .iter()
         .all(|it| it.plan.origin == checks[0].plan.origin);
     let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
+    let violations = of_data(&variants, is_one_model);
+    let has_violations = !violations.is_empty();
     let sentences = of_configurations(&others)
         .into_iter()
         .chain(of_expectations(&variants))
         .chain(is_denied.then(|| warning::denied(checks)))
-        .chain(of_data(&variants, is_one_model));
+        .chain(violations);
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
+    // `PASSED` would read as "safe".
+    if has_violations && conclusion == Conclusion::Holds {
+        block.label = "AS EXPECTED";
+    }
     block.cause = checks.iter().filter_map(problem).collect();
     block.warnings = warning::in_brief(checks);
     // With several models, only an HTML report has asked for fixes.
@@ -64,13 +70,13 @@ pub(in crate::report) fn block(
     if !verbose && !variants.is_empty() {
         block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
     }
-    block
-        .next
-        .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
     let unrecorded = checks.iter().find(|it| lacks_expect(it));
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
+    block
+        .next
+        .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
     Some(block)
 }
 
@@ -104,6 +110,9 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         .count();
     let verdicts = rows().filter(|row| !row.is_warning()).count();
     let unexpected = rows().filter(|row| row.status.is_failure()).count();
+    let unrecorded = rows()
+        .filter(|row| row.status == Status::NoExpectation)
+        .count();
     let unknown = rows().filter(|row| row.status == Status::Unknown).count() + unclear;
     let empty = variants.iter().filter_map(|it| it.empty_check()).count();
     let all = format!(
@@ -117,6 +126,9 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         (0, 0) if verdicts == 1 => "The only verdict is as expected.".to_owned(),
         (0, 0) => format!("All {all} are as expected."),
         (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
+        _ if unexpected == unrecorded => {
+            format!("No expectation is recorded yet for {unrecorded} of {all}.")
+        }
         _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
     });
     sentences

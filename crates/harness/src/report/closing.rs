@@ -65,12 +65,36 @@ impl Report {
             (Status::Passed, None) => " A test is no proof.",
             _ => "",
         };
-        format!(
-            "{}: {}.{}{caveat}",
-            count(self.schedules(), "schedule"),
-            self.searched(),
-            self.server_bounds()
-        )
+        match (self.schedules(), &self.options.schedule) {
+            (0, _) => format!("No schedule has run{}.", self.in_this_part()),
+            (_, Some(schedule)) => format!(
+                "Only the schedule `{schedule}`.{}{caveat}",
+                self.server_bounds()
+            ),
+            (runs, None) => format!(
+                "{}, {}.{}{caveat}",
+                count(runs, "schedule"),
+                self.searched_in_brief(),
+                self.server_bounds()
+            ),
+        }
+    }
+
+    fn in_this_part(&self) -> String {
+        match self.options.is_part() {
+            true => format!(" in {}", self.options.partition()),
+            false => String::new(),
+        }
+    }
+
+    /// Whether the test has run the one schedule that `--schedule` names.
+    pub fn is_of_one_schedule(&self) -> bool {
+        self.options.schedule.is_some()
+    }
+
+    /// Whether `--timeout` has ended the search.
+    pub fn has_timed_out(&self) -> bool {
+        self.findings.has_timed_out
     }
 
     /// About one defect of the example, or about all.

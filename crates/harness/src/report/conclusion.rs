@@ -39,6 +39,9 @@ impl Report {
             self.findings.has_ended_at_failure,
         ) {
             (_, true) => " The search ended at its first failure.",
+            (true, _) if self.findings.has_timed_out => {
+                " The search was stopped early, by --timeout."
+            }
             (true, _) => " The search was stopped early.",
             _ => "",
         };

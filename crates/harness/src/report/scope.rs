@@ -358,12 +358,33 @@ impl Report {
         )
     }
 
-    /// The workloads, faults and orders of the search.
-    pub(super) fn searched(&self) -> String {
+    /// What the schedules had in common: "each with 2 workers and at most one fault (only pause)".
+    pub(super) fn searched_in_brief(&self) -> String {
         let (options, findings) = (&self.options, &self.findings);
-        if options.application.is_some() {
-            return self.application_schedules();
+        let noun = options.application.map_or("workers", |_| "copies");
+        let mut text = format!("with {} {noun} and ", options.most_workers());
+        text += &match (options.faults, options.is_part()) {
+            (1, false) => "at most one fault each".to_owned(),
+            _ => self.fault_bound(),
+        };
+        let kinds = Vec::from_iter(Kind::faults().filter(|it| findings.applied_kinds.contains(it)));
+        text += &match kinds.len() {
+            0 => String::new(),
+            1..=3 => format!(": {}", joined(kinds.iter().map(name_of), ", ")),
+            more => format!(", of {more} kinds"),
+        };
+        match options.application {
+            Some(_) => text + ". Most repeated requests get no faults",
+            None if options.workloads().len() < 3 => {
+                text + &format!(". Only the {}", self.workloads())
+            }
+            None => text,
         }
+    }
+
+    /// The workloads, faults and orders of the search.
+    fn searched(&self) -> String {
+        let (options, findings) = (&self.options, &self.findings);
         let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults()
             .filter(|it| it.applies_to_workers() && options.has_servers_for(*it))
             .partition(|it| options.tries(*it));

@@ -30,6 +30,7 @@ pub(crate) fn search(
     show: &mut dyn FnMut(Update),
 ) -> Result<Findings> {
     let (settings, mut findings) = (Arc::new(settings), Findings::default());
+    let began = std::time::Instant::now();
     let result = with_pool(&settings, stop, show, |pool| {
         subject.calibrate(pool, &mut findings)?;
         let mut search = Search {
@@ -49,7 +50,10 @@ pub(crate) fn search(
         }
     });
     match result {
-        Err(Error::Interrupted) => findings.was_stopped = true,
+        Err(Error::Interrupted) => {
+            findings.was_stopped = true;
+            findings.has_timed_out = settings.timeout.is_some_and(|it| began.elapsed() >= it);
+        }
         Err(error) if !(findings.examples.is_empty() && findings.unconfirmed.is_empty()) => {
             (findings.was_stopped, findings.error) = (true, Some(error.to_string()));
         }

@@ -95,22 +95,27 @@ fn a_stated_number_of_rounds_or_an_older_file_adds_none() {
             "raises-at-reuse",
         );
         assert_verdict(&report, Status::Passed, "Passed");
-        assert!(report.scope().contains("; 1 round;"), "{}", report.scope());
+        assert!(bounds(&report).contains("; 1 round;"), "{}", report.text());
         let warnings = json(&report)["warnings"].to_string();
         assert!(warnings.contains(warning), "{warnings}");
     }
 }
 
+/// The whole text, without its line breaks.
+fn bounds(report: &Report) -> String {
+    Vec::from_iter(report.text().split_whitespace()).join(" ")
+}
+
 #[test]
 #[ignore = "needs Redis and Python"]
 fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
-    let scope = test(CURRENT, WITHOUT_FAULTS, "").scope();
+    let scope = bounds(&test(CURRENT, WITHOUT_FAULTS, ""));
     assert!(scope.contains("1 round, and 2 in one schedule"), "{scope}");
     let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
     assert_verdict(&ignoring, Status::Passed, "Passed: nothing was found.");
     assert!(
-        ignoring.scope().contains("; 1 round;"),
+        bounds(&ignoring).contains("; 1 round;"),
         "{}",
-        ignoring.scope()
+        ignoring.text()
     );
 }

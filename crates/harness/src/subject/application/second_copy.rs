@@ -124,7 +124,7 @@ fn compare(
         if let Some(missing) = first_missing(expected, &run.record) {
             return Err(Error::new(format!(
                 "copy {name} cannot work beside {}: something on this machine stops or changes it\n  \
-                 While A waits at its request #{number}, {name} does not send this, as it does alone, even to servers of its own:\n  | {}\n  \
+                 The test froze A at its request #{number}, and started {name} on fresh servers. {name} sends this request when it runs alone, but now did not:\n  | {}\n  \
                  Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Let the copies share data only through servers.\n  {}",
                 if copy == 1 { "copy A" } else { "the others" },
                 shortened(&missing.text),
