@@ -3,11 +3,14 @@ description: Check models of distributed locks, with annotations and a job summa
 
 inputs:
   models:
-    description: Model files and directories, separated by spaces or lines
-    required: true
+    description: Model files and directories, separated by spaces or lines. Required, unless `install-only` is true
+    default: ""
   args:
     description: Further options of `fencepost check`, such as `--recursive --deny-warnings`
     default: ""
+  install-only:
+    description: With `true`, checks nothing. Later steps of the job can run `fencepost`
+    default: "false"
 
 outputs:
   exit-code:
@@ -48,6 +51,7 @@ runs:
 
     - name: Check the models
       id: check
+      if: inputs.install-only != 'true'
       shell: bash
       env:
         FENCEPOST_MODELS: ${{ inputs.models }}

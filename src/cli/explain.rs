@@ -1,4 +1,4 @@
-//! `fencepost explain`: describes a property, a defect or a fault.
+//! `fencepost explain`: describes a property, a defect, a fault or a term.
 
 use clap::Args;
 
@@ -6,12 +6,13 @@ use super::output::emit;
 use super::result::{CliError, CliResult};
 use crate::explain;
 
-/// Describe a property, a defect or a fault, with an example and the usual repair
+/// Describe a property, a defect, a fault or a term of the reports
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explain                list all names
   fencepost explain lost-update    a property
-  fencepost explain late-grant     a defect")]
+  fencepost explain late-grant     a defect
+  fencepost explain diverged       a term")]
 pub(super) struct Explain {
     /// A name from a report. Without one, all names are listed
     name: Option<String>,

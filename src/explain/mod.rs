@@ -1,5 +1,6 @@
 //! The text of `fencepost explain`.
 
+mod glossary;
 mod topics;
 
 use fencepost_language::document::wording::{listed, nearest, quoted};
@@ -21,7 +22,11 @@ pub(crate) fn list() -> String {
         .chunk_by(|one, other| one.kind == other.kind)
         .map(section)
         .collect();
-    sections + "`fencepost explain NAME` describes one, with an example and the usual repair.\n"
+    let terms = Vec::from_iter(glossary::terms().flat_map(|it| it.names));
+    let terms = wrapped(&terms.join(", "), "  ", "  ");
+    format!(
+        "{sections}Terms\n{terms}\n\n`fencepost explain NAME` describes one. All but the terms have an example and the usual repair.\n"
+    )
 }
 
 /// Everything that has this name, or the message that nothing has.
@@ -34,7 +39,11 @@ pub(crate) fn describe(name: &str) -> Result<String, String> {
             .names()
             .any(|it| it == name || Some(it) == stem && topic.kind == Kind::TestFault)
     });
-    let texts: Vec<_> = found.map(entry).collect();
+    let terms = glossary::terms().filter(|it| it.has_name(name));
+    let texts: Vec<_> = found
+        .map(entry)
+        .chain(terms.map(|it| definition(&it)))
+        .collect();
     match event {
         _ if texts.is_empty() => Err(unknown(name, &topics)),
         Some(_) => Ok(texts.concat()
@@ -45,7 +54,9 @@ pub(crate) fn describe(name: &str) -> Result<String, String> {
 
 /// Suggests a similar name, or else those that contain the word.
 fn unknown(word: &str, topics: &[Topic]) -> String {
-    let names: indexmap::IndexSet<_> = topics.iter().flat_map(Topic::names).collect();
+    let terms = Vec::from_iter(glossary::terms().flat_map(|it| it.names));
+    let names = topics.iter().flat_map(Topic::names);
+    let names: indexmap::IndexSet<_> = names.chain(terms.iter().map(String::as_str)).collect();
     let similar: Vec<_> = match nearest(word, names.iter().copied()) {
         Some(name) => vec![name],
         None => names
@@ -58,7 +69,7 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
         false => format!("; did you mean {}?", listed(similar, "or")),
     };
     format!(
-        "error: {} is not a built-in property, defect or fault{hint}\n`fencepost explain` lists them all.",
+        "error: {} is not a built-in property, defect, fault or term{hint}\n`fencepost explain` lists them all.",
         quoted(word)
     )
 }
@@ -112,6 +123,18 @@ fn entry(topic: &Topic) -> String {
     .map(|(label, text)| wrapped(text, &format!("{label:0$}", INDENT.len()), INDENT));
     let names: Vec<_> = topic.names().collect();
     format!("{}: {noun}\n\n{}\n", names.join(", "), rows.join("\n"))
+}
+
+fn definition(term: &glossary::Term) -> String {
+    let meaning = wrapped(
+        &format!("{}.", without_links(term.meaning)),
+        "Meaning  ",
+        INDENT,
+    );
+    format!(
+        "{}: a term\n\n{meaning}\nManual   docs/start/glossary.md\n",
+        term.names.join(", ")
+    )
 }
 
 /// Replaces each `[text](target)` with its text.

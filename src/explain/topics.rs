@@ -37,7 +37,7 @@ impl Topic {
     pub(crate) fn page(&self) -> String {
         let file = match (self.field("page"), self.kind) {
             ("", Kind::Property) => "properties.md",
-            ("", Kind::Defect | Kind::TestFault) => "test.md",
+            ("", Kind::Defect | Kind::TestFault) => "defects.md",
             ("", Kind::ModelFault) => "faults.md",
             ("", Kind::SeededFault) => "short-form.md",
             (page, _) => page,

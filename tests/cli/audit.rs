@@ -216,11 +216,7 @@ release,ok,A,30,34";
 }
 
 #[test]
-fn the_manual_shows_two_leaders_and_a_profile() {
-    let mut pods = command(&["audit", "pod-a.log", "pod-b.log"]);
-    let text = stdout(&pods.current_dir("docs/examples").output().unwrap());
-    assert!(text.contains(&block("```text\n")), "{text}");
-
+fn the_profile_of_the_manual_reads_its_log() {
     let directory = tempfile::tempdir().unwrap();
     let profile = directory.path().join("jobs.toml");
     std::fs::write(&profile, block("```toml profile\n")).unwrap();
@@ -296,7 +292,17 @@ fn an_unknown_election_names_the_options_that_decide_it() {
     let home = tempfile::tempdir().unwrap();
     let line = |time: &str, message: &str| format!("I0304 {time}.000001 1 main.go:9] {message}\n");
     let acquired = "successfully acquired lease ns/job";
-    let a = line("10:00:00", acquired) + &line("10:00:30", "loading the config");
+    let (banner, attempt) = (
+        "loading the config",
+        "attempting to acquire leader lease ns/job...",
+    );
+    let a = [
+        ("09:59:58", banner),
+        ("09:59:59", attempt),
+        ("10:00:00", acquired),
+        ("10:00:30", banner),
+    ];
+    let a = String::from_iter(a.map(|(time, message)| line(time, message)));
     std::fs::write(home.path().join("a.log"), a).unwrap();
     std::fs::write(home.path().join("b.log"), line("11:00:20", acquired)).unwrap();
     let (zones, restart) = (
@@ -304,9 +310,10 @@ fn an_unknown_election_names_the_options_that_decide_it() {
         "--restart=loading.the.config",
     );
     for (options, code, part) in [
-        ("", 3, "`--time-zone=b.log=+01:00`"),
+        ("", 0, "all logs use the same offset from UTC"),
         ("--time-zone -05:00", 0, "No violation seen"),
         (zones, 3, restart),
+        ("--time-zone=UTC --time-zone=b.log=Africa/Lagos", 3, restart),
         (&format!("{zones} {restart}"), 0, "loading.the.config"),
         ("--time-zone=c.log=UTC", 2, "c.log, which is not audited"),
         ("--time-zone=UTC --time-zone=+01:00", 2, "given twice"),

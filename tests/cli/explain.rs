@@ -96,6 +96,22 @@ fn a_name_gets_all_its_meanings() {
 }
 
 #[test]
+fn every_term_of_the_glossary_is_explained() {
+    let page = fencepost_test_support::manual::page("docs/start/glossary.md");
+    let rows = page.lines().filter_map(|it| it.strip_prefix("| ")).skip(1);
+    let terms = Vec::from_iter(rows.flat_map(|it| it.split(" | ").next().unwrap().split(", ")));
+    assert!(
+        ["Diverged", "Vacuous", "Lease"]
+            .iter()
+            .all(|it| terms.contains(it))
+    );
+    for term in terms {
+        let text = shows(&fencepost(&["explain", term]), 0, &[": a term"]);
+        assert!(!text.contains("]("), "{text}");
+    }
+}
+
+#[test]
 fn an_unknown_name_gets_a_suggestion() {
     shows(
         &run("explain lost-updaet"),

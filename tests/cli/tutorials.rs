@@ -1,10 +1,14 @@
-//! Follows the tutorials of `test` and `audit`: runs their commands in a shell, and compares the output that they quote.
+//! Follows the pages of the manual: runs their commands in a shell, and compares the output that they quote.
+//!
+//! A `console` block has commands, each with the beginning of its output. A line `...` stands for any lines. A block with
+//! `file=NAME` is saved first.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 use fencepost_test_support::manual;
+use tempfile::TempDir;
 
 use crate::process::outcome;
 
@@ -29,23 +33,32 @@ fn shell(directory: &Path, line: &str) -> Command {
     shell
 }
 
-/// Runs the commands of the `console` blocks, and returns their exit codes. Such a block quotes the beginning of a
-/// command's output, and a `text` block quotes some lines of the latest output.
+#[track_caller]
+fn assert_quotes(quoted: &str, printed: &str, line: &str) {
+    let mut rest = printed;
+    for (index, part) in quoted.split("...\n").map(str::trim_end).enumerate() {
+        let start = rest.find(part).filter(|it| index > 0 || *it == 0);
+        let start = start.unwrap_or_else(|| panic!("no {part:?} in\n$ {line}\n{printed}"));
+        rest = &rest[start + part.len()..];
+    }
+}
+
+/// Runs the commands of the `console` blocks, and returns their exit codes. In a tutorial, a `text` block quotes some
+/// lines of the latest output.
 fn follow(page: &str, command: impl Fn(&str) -> Command) -> Vec<i32> {
     let (mut codes, mut latest) = (Vec::new(), String::new());
     for (info, block) in blocks(page) {
-        if info == "console" {
+        if let Some((_, name)) = info.split_once(" file=") {
+            fs::write(command("").get_current_dir().unwrap().join(name), block).unwrap();
+        } else if info == "console" {
             for step in block.strip_prefix("$ ").expect(block).split("\n$ ") {
                 let (line, quoted) = step.split_once('\n').unwrap_or((step, ""));
                 let (code, printed) = outcome(&command(line).output().unwrap());
-                assert!(
-                    printed.starts_with(quoted.trim_end()),
-                    "$ {line}\n{printed}"
-                );
+                assert_quotes(quoted, &printed, line);
                 codes.push(code);
                 latest = printed;
             }
-        } else if info == "text" {
+        } else if info == "text" && page.starts_with("# Tutorial") {
             let mut printed = latest.lines();
             for line in block.lines() {
                 assert!(printed.any(|it| it == line), "no {line:?} in\n{latest}");
@@ -53,6 +66,64 @@ fn follow(page: &str, command: impl Fn(&str) -> Command) -> Vec<i32> {
         }
     }
     codes
+}
+
+/// A new directory with the files of another.
+fn copy_of(directory: &str) -> TempDir {
+    let copy = tempfile::tempdir().unwrap();
+    let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(directory)).unwrap();
+    for file in files.map(|it| it.unwrap().path()).filter(|it| it.is_file()) {
+        fs::copy(&file, copy.path().join(file.file_name().unwrap())).unwrap();
+    }
+    copy
+}
+
+#[test]
+fn the_pages_without_servers_print_what_they_quote() {
+    for (path, expected) in [
+        ("guides/ci", &[0, 0, 1, 1][..]),
+        ("guides/threads", &[1, 0, 0, 2]),
+        ("reference/audit", &[1, 1, 3, 0, 1]),
+        ("reference/defects", &[0]),
+        ("reference/properties", &[0, 1, 1, 1, 1]),
+    ] {
+        let (page, directory) = (
+            manual::page(&format!("docs/{path}.md")),
+            copy_of("docs/examples"),
+        );
+        assert_eq!(
+            follow(page, |line| shell(directory.path(), line)),
+            expected,
+            "{path}"
+        );
+    }
+}
+
+#[test]
+fn the_check_of_a_model_prints_what_its_tutorial_quotes() {
+    let page = manual::page("docs/start/tutorial.md");
+    let directory = tempfile::tempdir().unwrap();
+    let models = blocks(page).filter(|(info, _)| *info == "toml");
+    for (name, (_, model)) in ["first.toml", "second.toml"].into_iter().zip(models) {
+        fs::write(directory.path().join(name), model).unwrap();
+    }
+    assert_eq!(follow(page, |line| shell(directory.path(), line)), [1, 0]);
+}
+
+#[test]
+fn the_report_on_the_site_is_current() {
+    let (path, command) = (
+        "docs/examples/report.html",
+        "fencepost check --fencing off --format html",
+    );
+    let report = outcome(&shell(Path::new("."), command).output().unwrap()).1;
+    if std::env::var("INSTA_UPDATE").is_ok_and(|it| it == "always") {
+        fs::write(path, &report).unwrap();
+    }
+    assert!(
+        manual::page(path) == report,
+        "{path} is outdated; INSTA_UPDATE=always rewrites it"
+    );
 }
 
 #[test]
@@ -77,30 +148,41 @@ mod with_servers {
 
     #[test]
     #[ignore = "needs Redis, Python and pinned libraries"]
-    fn the_test_of_a_worker_prints_what_its_tutorial_quotes() {
-        let page = manual::page("docs/start/tutorial-test.md");
-        let directory = tempfile::tempdir().unwrap();
-        let command = |line: &str| shell_with_libraries(directory.path(), line);
-        let created = command(first_block(page, "sh")).output().unwrap();
-        assert!(created.status.success(), "{created:?}");
-        assert_eq!(follow(page, command), [1, 0, 0, 1]);
+    fn the_pages_about_workers_print_what_they_quote() {
+        for (path, expected) in [
+            ("start/tutorial-test", &[1, 0, 0, 1][..]),
+            ("reference/test", &[1, 0, 1]),
+        ] {
+            let page = manual::page(&format!("docs/{path}.md"));
+            let directory = tempfile::tempdir().unwrap();
+            let command = |line: &str| shell_with_libraries(directory.path(), line);
+            let created = command(first_block(page, "sh")).output().unwrap();
+            assert!(created.status.success(), "{created:?}");
+            assert_eq!(follow(page, command), expected, "{path}");
+        }
     }
 
-    /// The whole search tries only pauses. The harness's tests of the example applications try all faults.
+    /// A whole search tries only pauses. The harness's tests of the example applications try all faults.
     #[test]
     #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
-    fn the_test_of_an_application_prints_what_its_tutorial_quotes() {
-        let page = manual::page("docs/start/tutorial-application.md");
-        let mut setup = first_block(page, "sh").lines();
-        let directory = setup.find_map(|it| it.strip_prefix("cd ")).unwrap();
-        let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
-        let codes = follow(page, |line| {
-            let line = match line.contains("--schedule") || line.contains("--fail-fast") {
-                true => line.to_owned(),
-                false => format!("{line} --kinds pause --yields 0"),
-            };
-            shell_with_libraries(&directory, &line)
-        });
-        assert_eq!(codes, [1, 1, 1, 0]);
+    fn the_pages_about_applications_print_what_they_quote() {
+        for (path, expected) in [
+            ("start/tutorial-application", &[1, 1, 1, 0][..]),
+            ("reference/applications", &[0, 1]),
+            ("guides/sql-fence", &[1, 0, 1, 0]),
+        ] {
+            let page = manual::page(&format!("docs/{path}.md"));
+            let billing = "examples/applications/billing";
+            assert!(page.contains(billing), "{path}");
+            let directory = copy_of(billing);
+            let codes = follow(page, |line| {
+                let line = match line.ends_with("--fork") {
+                    true => format!("{line} --kinds pause --yields 0"),
+                    false => line.to_owned(),
+                };
+                shell_with_libraries(directory.path(), &line)
+            });
+            assert_eq!(codes, expected, "{path}");
+        }
     }
 }

@@ -325,3 +325,23 @@ fn relative_links_resolve() {
         }
     }
 }
+
+#[test]
+fn the_site_and_the_index_have_every_page() {
+    let docs = Path::new(ROOT).join("docs");
+    let lists = ["SUMMARY.md", "README.md"].map(|it| fs::read_to_string(docs.join(it)).unwrap());
+    for (page, _) in manual()
+        .into_iter()
+        .filter(|it| it.0.parent() != Some(&docs))
+    {
+        let path = page
+            .strip_prefix(&docs)
+            .unwrap()
+            .to_string_lossy()
+            .replace('\\', "/");
+        assert!(
+            lists.iter().all(|it| it.contains(&format!("]({path})"))),
+            "{path}"
+        );
+    }
+}
