@@ -312,8 +312,12 @@ fn an_unknown_election_names_the_options_that_decide_it() {
     for (options, code, part) in [
         ("", 0, "all logs use the same offset from UTC"),
         ("--time-zone -05:00", 0, "No violation seen"),
-        (zones, 3, restart),
-        ("--time-zone=UTC --time-zone=b.log=Africa/Lagos", 3, restart),
+        (zones, 3, "`--restart=PATTERN`"),
+        (
+            "--time-zone=UTC --time-zone=b.log=Africa/Lagos",
+            3,
+            "may both act as holder",
+        ),
         (&format!("{zones} {restart}"), 0, "loading.the.config"),
         ("--time-zone=c.log=UTC", 2, "c.log, which is not audited"),
         ("--time-zone=UTC --time-zone=+01:00", 2, "given twice"),

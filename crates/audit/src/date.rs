@@ -95,9 +95,7 @@ pub(crate) fn parse(text: &str, default: Option<Zone>) -> Option<Result<Nanos, S
         (Some(zone), _) => zone.parse(),
         (None, Some(zone)) => match zone.offsets_of(local) {
             [first, second] if first == second => Ok(first),
-            _ => Err(format!(
-                "{zone} changes its clocks at this time, so the time is ambiguous; log times with their offset"
-            )),
+            _ => Err(zone.ambiguity()),
         },
         (None, None) => Err(
             "expected a time with its zone; give that of the log, as in `--time-zone UTC`"

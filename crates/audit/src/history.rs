@@ -35,20 +35,29 @@ pub(crate) enum Begins {
     EarlierHold,
 }
 
-/// No election leaves its lock free for so long, unless it has an error. It is a little less than zones differ.
-pub(crate) const LONG_WAIT: Nanos = 25 * 60 * crate::time::SECOND;
+/// A client's time as a candidate before a hold.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wait {
+    /// When it last logged an error about the lock.
+    pub(crate) last_error: Option<Nanos>,
+}
+
+impl Wait {
+    /// Longer than the usual leases of elections, so a free lock is taken sooner.
+    pub(crate) const LONG: Nanos = 4 * 60 * crate::time::SECOND;
+    /// A candidate that shows its role again only after so long has been away. Zones differ by a little more.
+    pub(crate) const SILENCE: Nanos = 25 * 60 * crate::time::SECOND;
+}
 
 /// How far a hold may reach beyond its events.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Extent {
     pub(crate) from: Option<Bound>,
     pub(crate) until: Option<Bound>,
-    /// A line before `until` that is like the first of its log, and a pattern for both.
-    pub(crate) restart: Option<(Place, Name)>,
     /// When its lease expires, if its first line states that with a zone.
     pub(crate) expiry: Option<Nanos>,
-    /// Since when its client has been a candidate without an error. Only set after a [`LONG_WAIT`].
-    pub(crate) waiting_since: Option<Nanos>,
+    /// Only if it is long.
+    pub(crate) wait: Option<Wait>,
     /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
 }

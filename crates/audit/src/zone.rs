@@ -38,6 +38,11 @@ impl FromStr for Offset {
             (Some(""), _) | (_, "Z") => return Ok(Offset::UTC),
             (_, offset) => offset.replace('−', "-").replace([':', ' '], ""),
         };
+        // As in `GMT+1`.
+        let offset = match offset.split_at_checked(1) {
+            Some((sign, hour)) if hour.len() == 1 => format!("{sign}0{hour}"),
+            _ => offset,
+        };
         let read = |format| BrokenDownTime::parse(format, &offset).ok()?.offset();
         let offset = read("%z").or_else(|| read("%:::z"));
         offset
@@ -72,6 +77,13 @@ impl Zone {
 
     pub(crate) fn is_named(self) -> bool {
         matches!(self.0, Rules::Named(_))
+    }
+
+    /// The error for a time that it repeats or skips.
+    pub(crate) fn ambiguity(self) -> String {
+        format!(
+            "{self} changes its clocks at this time, so the time's offset is not known; give it, as in `--time-zone=FILE=+02:00`, and split a file that has both offsets"
+        )
     }
 
     /// At a time in UTC.
@@ -109,7 +121,7 @@ impl FromStr for Zone {
         };
         let zone = text.parse().ok().map(Zone::fixed).or_else(named);
         zone.ok_or_else(|| {
-            "write the zone as `UTC`, as an offset such as `+01:00`, or as a name such as `Europe/Berlin`".to_owned()
+            "that is no known zone; write it as `UTC`, as an offset such as `+01:00`, or as a name such as `Europe/Berlin`".to_owned()
         })
     }
 }

@@ -181,16 +181,11 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
 }
 
 /// How to state that the lines which extend a hold are from a new process.
-fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> String {
-    match hold.extent(timeline).and_then(|it| it.restart.as_ref()) {
-        Some((place, pattern)) => format!(
-            ". If only a restart logs a line like {place}, pass `--restart={}`",
-            timeline.history.text(*pattern)
-        ),
-        None if hold.has_end(timeline) => String::new(),
-        None => {
+fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> &'static str {
+    match hold.has_end(timeline) {
+        true => "",
+        false => {
             ". If it had restarted, name the first line that a start logs with `--restart=PATTERN`"
-                .to_owned()
         }
     }
 }
@@ -283,7 +278,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             false => "logs no end of its hold, and is still running",
         };
         message += &format!(". {first} {reason} at {}", bound.place);
-        message += &restart_advice(timeline, old);
+        message += restart_advice(timeline, old);
     }
     if let Some(bound) = new.extent(timeline).and_then(|it| it.from.as_ref()) {
         message += &format!(

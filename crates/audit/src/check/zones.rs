@@ -6,7 +6,7 @@ use std::ops::Range;
 use super::clocks::Timeline;
 use super::collector::{Collector, Evidence};
 use super::lock::{Lock, Span};
-use crate::history::{LONG_WAIT, Name};
+use crate::history::{Name, Wait};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::{Nanos, SECOND, show};
@@ -32,20 +32,22 @@ fn waits(holds: &[&Span], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     for pair in holds.windows(2) {
         let (old, new) = (pair[0], pair[1]);
-        let waiting_since = new.extent(timeline).and_then(|it| it.waiting_since);
         // A leader that logs neither renewals nor an end may lead in silence.
         let is_silent = old.from == old.until && !old.has_end(timeline);
         let free_since = old.possible(timeline).until.time;
-        let wait = new.from.time.saturating_sub(free_since);
-        if waiting_since.is_some_and(|it| it <= free_since)
+        let gap = new.from.time.saturating_sub(free_since);
+        if let Some(wait) = new.extent(timeline).and_then(|it| it.wait)
+            && wait
+                .last_error
+                .is_none_or(|it| it.saturating_add(MINUTE) < free_since)
             && !is_silent
-            && (LONG_WAIT..ZONE_DIFFERENCES.end).contains(&wait)
+            && (Wait::SILENCE..ZONE_DIFFERENCES.end).contains(&gap)
             && let Some(hold) = without_zone(timeline, old, new)
         {
             doubt(old, new, found, |first, second| {
                 format!(
                     "{second} waits for the lock without an error, but gets it only {} after the last sign of {first}'s hold. Different zones would explain that, and may hide an overlap. If all logs are in UTC, pass `--time-zone=UTC`. Otherwise give each file its zone, as in `--time-zone={}=+01:00`",
-                    show(wait),
+                    show(gap),
                     file(timeline, hold)
                 )
             });

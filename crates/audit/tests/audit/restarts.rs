@@ -137,11 +137,8 @@ fn a_repeated_first_line_is_a_restart_if_the_process_then_is_a_candidate() {
     assert_eq!(verdict(&two_logs(klog, &cut, &rival)), Possible);
 
     let message = finding(&two_logs(klog, &log, &rival));
-    let pattern = "loading.the.configuration.from";
-    assert!(
-        message.ends_with(&format!("like logs/a.log:5, pass `--restart={pattern}`")),
-        "{message}"
-    );
+    assert!(message.ends_with("`--restart=PATTERN`"), "{message}");
+    let pattern = "loading the configuration";
     let stated = with_restart(pattern, klog, &log, &rival);
     assert_eq!(verdict(&stated), NotSeen);
     assert!(report(&stated).assumptions.concat().contains(pattern));
@@ -152,17 +149,61 @@ fn a_repeated_first_line_is_a_restart_if_the_process_then_is_a_candidate() {
 }
 
 #[test]
-fn a_line_that_no_start_has_logged_is_not_suggested() {
-    let log = [(0, LEADS), (10, "Got response from b"), (25, NO_DCS)];
-    let message = finding(&two_logs(python, &log, &[(20, LEADS)]));
-    assert!(message.ends_with("`--restart=PATTERN`"), "{message}");
+fn a_start_or_a_shutdown_takes_at_most_half_a_minute() {
+    let (health, selected) = (
+        "GET healthz took little",
+        "Selected new etcd server http://a",
+    );
+    let cases: [(Layout, Log<'_>, _); 3] = [
+        (
+            klog,
+            &[
+                (0, health),
+                (1, ATTEMPT),
+                (2, ACQUIRED),
+                (10, health),
+                (25, "work"),
+                (59, ATTEMPT),
+            ],
+            ACQUIRED,
+        ),
+        (
+            klog,
+            &[(0, ACQUIRED), (10, "stopping VM 1"), (45, "stopped VM 1")],
+            ACQUIRED,
+        ),
+        (
+            python,
+            &[(0, LEADS), (25, selected), (58, selected), (59, REJOINS)],
+            LEADS,
+        ),
+    ];
+    for (layout, log, rival) in cases {
+        assert_eq!(
+            verdict(&two_logs(layout, log, &[(20, rival)])),
+            Possible,
+            "{log:?}"
+        );
+    }
 }
 
 #[test]
 fn a_leader_that_gives_up_before_the_takeover_may_go_on_logging() {
     let (begins, ends) = ("shutting down", "HTTP server stopped");
     let released = "released the lease shop/orders";
-    let cases: [(Log<'_>, _); 7] = [
+    let cases: [(Log<'_>, _); 10] = [
+        (
+            &[(19, "error releasing leader lock: timeout"), (25, "work")],
+            Possible,
+        ),
+        (
+            &[(19, "have not released the lease"), (25, "work")],
+            Possible,
+        ),
+        (
+            &[(19, "Released lease 10.0.0.7 for pod web-1"), (25, "work")],
+            Possible,
+        ),
         (&[(19, begins), (25, ends)], NotSeen),
         (&[(19, released), (25, "flushing metrics")], NotSeen),
         (&[(21, begins), (25, ends)], Possible),

@@ -44,6 +44,11 @@ fn a_long_wait_for_a_free_lock_needs_the_zones() {
     }
     let message = finding(&read(&a, &b, [None; 2]));
     assert!(message.contains("`--time-zone=b.log=+01:00`"), "{message}");
+    let waits_after_the_gap = [("11:00", ATTEMPT), ("11:05", ACQUIRED)];
+    assert_eq!(
+        verdict(&read(&a, &waits_after_the_gap, [None; 2])),
+        Possible
+    );
     let prompt = read(&a, &[("10:07", ACQUIRED)], [None; 2]);
     assert_eq!(verdict(&prompt), NotSeen);
     assert!(
@@ -74,7 +79,7 @@ fn a_quiet_period_alone_is_no_sign_of_different_zones() {
         (&failed, &[("10:01", ATTEMPT), ("10:36", ACQUIRED)]),
         (
             &failed,
-            &[("10:01", ATTEMPT), ("12:19", error), ("12:20", ACQUIRED)],
+            &[("10:01", ATTEMPT), ("10:20", error), ("12:20", ACQUIRED)],
         ),
     ];
     for (a, b) in cases {
@@ -99,7 +104,7 @@ fn a_replica_that_follows_a_leader_for_an_hour_after_its_last_line_needs_the_zon
     let b = ["10:00", "10:20", "10:40", "11:00"].map(|it| (it, follows));
     let b = [&b[..], &[("11:05", leads)]].concat();
     assert_eq!(verdict(&read(&a, &b, [None; 2])), Possible);
-    let stopped_meanwhile = [b[0], b[3], b[4]];
+    let stopped_meanwhile = [b[0], b[3], ("11:01", leads)];
     assert_eq!(verdict(&read(&a, &stopped_meanwhile, [None; 2])), NotSeen);
 }
 
@@ -127,7 +132,13 @@ fn a_named_zone_has_summer_time() {
     );
     let history = read(&log).unwrap();
     assert_eq!(span(&history), minutes(20));
-    assert!(report(&history).warnings.concat().contains("ambiguous"));
+    let error = read(log.lines().next().unwrap()).unwrap_err().to_string();
+    assert!(
+        error.contains("Europe/Berlin changes its clocks"),
+        "{error}"
+    );
+    let stated = format!("2026-03-04 11:00:00 GMT+1 {ACQUIRED}\n2026-03-04 10:20:00Z {FAILED}");
+    assert_eq!(span(&read(&stated).unwrap()), minutes(20));
     for name in ["Europe/Berln", "CET"] {
         assert!(name.parse::<Zone>().unwrap_err().contains("Europe/Berlin"));
     }

@@ -83,6 +83,35 @@ pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
     marks.windows(2).filter_map(direction).sum::<i64>() < 0
 }
 
+/// Gives their offsets to the lines of a file in an hour that `zone` repeats. They must show where the clock went back.
+///
+/// # Errors
+/// The record of the first line whose time stays ambiguous.
+pub(super) fn resolve_repeated_hours(marks: &mut [Mark], zone: Zone) -> Result<(), usize> {
+    let now = now();
+    let offsets = |mark: &Mark| {
+        let stamp = mark
+            .stamp
+            .filter(|it| it.zone.is_none() && zone.is_named())?;
+        Some(zone.offsets_of(latest_past(stamp, now))).filter(|[first, second]| first != second)
+    };
+    let local = |mark: &Mark| mark.stamp.map_or(0, |it| it.local);
+    for hour in marks.chunk_by_mut(|a, b| offsets(a) == offsets(b)) {
+        let Some(offsets) = offsets(&hour[0]) else {
+            continue;
+        };
+        let is_step_back = |it: &[Mark]| local(&it[1]) + MINUTE < local(&it[0]);
+        let last = hour
+            .windows(2)
+            .position(is_step_back)
+            .ok_or(hour[0].record)?;
+        for (index, stamp) in hour.iter_mut().flat_map(|it| &mut it.stamp).enumerate() {
+            stamp.zone = Some(offsets[usize::from(index > last)]);
+        }
+    }
+    Ok(())
+}
+
 /// Completes the times of the records. Each log runs forwards, and all end as close to each other as possible.
 pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
     let stamps = || marks.iter().filter_map(|it| Some((it, it.stamp?)));
@@ -97,7 +126,7 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         Some(end) => end,
         // The dates of summer time depend on the year.
         None if last.missing != Missing::Nothing && stamps().any(is_named) => {
-            let end = latest_past(last);
+            let end = latest_past(last, now());
             let day = date::civil(end).date();
             history.assume(&format!(
                 "for the offsets of named zones, the logs end on {day}"
@@ -107,29 +136,18 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         None if stamps().any(|it| is_leap_day(it.1)) => last.after(0),
         None => last.after(2),
     };
-    // The local time and the time in UTC of each log's next line.
-    let mut later = vec![None::<(Nanos, Nanos)>; logs.len()];
-    let mut ambiguous = Vec::new();
+    let mut later = vec![None; logs.len()];
     for (mark, stamp) in stamps().rev() {
-        let target = later[mark.log].map_or(end, |(it, _)| {
+        let target = later[mark.log].map_or(end, |it: Nanos| {
             it.saturating_sub(stamp.period() / 2 - stamp.disorder())
         });
         let local = stamp.after(stamp.periods_to(target));
-        let offsets = known_zone((mark, stamp)).map_or([Offset::UTC; 2], |it| it.offsets_of(local));
-        let [first, second] = offsets.map(|it| local.saturating_sub(it.nanos()));
-        let is_in_order = later[mark.log].is_none_or(|(_, next)| second <= next);
-        let start = if is_in_order { second } else { first };
-        ambiguous.extend((first != second).then_some(mark.record));
-        later[mark.log] = Some((local, start));
+        later[mark.log] = Some(local);
+        let offset = known_zone((mark, stamp)).map_or(0, |it| it.offsets_of(local)[0].nanos());
+        let start = local.saturating_sub(offset);
         let record = &mut history.records[mark.record];
         (record.start, record.end) = (start, start.saturating_add(record.end - record.start));
     }
-    ambiguous.reverse();
-    history.warn(
-        "times that a change of the zone's clocks makes ambiguous",
-        &ambiguous,
-        "Each is read as the later one, if that keeps its log in order",
-    );
 
     let shown_zone = stamps().find_map(known_zone);
     match (stamps().find(|it| known_zone(*it).is_none()), shown_zone) {
@@ -160,9 +178,12 @@ pub(super) fn zone_of(mark: &Mark, log: &Log) -> Option<Zone> {
     stated.or(log.given_zone).or(collected)
 }
 
+fn now() -> Nanos {
+    Timestamp::now().as_second().saturating_mul(SECOND)
+}
+
 /// The last time at which the timestamp was current, in any zone.
-fn latest_past(stamp: Stamp) -> Nanos {
-    let now = Timestamp::now().as_second().saturating_mul(SECOND);
+fn latest_past(stamp: Stamp, now: Nanos) -> Nanos {
     let periods = stamp.periods_to(now);
     let is_future = stamp.after(periods) > now.saturating_add(DAY);
     stamp.after(periods - i64::from(is_future))

@@ -7,7 +7,7 @@ use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
 use super::{Kind, Meaning, calendar, threads};
 use crate::event::Op;
-use crate::history::{Begins, Bound, Extent, History, LONG_WAIT, Name};
+use crate::history::{Begins, Bound, Extent, History, Name, Wait};
 use crate::place::Place;
 use crate::time::Nanos;
 
@@ -83,6 +83,7 @@ pub(super) fn follow(
         }
     }
     let (mut contradictions, mut restarts) = (Vec::new(), BTreeSet::new());
+    let mut resignations = BTreeSet::new();
     for_each_holder(history, marks, |history, marks| {
         let client = history.records[marks[0].record].client;
         let holder = Holder {
@@ -93,6 +94,7 @@ pub(super) fn follow(
             has_siblings: clients.by_pid.contains_key(&client),
             contradictions: &mut contradictions,
             restarts: &mut restarts,
+            resignations: &mut resignations,
         };
         holder.follow();
     });
@@ -101,6 +103,11 @@ pub(super) fn follow(
             0 => format!("{file}:{line} shows a restart"),
             more => format!("{file}:{line} and {more} more show restarts"),
         });
+    }
+    if let Some((file, line)) = resignations.first() {
+        history.assume(&format!(
+            "a leader does no more work after a line like {file}:{line}"
+        ));
     }
     let advice = match kind {
         Some(Kind::Election) => "Each counts as a hold",
@@ -151,6 +158,8 @@ struct Holder<'a> {
     contradictions: &'a mut Vec<usize>,
     /// The file and the line of each restart that has ended a hold.
     restarts: &'a mut BTreeSet<(String, u32)>,
+    /// The same for each release or shutdown.
+    resignations: &'a mut BTreeSet<(String, u32)>,
 }
 
 impl<'a> Holder<'a> {
@@ -188,7 +197,11 @@ impl<'a> Holder<'a> {
             (Meaning::Idle, _) => {
                 self.abandon(state, Some(index));
                 let first = match state {
-                    State::Idle { first, last } if !self.is_long_wait(last, index) => first,
+                    State::Idle { first, last }
+                        if self.time_between(last, index) < Wait::SILENCE =>
+                    {
+                        first
+                    }
                     _ => index,
                 };
                 State::Idle { first, last: index }
@@ -202,17 +215,17 @@ impl<'a> Holder<'a> {
         }
     }
 
-    fn is_long_wait(&self, from: usize, until: usize) -> bool {
-        self.time(until).saturating_sub(self.time(from)) >= LONG_WAIT
+    fn time_between(&self, from: usize, until: usize) -> Nanos {
+        self.time(until).saturating_sub(self.time(from))
     }
 
-    /// Records how long a candidate has waited for the hold that begins at `hold`. An error explains the wait before it.
+    /// Records how a candidate has waited for the hold that begins at `hold`.
     fn note_wait(&mut self, idle: usize, hold: usize) {
-        if self.history.is_election && self.is_long_wait(idle, hold) {
+        if self.history.is_election && self.time_between(idle, hold) >= Wait::LONG {
             let mut lines = self.lines_in(self.time(idle), self.time(hold)).iter();
             let error = lines.rfind(|(line, _)| line.shows == Shows::Skipped);
-            let since = error.map_or(self.time(idle), |(line, _)| line.time);
-            self.extent(hold).waiting_since = Some(since);
+            let last_error = error.map(|(line, _)| line.time);
+            self.extent(hold).wait = Some(Wait { last_error });
         }
     }
 
@@ -282,8 +295,8 @@ impl<'a> Holder<'a> {
         if let Some(last) = restart::resignation(before).filter(|it| it + 1 < before.len())
             && self.history.is_election
         {
-            self.history
-                .assume("a leader does no more work once it logs its release or its shutdown");
+            let (line, log) = before[last];
+            self.resignations.insert((log.file.clone(), line.line));
             before = &before[..=last];
         }
         if let Some((new, log)) = after.first()
@@ -314,21 +327,15 @@ impl<'a> Holder<'a> {
         let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
         if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
-            let suggestion = self.first_line().and_then(|pattern| {
-                let (line, log) = before[restart::like_first(before, pattern)?];
-                Some((bound_at(line, log).place, pattern))
-            });
-            let extent = self.extent(first);
-            extent.until = Some(bound_at(line, log));
-            extent.restart = suggestion;
+            self.extent(first).until = Some(bound_at(line, log));
         }
     }
 
-    /// A pattern for the client's first line, if that may be from a start. A process starts as a candidate.
+    /// The key words of the client's first line, if that may be from a start. A process starts as a candidate.
     fn first_line(&self) -> Option<Name> {
         let may_be_start = !self.history.is_election || self.marks[0].meaning == Meaning::Idle;
         match self.activity.first()?.0.shows {
-            Shows::Silence(pattern) if may_be_start => Some(pattern),
+            Shows::Silence(words) if may_be_start => Some(words),
             _ => None,
         }
     }

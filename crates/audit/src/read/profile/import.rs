@@ -156,9 +156,9 @@ impl Import {
         } else if has_rule {
             Shows::Skipped
         } else if self.logs[log].is_silent_before(time)
-            && let Some(pattern) = line.messages().next().and_then(restart::suggested_pattern)
+            && let Some(words) = line.messages().next().and_then(restart::key_words)
         {
-            Shows::Silence(history.intern(&pattern)?)
+            Shows::Silence(history.intern(&words)?)
         } else {
             Shows::Nothing
         };
@@ -337,6 +337,11 @@ impl Import {
                 .for_each(|(mark, record)| mark.record = record);
         }
         file.error.map_or(Ok(()), Err)?;
+        if let Some(zone) = zone
+            && let Err(record) = calendar::resolve_repeated_hours(marks, zone)
+        {
+            return Err((history.place(record).line, zone.ambiguity()));
+        }
         if self.profile.as_ref().is_some_and(|it| !it.0.is_server)
             && let Some(mark) = processes::ambiguous_line(history, marks)
         {

@@ -57,7 +57,7 @@ pub(super) enum Shows {
     Restart,
     /// One of `--restart` does.
     StatedRestart,
-    /// It has been silent for a second or more, as before a restart. The name is a pattern for the line.
+    /// It has been silent for a second or more, as before a restart. The name has the key words of the line.
     Silence(Name),
 }
 

@@ -8,7 +8,10 @@ use regex::Regex;
 use super::Line;
 use super::log::{Activity, Log, Shows};
 use crate::history::Name;
-use crate::time::Nanos;
+use crate::time::{Nanos, SECOND};
+
+/// The longest that a start or a shutdown is taken to last. Kubernetes gives a shutdown as long.
+const TRANSITION: Nanos = 30 * SECOND;
 
 /// A line, and the log that has it.
 pub(super) type Logged<'a> = (&'a Activity, &'a Log);
@@ -51,11 +54,15 @@ pub(super) fn find(
     idle_at: Option<Nanos>,
     first: Option<Name>,
 ) -> Option<usize> {
-    let repeated = || like_first(lines, idle_at.and(first)?);
+    let at = |time: Nanos| lines.partition_point(|(line, _)| line.time < time);
+    let repeated = || {
+        let is_first = |index: &usize| Some(lines[*index].0.shows) == first.map(Shows::Silence);
+        (at(idle_at?.saturating_sub(TRANSITION))..lines.len()).rfind(is_first)
+    };
     let start = find_sign(lines, holder).or_else(repeated);
-    let idle = idle_at.map(|time| lines.partition_point(|(line, _)| line.time < time));
-    let end = start.or(idle)?;
-    let earlier = lines[..end].iter().rev();
+    let time = start.map(|it| lines[it].0.time).or(idle_at)?;
+    let end = start.unwrap_or_else(|| at(time));
+    let earlier = lines[at(time.saturating_sub(TRANSITION))..end].iter().rev();
     match earlier
         .take_while(|(line, _)| line.shows == Shows::Startup)
         .count()
@@ -65,21 +72,14 @@ pub(super) fn find(
     }
 }
 
-/// The index of the last line that has the pattern of a log's first line.
-pub(super) fn like_first(lines: &[Logged<'_>], first: Name) -> Option<usize> {
-    lines
-        .iter()
-        .rposition(|(line, _)| line.shows == Shows::Silence(first))
-}
-
 /// The index of the line at which a holder gives up: a release, or the first of some last lines about its shutdown.
 pub(super) fn resignation(lines: &[Logged<'_>]) -> Option<usize> {
-    let shows = || lines.iter().map(|(line, _)| line.shows);
-    let shutdown = shows()
-        .rev()
-        .take_while(|it| *it == Shows::Shutdown)
-        .count();
-    let release = shows().position(|it| it == Shows::Release);
+    let since = lines.last()?.0.time.saturating_sub(TRANSITION);
+    let is_shutdown = |(line, _): &&Logged<'_>| line.shows == Shows::Shutdown && line.time >= since;
+    let shutdown = lines.iter().rev().take_while(is_shutdown).count();
+    let release = lines
+        .iter()
+        .position(|(line, _)| line.shows == Shows::Release);
     release.or((shutdown > 0).then(|| lines.len() - shutdown))
 }
 
@@ -110,8 +110,8 @@ pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSe
         .collect()
 }
 
-/// The longest run of plain words after a line's header, as a pattern that needs no quotes in a shell.
-pub(super) fn suggested_pattern(line: &str) -> Option<String> {
+/// The longest run of plain words after a line's header, by which a repetition of the line is recognised.
+pub(super) fn key_words(line: &str) -> Option<String> {
     const MOST_WORDS: usize = 4;
     let header = ["] ", ": "].iter().filter_map(|it| line.find(it)).min();
     let words = Vec::from_iter(line[header.unwrap_or(0)..].split(' ').take(32));
@@ -120,7 +120,5 @@ pub(super) fn suggested_pattern(line: &str) -> Option<String> {
         !word.is_empty() && word.bytes().all(|it| it.is_ascii_alphabetic())
     };
     let run = words.split(|it| !is_plain(it)).max_by_key(|it| it.len())?;
-    let text = run[..run.len().min(MOST_WORDS)].join(".");
-    let pattern = text.trim_matches('"').replace('"', ".");
-    (!pattern.is_empty()).then_some(pattern)
+    (!run.is_empty()).then(|| run[..run.len().min(MOST_WORDS)].join(" "))
 }

@@ -39,7 +39,9 @@ static STAMP: LazyLock<Regex> = LazyLock::new(|| {
     );
     let time = r"\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3})?(?: [AP]M\b)?";
     let names = ZONES.map(|(names, _)| names).join("|");
-    let zone = format!(r"(?:Z| (?:{names})\b)?(?: ?[+-]\d\d:?\d\d\b|[+-]\d\d\b)?");
+    let zone = format!(
+        r"(?: (?:GMT|UTC)[+-]\d\b|(?:Z| (?:{names})\b)?(?: ?[+-]\d\d:?\d\d\b|[+-]\d\d\b)?)"
+    );
     Regex::new(&format!(
         r"(?-u)\b(?:(?:{date})(?:[T_]|,?\s+| @ ))?{time}{zone}"
     ))
