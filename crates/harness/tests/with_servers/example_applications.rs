@@ -164,6 +164,12 @@ test_each! {
     rq("B:22:crash"),
 }
 
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn celery_loses_a_task_with_the_reply_that_delivers_it() {
+    assert_result("celery/key", "--fork --schedule A:46:lose-reply", Some("0"));
+}
+
 /// The checks hold in both releases.
 fn assert_fixed(buggy: &str, fixed: &str, schedule: &str, defect: &str, evidence: &[&str]) {
     let options = format!("--schedule {schedule}");
