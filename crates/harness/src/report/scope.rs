@@ -358,7 +358,7 @@ impl Report {
         )
     }
 
-    /// What the schedules had in common: "each with 2 workers and at most one fault (only pause)".
+    /// What the schedules had in common: "with 2 workers and at most one fault each: pause".
     pub(super) fn searched_in_brief(&self) -> String {
         let (options, findings) = (&self.options, &self.findings);
         let noun = options.application.map_or("workers", |_| "copies");

@@ -333,7 +333,7 @@ impl<'a> Holder<'a> {
 
     /// The key words of the client's first line, if that may be from a start. A process starts as a candidate.
     fn first_line(&self) -> Option<Name> {
-        let may_be_start = !self.history.is_election || self.marks[0].meaning == Meaning::Idle;
+        let may_be_start = self.marks[0].meaning == Meaning::Idle;
         match self.activity.first()?.0.shows {
             Shows::Silence(words) if may_be_start => Some(words),
             _ => None,
