@@ -94,6 +94,30 @@ mod with_servers {
 
     #[test]
     #[ignore = "needs Redis and Python"]
+    fn the_next_command_lifts_a_timeout_and_never_repeats_the_schedule() {
+        let directory = tempfile::tempdir().unwrap();
+        let run = |options| stdout(&test(options, directory.path()).output().unwrap());
+        let field = crate::process::field;
+        let text = run("--timeout 0");
+        assert!(
+            field(&text, "UNKNOWN").unwrap().contains("by --timeout"),
+            "{text}"
+        );
+        assert!(
+            field(&text, "Next")
+                .unwrap()
+                .contains(" test --fork -- python3 "),
+            "{text}"
+        );
+        let text = run("--schedule short,short/A:2:crash");
+        assert!(
+            field(&text, "FAILED").is_some() && field(&text, "Next").is_none(),
+            "{text}"
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Redis and Python"]
     fn a_finding_reaches_every_report_and_can_be_expected() {
         let directory = tempfile::tempdir().unwrap();
         let run = |options: &str| {
