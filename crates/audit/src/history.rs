@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
 use crate::memory::Memory;
 use crate::place::Place;
-use crate::time::{self, Nanos, Unit};
+use crate::time::{self, MINUTE, Nanos, Unit};
 
 /// The memory for an event while it is checked, and for a name beside its text.
 const EVENT_BYTES: usize = 320;
@@ -44,9 +44,9 @@ pub(crate) struct Wait {
 
 impl Wait {
     /// Longer than the usual leases of elections, so a free lock is taken sooner.
-    pub(crate) const LONG: Nanos = 4 * 60 * crate::time::SECOND;
+    pub(crate) const LONG: Nanos = 4 * MINUTE;
     /// A candidate that shows its role again only after so long has been away. Zones differ by a little more.
-    pub(crate) const SILENCE: Nanos = 25 * 60 * crate::time::SECOND;
+    pub(crate) const SILENCE: Nanos = 25 * MINUTE;
 }
 
 /// How far a hold may reach beyond its events.

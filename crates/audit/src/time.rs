@@ -15,6 +15,7 @@ pub type Nanos = i64;
 pub const FOREVER: Nanos = Nanos::MAX;
 
 pub(crate) const MILLISECOND: Nanos = 1_000_000;
+pub(crate) const MINUTE: Nanos = 60 * SECOND;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
 /// The unit of times and durations that are plain numbers.

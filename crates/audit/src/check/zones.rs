@@ -9,9 +9,7 @@ use super::lock::{Lock, Span};
 use crate::history::{Name, Wait};
 use crate::property::Property;
 use crate::report::Verdict;
-use crate::time::{Nanos, SECOND, show};
-
-const MINUTE: Nanos = 60 * SECOND;
+use crate::time::{MINUTE, Nanos, show};
 
 /// The differences that two zones can explain. Zones are at least 15 minutes apart.
 const ZONE_DIFFERENCES: Range<Nanos> = 10 * MINUTE + 1..27 * 60 * MINUTE;

@@ -6,10 +6,9 @@ use super::log::{Activity, Log, Mark};
 use super::stamp::Stamp;
 use crate::date::{self, Calendar, Missing};
 use crate::history::History;
-use crate::time::{Nanos, SECOND};
+use crate::time::{MINUTE, Nanos, SECOND};
 use crate::zone::{Offset, Zone};
 
-const MINUTE: Nanos = 60 * SECOND;
 const DAY: Nanos = 24 * 60 * MINUTE;
 const YEAR: Nanos = 365 * DAY + DAY / 4;
 
