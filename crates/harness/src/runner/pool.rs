@@ -82,6 +82,10 @@ impl Pool<'_> {
         check_stop(self.stop)
     }
 
+    pub(super) fn is_past_deadline(&self) -> bool {
+        self.deadline.is_some_and(|it| it <= Instant::now())
+    }
+
     /// Tells of those that are new.
     pub(super) fn show_failures(&mut self, failures: &[(String, Schedule)]) {
         self.progress.violated = failures.len();
@@ -138,7 +142,7 @@ impl Pool<'_> {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => break,
             }
-            if self.deadline.is_some_and(|it| it <= Instant::now()) {
+            if self.is_past_deadline() {
                 self.stop.store(true, Ordering::Relaxed);
             }
             (self.show)(Update::Progress(self.progress));

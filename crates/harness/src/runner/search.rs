@@ -30,8 +30,7 @@ pub(crate) fn search(
     show: &mut dyn FnMut(Update),
 ) -> Result<Findings> {
     let (settings, mut findings) = (Arc::new(settings), Findings::default());
-    let began = std::time::Instant::now();
-    let result = with_pool(&settings, stop, show, |pool| {
+    let mut run = |pool: &mut Pool<'_>| {
         subject.calibrate(pool, &mut findings)?;
         let mut search = Search {
             subject: &mut subject,
@@ -48,12 +47,12 @@ pub(crate) fn search(
             true => subject.guard_pass(pool, &mut findings),
             false => Ok(()),
         }
+    };
+    let (result, is_late) = with_pool(&settings, stop, show, |pool| {
+        (run(pool), pool.is_past_deadline())
     });
     match result {
-        Err(Error::Interrupted) => {
-            findings.was_stopped = true;
-            findings.has_timed_out = settings.timeout.is_some_and(|it| began.elapsed() >= it);
-        }
+        Err(Error::Interrupted) => (findings.was_stopped, findings.has_timed_out) = (true, is_late),
         Err(error) if !(findings.examples.is_empty() && findings.unconfirmed.is_empty()) => {
             (findings.was_stopped, findings.error) = (true, Some(error.to_string()));
         }
