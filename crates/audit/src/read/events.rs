@@ -41,6 +41,8 @@ pub(super) struct Events {
     /// Whether some line has each field.
     seen: [bool; NAMES.len()],
     ignored: Listed,
+    /// The values of `op` that `--map` neither translates nor skips.
+    unmapped: Listed,
     /// The number of calls with a known result but no end.
     unfinished: usize,
 }
@@ -142,7 +144,12 @@ impl Events {
         }
         self.other.add(line);
         match fields.values[OP].word() {
-            Some(word) => self.other.words.add(&word),
+            Some(word) => {
+                self.other.words.add(&word);
+                if dialect.has_own_events() && !dialect.skips(&word) {
+                    self.unmapped.add(&word);
+                }
+            }
             None => fields.ignored.iter().for_each(|it| self.other.keys.add(it)),
         }
         Ok(())
@@ -285,6 +292,9 @@ None => {}
         if dialect.name(START) == dialect.name(END) {
             assumptions.push("each call takes effect at the time of its line".to_owned());
         }
+        let unmapped =
+            "these events, which `--map` does not name, concern neither the lock nor its data";
+        assumptions.extend(self.unmapped.titled(unmapped));
         if self.has_empty_lock && self.seen[LOCK] {
             warnings.push(
                 "an empty `lock` counts as absent; if it is a lock of its own, give it a name"

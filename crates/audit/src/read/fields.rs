@@ -122,7 +122,7 @@ impl<'a> Fields<'a> {
             )
         };
         let (ops, results) = (Op::ALL.map(Op::name), Outcome::ALL.map(Outcome::name));
-        let op = op.one_of(&ops, "skip", |it| dialect.op(it))?;
+        let op = op.one_of(&ops, "`--map skip=WORD`", |it| dialect.op(it))?;
         let op = op.ok_or_else(|| missing(OP, &choices(&ops)))?;
         let client = client
             .name()?
@@ -131,8 +131,9 @@ impl<'a> Fields<'a> {
         let start = start.nanos(unit, time)?;
         let start = start.ok_or_else(|| missing(START, "the time just before the call"))?;
         let end = end.nanos(unit, time)?;
+        let failure = "`--map refused=WORD` if the call had no effect, or `--map unknown=WORD` after a timeout or an error";
         let result = match op.is_call() {
-            true => result.one_of(&results, "refused", |it| dialect.result(it))?,
+            true => result.one_of(&results, failure, |it| dialect.result(it))?,
             false => Some(Outcome::Ok),
         };
         let result = result.or(end.is_none().then_some(Outcome::Unknown));
@@ -175,7 +176,7 @@ impl<'a> Field<'a, '_> {
         format!("`{}` is {value}: {why}", self.0)
     }
 
-    /// The error suggests mapping an unknown word to the first of `names`, or to `other`.
+    /// The error suggests mapping an unknown word to the first of `names`, or the `other` way out.
     fn one_of<T>(
         self,
         names: &[&str],
@@ -188,7 +189,7 @@ impl<'a> Field<'a, '_> {
         let known = self.1.word().and_then(|it| meaning(&it));
         let wrong = || {
             self.wrong(&format!(
-                "expected {}; say what it means, as in `--map {}=WORD` or `--map {other}=WORD`",
+                "expected {}; say what it means, as in `--map {}=WORD`, or {other}",
                 choices(names),
                 names[0]
             ))

@@ -209,6 +209,34 @@ fn a_file_that_cannot_be_read_names_the_cause() {
 }
 
 #[test]
+fn an_event_that_is_left_out_is_an_assumption() {
+    let text = "op,result,client,start,end\nlock,ok,A,0,1\nupdate,ok,A,2,3\nping,ok,A,4,5";
+    let assumptions = |map| {
+        report(&read_mapped(text, map).unwrap())
+            .assumptions
+            .join("; ")
+    };
+    let unnamed = assumptions("acquire=lock,skip=ping");
+    assert!(
+        unnamed.contains("nor its data: `update`") && !unnamed.contains("ping"),
+        "{unnamed}"
+    );
+    let named = assumptions("acquire=lock,write=update,skip=ping");
+    assert!(!named.contains("--map"), "{named}");
+}
+
+#[test]
+fn an_unknown_result_may_have_taken_effect() {
+    let error = read("op,result,client,start,end\nwrite,timeout,A,0,1").unwrap_err();
+    assert!(
+        error
+            .message
+            .contains("`--map unknown=WORD` after a timeout"),
+        "{error}"
+    );
+}
+
+#[test]
 fn other_lines_are_counted() {
     let text =
         format!("starting\n{JSON}{{\"msg\":\"hi\"}}\n\n  at Main.run\nop=get client=A start=1");
