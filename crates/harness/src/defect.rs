@@ -134,7 +134,8 @@ impl Defect {
             ),
             Defect::NoExpiry => (
                 "leaves behind a grant that does not end with its lease",
-                "Attach a session or an expiry of one lease in each request that takes or renews the lock, and let no waiter extend it.",
+                "Attach a session or an expiry of one lease in each request that takes or renews the lock, and let no waiter extend it. \
+                 If there is an expiry, check its unit.",
             ),
             Defect::StalledWaiter => (
                 "does not take a lock that has become free",

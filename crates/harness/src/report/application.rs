@@ -332,12 +332,13 @@ impl Report {
         }
     }
 
-    /// A further sentence on the requests by which a stalled copy is recognised.
-    pub(super) fn stall_bound(&self) -> String {
+    /// Further sentences on the longest pause, and on the requests by which a stalled copy is recognised.
+    pub(super) fn time_bounds(&self) -> String {
         let baseline = &self.findings.baseline;
         let idle = (baseline.pause + baseline.recovery).saturating_sub(baseline.work);
         format!(
-            " A copy can stop a request unnoticed if it is rarer than every {}.",
+            " A pause lasts up to {}. A copy can stop a request unnoticed if it is rarer than every {}.",
+            shown_duration(baseline.pause),
             shown_duration(idle / 2)
         )
     }
@@ -347,10 +348,9 @@ impl Report {
         let mut text = format!("Bounds: {}.", self.application_schedules());
         if self.schedules() > 0 {
             text += &format!(
-                " A pause lasts up to {}. The checks run {} after the last fault, so they miss harm that heals.{}",
-                shown_duration(baseline.pause),
+                " The checks run {} after the last fault, so they miss harm that heals.{}",
                 shown_duration(baseline.recovery),
-                self.stall_bound()
+                self.time_bounds()
             );
         }
         if self.findings.can_replay_setup {

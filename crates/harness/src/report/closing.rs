@@ -59,7 +59,7 @@ impl Report {
     pub fn scope(&self) -> String {
         let caveat = match (self.status(), self.options.application) {
             (Status::Passed, Some(_)) => {
-                &(self.stall_bound()
+                &(self.time_bounds()
                     + " The copies shared this machine's files and processes. A test is no proof.")
             }
             (Status::Passed, None) => " A test is no proof.",

@@ -50,7 +50,7 @@ pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String
         for evidence in &example.violation.evidence {
             let name = evidence
                 .defect()
-                .map_or("every lease".to_owned(), |it| it.to_string());
+                .map_or("unavoidable with a lease".to_owned(), |it| it.to_string());
             let text = format!("{name}: {evidence}");
             if remarks.iter().all(|it| it.1 != text) {
                 remarks.push((evidence.steps, text, example));
