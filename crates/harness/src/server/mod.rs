@@ -12,6 +12,8 @@ pub(crate) mod nodes;
 pub mod postgres;
 pub mod redis;
 #[cfg(virtual_time)]
+pub(crate) mod reserved_port;
+#[cfg(virtual_time)]
 pub(crate) mod service;
 #[cfg(virtual_time)]
 pub(crate) mod socket;

@@ -9,6 +9,7 @@ use fencepost_clock::Mechanism;
 
 use crate::runtime;
 use crate::runtime::Setting;
+use crate::server::reserved_port::ReservedPort;
 use crate::server::service::{Environment, set_variables};
 
 pub(crate) struct Program {
@@ -29,6 +30,8 @@ pub(crate) struct Program {
     pub(crate) ports: Vec<u16>,
     /// A sentence that tells its author where to find them.
     pub(crate) port_advice: &'static str,
+    /// Keeps the port that it may listen on.
+    pub(crate) _own_port: Option<ReservedPort>,
 }
 
 impl Program {

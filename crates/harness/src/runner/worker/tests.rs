@@ -76,6 +76,7 @@ impl Programs {
             logs_files: false,
             ports: Vec::new(),
             port_advice: "",
+            _own_port: None,
         };
         let mut worker = Worker::new(program, self.0.path(), &Arc::default())?;
         worker.is_examined = true;

@@ -15,8 +15,8 @@ use crate::runner::lane::Lane;
 use crate::runner::worker::FORK_SERVER;
 use crate::runner::worker::program::Program;
 use crate::schedule::worker_name;
-use crate::server::free_ports;
 use crate::server::node::PRIMARY;
+use crate::server::reserved_port::ReservedPort;
 use crate::server::service::{Environment, replace_variables};
 use crate::server_file::{Protocol, with_port};
 use crate::server_kind::ServerKind;
@@ -80,7 +80,9 @@ impl ApplicationTest {
     fn shell(&self, lane: &Lane, copy: usize, owner: &str, script: &str) -> Result<Program> {
         let (name, ports) = (worker_name(copy), lane.ports(copy)?);
         let mut environment = lane.nodes.client_settings(&ports, lane.directory.path())?;
-        let mut own = variables(self.application, lane, &ports, name, owner)?;
+        let own_port = ReservedPort::new()?;
+        let mut own = variables(self.application, lane, &ports, name, owner);
+        own.push(("PORT".into(), Some(own_port.number.to_string().into())));
         // A variable that a server sets in its own way, such as KUBECONFIG, keeps that value.
         own.retain(|(name, _)| !environment.iter().any(|it| it.0 == *name && it.1.is_some()));
         environment.extend(own);
@@ -96,6 +98,7 @@ impl ApplicationTest {
             logs_files: false,
             ports,
             port_advice: PORT_ADVICE,
+            _own_port: Some(own_port),
         })
     }
 }
@@ -132,7 +135,7 @@ fn variables(
     ports: &[u16],
     copy: &str,
     owner: &str,
-) -> Result<Environment> {
+) -> Environment {
     // Without PGHOST, `psql` would use the Unix socket of the machine's own server, which the guard does not see.
     let mut variables = replace_variables("PG", &[("PGHOST", HOST), ("PGSSLMODE", "disable")]);
     let mut set = |name: &str, value: &dyn ToString| {
@@ -157,6 +160,5 @@ fn variables(
             set("PGDATABASE", &"postgres");
         }
     }
-    set("PORT", &free_ports::<1>()?[0]);
-    Ok(variables)
+    variables
 }

@@ -112,6 +112,7 @@ impl Workers {
             logs_files: false,
             ports,
             port_advice: PORT_ADVICE,
+            _own_port: None,
         })
     }
 }
