@@ -170,6 +170,13 @@ fn celery_loses_a_task_with_the_reply_that_delivers_it() {
     assert_result("celery/key", "--fork --schedule A:46:lose-reply", Some("0"));
 }
 
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn rq_recovers_late_if_a_worker_dies_with_the_maintenance_lock() {
+    let text = assert_result("rq/key", "--fork --schedule A:15:outage", Some("0")).text();
+    assert!(text.contains("`recovery = \"18m\"`"), "{text}");
+}
+
 /// The checks hold in both releases.
 fn assert_fixed(buggy: &str, fixed: &str, schedule: &str, defect: &str, evidence: &[&str]) {
     let options = format!("--schedule {schedule}");
