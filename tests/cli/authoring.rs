@@ -182,6 +182,8 @@ fn assert_same_run(short: &Value, long: &Value, name: &str) {
             let mut found = row["counterexample"].clone();
             if let Some(found) = found.as_object_mut() {
                 assert!(found.remove("command").is_some() && found.remove("explorer").is_some());
+                // The expanded form has no setting for fencing, and so no fix to replay.
+                found.remove("comparison");
                 // Which facts precede the outcome depends on the lines that they can cite.
                 let explanation = without_lines(found["explanation"].as_str().unwrap());
                 found["explanation"] = explanation.rsplit(". ").next().into();
