@@ -42,3 +42,5 @@ mod v0_4;
 mod v0_5;
 #[rustfmt::skip]
 mod v0_6;
+#[rustfmt::skip]
+mod v0_7;

@@ -1,6 +1,7 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 6, and of 0.5.0. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 6, and of 0.5.0 and 0.7.0.
+//! Never edit them.
 
 use std::process::Output;
 
@@ -14,13 +15,14 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 6] = [
+const RELEASED_MODELS: [(&str, usize); 7] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
     ("format-4/models", 6),
     ("format-5/models", 5),
     ("format-6/models", 4),
+    ("0.7.0/models", 5),
 ];
 
 fn released(path: &str) -> String {
@@ -161,6 +163,15 @@ fn released_schedules_show_their_violation_and_its_fix() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
+fn small_released_models_pass_with_deny_warnings() {
+    for name in ["my-lock", "sealed"] {
+        let path = released(&format!("0.7.0/models/{name}.toml"));
+        expect_exit(0, &fencepost(&["check", &path, "--deny-warnings"]));
+    }
+}
+
+#[test]
 fn a_released_model_with_under_keeps_its_proof() {
     let path = released("format-4/old-token-with-under.toml");
     expect_exit(
@@ -217,6 +228,18 @@ fn released_profiles_find_the_overlap_in_their_logs() {
         ),
         (
             "format-6/profiles/patroni",
+            "format-6/logs/patroni-promoted.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "0.7.0/profiles/client-go",
+            "0.5.0/pod-a.log 0.5.0/pod-b.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "0.7.0/profiles/patroni",
             "format-6/logs/patroni-promoted.log",
             "belief-overlap",
             2,
@@ -430,7 +453,7 @@ fn json_matches_the_released_schemas() {
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
         for release in [
-            "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6",
+            "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
         ] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
@@ -451,10 +474,10 @@ fn released_flags_still_exist() {
                 model,
                 search,
                 "property format out trace-format trace-out report itf-dialect verbose watch hosts process",
-                "accept",
+                "accept recursive compare deny-warnings save-expect",
             ],
         ),
-        ("explore", &[model, search, "property addr open"]),
+        ("explore", &[model, search, "property addr open compare"]),
         (
             "sweep",
             &[
@@ -496,6 +519,7 @@ fn released_flags_still_exist() {
                 "server store nodes replicas lock-key lease workers permits rounds workload fork seed",
                 "faults kinds yields budget horizon schedule threads timeout",
                 "accept expect save-expect history format out verbose",
+                "recovery fail-fast partition deny-warnings",
             ],
         ),
         ("explain", &[]),
@@ -540,17 +564,19 @@ mod with_servers {
     #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
     fn a_released_application_meets_its_released_expectations() {
         let line = "test application.toml --fork --kinds pause --yields 0 --expect expectations.toml --format json";
-        let output = command(&words(line))
-            .current_dir(released("format-6/application"))
-            .env("PYTHONPATH", python_path())
-            .env("PYTHONDONTWRITEBYTECODE", "1")
-            .output()
-            .unwrap();
-        expect_exit(0, &output);
-        let check = &json(&output)["properties"][0];
-        assert_eq!(
-            [&check["name"], &check["verdict"]],
-            ["billed-once", "violated"]
-        );
+        for release in ["format-6", "0.7.0"] {
+            let output = command(&words(line))
+                .current_dir(released(&format!("{release}/application")))
+                .env("PYTHONPATH", python_path())
+                .env("PYTHONDONTWRITEBYTECODE", "1")
+                .output()
+                .unwrap();
+            expect_exit(0, &output);
+            let check = &json(&output)["properties"][0];
+            assert_eq!(
+                [&check["name"], &check["verdict"]],
+                ["billed-once", "violated"]
+            );
+        }
     }
 }

@@ -32,7 +32,11 @@ fn released_server_files_show_a_lost_update() {
 #[test]
 #[ignore = "needs Redis, Node and pinned libraries"]
 fn released_node_workers_run_with_their_own_and_the_current_support_file() {
-    for release in ["../released/format-3", "../released/format-4"] {
+    for release in [
+        "../released/format-3",
+        "../released/format-4",
+        "../released/format-5",
+    ] {
         for support in [release, "../../templates"] {
             // Node looks for packages in the directories above the script.
             let directory = tempfile::tempdir_in(library_directory("node")).unwrap();
