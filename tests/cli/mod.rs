@@ -45,6 +45,7 @@ mod save_expect;
 mod saved_schedules;
 mod schedules;
 mod shared_locks;
+mod short_form_faults;
 mod shrinking;
 mod stateright;
 mod study_guide;

@@ -67,17 +67,12 @@ impl ModelBuilder {
         let text = short::expanded(root, &short, &[]);
         let text = SourceText::file(origin::in_full(&self.origin), text);
         let mut long = toml::parse(&text).map_err(|error| vec![error])?;
-        // `[clock]` is the same in both forms. The original has the places for its errors.
-        if let (Some(clock), Some(long)) = (root.entry("clock"), long.table_mut()) {
-            long.put(clock.clone());
-        }
+        short::restore_places(root, &short, &mut long);
         let model = self.long(&long, None, true)?;
         Ok(Model {
             fencing: Some(short.fencing),
             required: Required::Default(Some(short.fencing)),
-            line: [&[short::line(&short)], &model.clocks[..]]
-                .concat()
-                .join("; "),
+            line: short::line(&short, &model.environment),
             rounded: [&short.times.rounded[..], &model.rounded].concat(),
             short: Some(Arc::new(short)),
             ..model
@@ -121,7 +116,7 @@ impl ModelBuilder {
         });
         match program {
             Ok((program, rounded, warnings)) => errors.unless(|| Model {
-                clocks: read.clocks(),
+                environment: read.environment(),
                 rounded: [read.times.rounded, rounded].concat(),
                 warnings,
                 broken_limits: read.broken_limits,

@@ -10,8 +10,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         client_count::apply(root, entry, layer)
     } else if short::is_long(root) {
         long_overrides::apply(root, entry, layer)
-    } else if entry.key == "drift" || entry.key.starts_with("clock.") {
-        long_overrides::put_clock(root, &entry.clone().in_layer(layer))
+    } else if short::overrides::is_shared_fault(&entry.key) {
+        long_overrides::put_fault(root, &entry.clone().in_layer(layer))
     } else {
         short::overrides::apply(root, entry, layer)
     }

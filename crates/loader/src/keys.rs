@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::common_keys as common;
 use crate::file_format::FileFormat;
 use crate::key::{
-    Key, any_table, array, boolean, bound, budget, client_name, described, key, list, number,
+    Key, any_table, array, boolean, bound, budget, client_name, key, list, number,
     number_or_expression, one_of, or_duration, table, words,
 };
 use crate::library::{COMPONENTS, Component, ComponentParameter};
@@ -63,6 +63,22 @@ pub(super) const LIMIT: &[Key] = &[
         .takes(words),
 ];
 
+pub(super) const NETWORK: Key = key("network", "[network]")
+    .about("Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.")
+    .takes(any_table);
+
+pub(super) const PACE: Key = key("pace", r#""any""#)
+    .about("`any`: it may be slow without counting as a fault.")
+    .takes(|| one_of(["any"]));
+
+pub(super) const CRASH: Key = key("crash", "1")
+    .about("How often a server or a client may crash. It may recover at any time, or never.")
+    .takes(|| budget(&BUDGET));
+
+pub(super) const RESTART: Key = key("restart", "1")
+    .about("How often a server or a client may restart without downtime.")
+    .takes(|| budget(&BUDGET));
+
 const TABLES: &[Key] = &[
     key("parameter", "[parameter]")
         .about("Constants of a check: numbers, durations, yes or no, or one of several words.")
@@ -76,9 +92,7 @@ const TABLES: &[Key] = &[
     key("node", "[node.host]")
         .about("Variables that all clients on a node share.")
         .takes(|| named(table(NODE, &[]))),
-    key("network", "[network]")
-        .about("Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.")
-        .takes(any_table),
+    NETWORK,
     key("clock", "[clock]")
         .about("Clock skew, drift and jumps.")
         .takes(clock),
@@ -134,9 +148,7 @@ pub(super) const CLIENT: &[Key] = &[
     key("on", r#""host""#)
         .about("The node that its copies share.")
         .takes(words),
-    key("pace", r#""any""#)
-        .about("`any`: it may be slow without counting as a fault.")
-        .takes(|| one_of(["any"])),
+    PACE,
 ];
 
 /// The keys that supply code. A table has one of them.
@@ -374,21 +386,10 @@ fn rates() -> Value {
 }
 
 fn adversary() -> Value {
-    json!({
-        "type": "object",
-        "properties": {
-            "pauses": pauses(),
-            "crash": described(
-                budget(&BUDGET),
-                "How often a server or a client may crash. It may recover at any time, or never.",
-            ),
-            "restart": described(
-                budget(&BUDGET),
-                "How often a server or a client may restart without downtime.",
-            ),
-        },
-        "additionalProperties": { "type": "object" },
-    })
+    let mut schema = table(&[CRASH, RESTART], &[]);
+    schema["properties"]["pauses"] = pauses();
+    schema["additionalProperties"] = any_table();
+    schema
 }
 
 fn pauses() -> Value {

@@ -25,8 +25,8 @@ pub struct Model {
     pub(super) fencing: Option<Fencing>,
     pub(super) required: Required,
     pub(super) line: String,
-    /// The phrases of that line that describe the clocks.
-    pub(super) clocks: Vec<String>,
+    /// The phrases of that line that describe crashes, clocks and the network.
+    pub(super) environment: Vec<String>,
     pub(super) rounded: Vec<String>,
     pub(super) warnings: Vec<Warning>,
     pub(super) broken_limits: Vec<BrokenLimit>,

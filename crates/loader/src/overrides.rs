@@ -42,7 +42,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         [name] | ["parameter", name] if parameter(root, name).is_some() => {
             put_parameter(root, name, entry.clone())
         }
-        ["drift"] | ["clock", .., "drift" | "rate"] => put_clock(root, &entry),
+        ["drift"] | ["clock", .., "drift" | "rate"] => put_fault(root, &entry),
         [key] if names(keys::TOP).any(|known| known == key) => put(root, &[], key, &entry),
         ["format"] => Err(format_is_fixed(&entry.key_place)),
         [name, "value"] | ["parameter", name, "value"] if parameter(root, name).is_some() => {
@@ -283,8 +283,8 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
     Err(field.must_be(allowed))
 }
 
-/// Sets a key of `[clock]`, in either form. `drift` is short for `clock.drift`, and it and `rate` replace each other.
-pub(super) fn put_clock(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
+/// Sets the key of a fault, in either form. `drift` is short for `clock.drift`, and it and `rate` replace each other.
+pub(super) fn put_fault(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     let (path, key) = entry.key.rsplit_once('.').unwrap_or(("clock", &entry.key));
     let path: Vec<&str> = path.split('.').collect();
     let is_rate = |key: &str| ["drift", "rate"].contains(&key);

@@ -24,8 +24,10 @@ fn schema() -> Value {
             { "required": ["service"] },
             { "required": ["parameter"] },
             { "required": ["node"] },
-            { "required": ["network"] },
-            { "required": ["clock"] },
+            {
+                "anyOf": [{ "required": ["network"] }, { "required": ["clock"] }],
+                "properties": { "lock": false, "resource": false },
+            },
             {
                 "required": ["client"],
                 "properties": { "client": { "type": "object" }, "lock": false, "resource": false },

@@ -56,10 +56,9 @@ pub(super) struct LongForm {
 }
 
 impl LongForm {
-    /// The settings of the clocks, one phrase each.
-    pub(super) fn clocks(&self) -> Vec<String> {
-        let all = self.decl.adversary.clocks.iter();
-        all.flat_map(|it| bounds::clocks(it, &self.times)).collect()
+    /// The phrases of the line that describe crashes, clocks and the network.
+    pub(super) fn environment(&self) -> Vec<String> {
+        summary::environment(&self.decl, &self.times)
     }
 }
 

@@ -25,6 +25,15 @@ pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
         times.summary().unwrap_or_default(),
         pauses(adversary, times),
         all(adversary.faults.iter().filter_map(fault)),
+    ];
+    let parts = parts.into_iter().filter(|part| !part.is_empty());
+    Vec::from_iter(parts.chain(environment(decl, times))).join("; ")
+}
+
+/// The crashes, the clocks and the network.
+pub(super) fn environment(decl: &ModelDecl, times: &Times) -> Vec<String> {
+    let adversary = &decl.adversary;
+    let parts = [
         all(adversary.losses.iter().map(loss)),
         all(adversary.crashes.iter().map(crash)),
         all(adversary
@@ -38,8 +47,7 @@ pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
         network(&decl.services, times),
         all(decl.services.iter().filter_map(bounds::in_flight)),
     ];
-    let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
-    parts.join("; ")
+    parts.into_iter().filter(|part| !part.is_empty()).collect()
 }
 
 fn network(services: &[ServiceDecl], times: &Times) -> String {

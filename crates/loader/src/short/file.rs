@@ -1,12 +1,12 @@
 //! Expands a short form to the text of an equivalent long-form model file.
 
 use fencepost_language::document::duration;
-use fencepost_language::document::node::{Node, Value};
+use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_semantics::property::PropertyId;
 
 use super::service::{self, Service};
-use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
-use super::{bounds, client};
+use super::shape::{ClientSetup, Expiry, Pauses, Short};
+use super::{bounds, client, faults};
 use crate::library::ComponentParameter;
 
 struct Kind<'a> {
@@ -44,21 +44,11 @@ pub(crate) fn expanded(root: &Node, short: &Short, required: &[PropertyId]) -> S
         Some(fault) => fault.apply(programs.0),
         None => programs.0,
     };
-    file.network(short, &services);
-    if let Some(clock) = root.entry("clock").and_then(|it| it.node.table()) {
-        file.table("clock");
-        for entry in &clock.entries {
-            let is_bare =
-                entry.key.chars().all(|it| it.is_ascii_alphanumeric()) && !entry.key.is_empty();
-            let key = if is_bare {
-                entry.key.clone()
-            } else {
-                string(&entry.key)
-            };
-            file.line(&format!("{key} = {}", entry.node.value.written()));
-        }
+    for table in faults::tables(root, short) {
+        file.nested(&table.key, &table.node);
     }
     file.adversary(short);
+    faults::crashes(root).for_each(|it| file.entry(it));
     file.0
 }
 
@@ -185,6 +175,9 @@ impl File {
             let names: Vec<String> = kind.copies.iter().map(|copy| string(&copy.name)).collect();
             self.line(&format!("copies = [{}]", names.join(", ")));
         }
+        if kind.copies[0].any_pace {
+            self.line("pace = \"any\"");
+        }
         self.code(&kind.code);
     }
 
@@ -194,13 +187,23 @@ impl File {
         self.line("'''");
     }
 
-    /// Models `reach = "any"` as lost requests.
-    fn network(&mut self, short: &Short, services: &[Service]) {
-        let lock = services.iter().find(|service| service.servers > 1);
-        if let (Reach::Any, Some(lock)) = (short.lock.reach, lock) {
-            self.table(&format!("network.{}.acquire", lock.name));
-            self.line("loss = \"any\"");
+    /// A table and those inside it.
+    fn nested(&mut self, path: &str, node: &Node) {
+        let entries = node.table().into_iter().flat_map(|it| &it.entries);
+        let (tables, values): (Vec<_>, Vec<_>) = entries.partition(|it| it.node.table().is_some());
+        if !values.is_empty() {
+            self.table(path);
         }
+        for value in values {
+            self.entry(value);
+        }
+        for table in tables {
+            self.nested(&format!("{path}.{}", key(table)), &table.node);
+        }
+    }
+
+    fn entry(&mut self, entry: &Entry) {
+        self.line(&format!("{} = {}", key(entry), entry.node.value.written()));
     }
 
     fn adversary(&mut self, short: &Short) {
@@ -243,6 +246,15 @@ fn expiry(short: &Short) -> &'static str {
 
 fn bound(bound: Option<u16>) -> String {
     bound.map_or_else(|| "\"any\"".into(), |number| number.to_string())
+}
+
+/// A TOML key.
+fn key(entry: &Entry) -> String {
+    let is_bare = |it: char| it.is_ascii_alphanumeric() || it == '-';
+    match entry.key.chars().all(is_bare) && !entry.key.is_empty() {
+        true => entry.key.clone(),
+        false => string(&entry.key),
+    }
 }
 
 /// A TOML string.

@@ -13,7 +13,7 @@ use crate::key::{
     Key, array, boolean, bound, client_name, described, kebab_case, key, list, number, one_of,
     or_duration, properties, table,
 };
-use crate::keys::clock;
+use crate::keys::{CRASH, NETWORK, PACE, RESTART, clock};
 use crate::times;
 
 /// The token is the highest counter among the granting servers. It is the only rule, but is
@@ -53,7 +53,8 @@ const TABLES: &[Key] = &[
         .takes(|| table(RESOURCE, &["fencing"])),
     key("adversary", "[adversary]")
         .about("The allowed faults.")
-        .takes(|| table(ADVERSARY, &["pauses"])),
+        .takes(|| adversary(&["pauses"])),
+    NETWORK,
     common::TIME,
     key("clock", "[clock]")
         .about("Clock drift and jumps.")
@@ -79,6 +80,9 @@ pub(super) const LOCK: &[Key] = &[
         .about("Which servers an attempt reaches: all (default), or any non-empty subset; that needs at \
              most 6 servers and clients with bounded rounds and attempts.")
         .takes(|| one_of(REACHES.map(|(word, _)| word))),
+    key("durable", "true")
+        .about("Whether a server keeps its lease and its counter in a restart (default: true).")
+        .takes(boolean),
 ];
 
 /// Keys of a `[[client]]`.
@@ -103,6 +107,7 @@ pub(super) const CLIENT: &[Key] = &[
     key("pausable", "true")
         .about("Whether the adversary may pause it (default: true).")
         .takes(boolean),
+    PACE,
 ];
 
 /// Keys of `[resource]`.
@@ -116,9 +121,16 @@ pub(super) const RESOURCE: &[Key] = &[
 ];
 
 /// Keys of `[adversary]`.
-pub(super) const ADVERSARY: &[Key] = &[key("pauses", r#""any""#)
-    .about("How often and how long a client may stop between two steps without noticing.")
-    .takes(pauses)];
+pub(super) const ADVERSARY: &[Key] = &[
+    key("pauses", r#""any""#)
+        .about("How often and how long a client may stop between two steps without noticing.")
+        .takes(pauses),
+    CRASH,
+    RESTART,
+];
+
+/// Keys of `[adversary.NAME]`.
+pub(super) const CRASHES: &[Key] = &[CRASH, RESTART];
 
 /// Keys of the table that `pauses` can be.
 pub(super) const PAUSES: &[Key] = &[
@@ -149,6 +161,12 @@ pub(super) fn model() -> Vec<Key> {
 pub(crate) fn schema() -> Value {
     let required = ["name", "lock", "client", "resource", "adversary"];
     table(&model(), &required)
+}
+
+fn adversary(required: &[&str]) -> Value {
+    let mut schema = table(ADVERSARY, required);
+    schema["additionalProperties"] = table(CRASHES, &[]);
+    schema
 }
 
 fn pauses() -> Value {
@@ -187,9 +205,12 @@ fn settings() -> Value {
     let name = client_name();
     let name = name.trim_matches(['^', '$']);
     let mut patterns = properties(CLIENT, |key| format!(r"^client\.(\*|{name})\.{key}$"));
-    patterns.insert(r"^(drift$|clock\.)".into(), json!(true));
+    patterns.insert(
+        r"^(drift$|clock\.|network(\.|$)|adversary\.[^.]+\.(crash|restart)$)".into(),
+        json!(true),
+    );
     // Without quotes, a dotted key is a nested table.
-    let mut adversary = table(ADVERSARY, &[]);
+    let mut adversary = adversary(&[]);
     let pauses = &mut adversary["properties"]["pauses"];
     *pauses = json!({ "anyOf": [pauses, table(PAUSES, &[])] });
     let clients = json!({

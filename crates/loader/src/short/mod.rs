@@ -5,6 +5,7 @@
 
 mod bounds;
 mod client;
+mod faults;
 mod file;
 pub(super) mod keys;
 pub(super) mod overrides;
@@ -15,6 +16,7 @@ pub(super) mod shape;
 mod steps;
 mod summary;
 
+pub(super) use faults::restore_places;
 pub(super) use file::expanded;
 pub(super) use read::read;
 pub use shape::Arrival;
@@ -27,7 +29,7 @@ use fencepost_language::program::Bound;
 use fencepost_language::program::timing::Nanos;
 
 /// Any of these keys identifies the long form.
-const LONG_FORM_KEYS: [&str; 4] = ["parameter", "service", "node", "network"];
+const LONG_FORM_KEYS: [&str; 3] = ["parameter", "service", "node"];
 
 pub(super) fn is_long(root: &Node) -> bool {
     let names_clients = root
@@ -37,7 +39,8 @@ pub(super) fn is_long(root: &Node) -> bool {
         .iter()
         .any(|key| root.entry(key).is_some());
     let is_long = LONG_FORM_KEYS.iter().any(|key| root.entry(key).is_some());
-    is_long || !is_short && (names_clients || root.entry("clock").is_some())
+    let has_faults = root.entry("clock").or(root.entry("network")).is_some();
+    is_long || !is_short && (names_clients || has_faults)
 }
 
 pub(super) fn pauses(count: Bound, length: Bound, gap: Nanos, times: &Times) -> String {

@@ -37,6 +37,14 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     }
 }
 
+/// Whether the key is that of a fault which is set as in the long form.
+pub(crate) fn is_shared_fault(key: &str) -> bool {
+    matches!(
+        Vec::from_iter(key.split('.'))[..],
+        ["drift"] | ["clock" | "network", _, ..] | ["adversary", _, "crash" | "restart"]
+    )
+}
+
 fn keys_of(table: &str) -> Vec<&'static str> {
     let keys = match table {
         "lock" => keys::LOCK,
@@ -196,7 +204,7 @@ fn settable_for(clients: &[String]) -> Vec<String> {
         .flat_map(|client| names(keys::CLIENT).map(move |key| format!("client.{client}.{key}")));
     top.chain(in_tables)
         .chain(pauses)
-        .chain(["clock.drift".to_string()])
+        .chain(["network.delay", "network.partition", "clock.drift"].map(String::from))
         .chain(of_clients)
         .collect()
 }

@@ -8,6 +8,8 @@ pub(super) struct Service {
     pub name: &'static str,
     pub servers: u8,
     pub component: &'static Component,
+    /// Whether a restart loses all but the protected value.
+    is_volatile: bool,
 }
 
 pub(super) fn of(short: &Short) -> Vec<Service> {
@@ -15,11 +17,13 @@ pub(super) fn of(short: &Short) -> Vec<Service> {
         name: "store",
         servers: 1,
         component,
+        is_volatile: !short.lock.is_durable && short.fencing == Fencing::Owner,
     };
     let lock = Service {
         name: "lock",
         servers: short.lock.servers,
         component: LOCK,
+        is_volatile: !short.lock.is_durable,
     };
     match short.fencing {
         Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict => vec![lock, store(STORE)],
@@ -41,7 +45,13 @@ impl Service {
             .filter(|block| operation(block).is_none_or(is_called))
             .map(|block| block.trim_end_matches('\n'))
             .collect();
-        kept.join("\n\n") + "\n"
+        let code = kept.join("\n\n") + "\n";
+        match self.is_volatile {
+            true => code
+                .replace("\nstate\n", "\nvolatile state\n")
+                .replace("\n  value: data", "\n\nstate\n  value: data"),
+            false => code,
+        }
     }
 }
 

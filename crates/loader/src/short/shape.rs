@@ -28,6 +28,8 @@ pub(crate) struct Lock {
     pub ttl: Option<Ticks>,
     pub expiry: Expiry,
     pub reach: Reach,
+    /// Whether a server keeps its lease and its counter in a restart.
+    pub is_durable: bool,
 }
 
 /// How a lease ends when nobody releases it (study guide, 5.1).
@@ -56,6 +58,7 @@ pub(crate) struct ClientSetup {
     /// The attempts per round.
     pub attempts: Bound,
     pub pausable: bool,
+    pub any_pace: bool,
 }
 
 /// When a client first requests the lock.

@@ -8,14 +8,14 @@ use super::shape::{Arrival, ClientSetup, Expiry, Pauses, Reach, Short};
 use crate::fencing::Fencing;
 use crate::times::Times;
 
-pub(crate) fn line(short: &Short) -> String {
+pub(crate) fn line(short: &Short, environment: &[String]) -> String {
     let mut parts = vec![
         servers(short),
         clients(short),
         format!("fencing {}", short.fencing.name()),
         pauses(short.pauses, &short.times),
-        "instant network".to_string(),
     ];
+    parts.extend_from_slice(environment);
     parts.extend(short.times.summary());
     parts.extend(
         short
@@ -39,7 +39,12 @@ fn servers(short: &Short) -> String {
         Reach::All => "",
         Reach::Any => ", any of them reached in an attempt",
     };
-    format!("{servers}{reach}; {lease}")
+    let volatile = if lock.is_durable {
+        ""
+    } else {
+        ", forgotten in a restart"
+    };
+    format!("{servers}{reach}; {lease}{volatile}")
 }
 
 /// Identical clients are listed together.
@@ -77,13 +82,14 @@ fn client_line(client: &ClientSetup, short: &Short) -> String {
     } else {
         ", never paused"
     };
+    let pace = if client.any_pace { ", at any pace" } else { "" };
     let asks = if short.fencing == Fencing::Ask {
         " (write in two steps)"
     } else {
         ""
     };
     format!(
-        "{}{asks}, {rounds}{attempts}{arrives}{pausable}",
+        "{}{asks}, {rounds}{attempts}{arrives}{pausable}{pace}",
         steps.join(" ")
     )
 }

@@ -3,14 +3,27 @@
 use fencepost_language::document::Errors;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::keys::range;
-use fencepost_language::document::node::{Node, Value};
+use fencepost_language::document::node::{Entry, Node, Value};
 
 use crate::short::keys;
 use crate::short::shape::Pauses;
 use crate::times::Times;
 
 pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Option<Pauses> {
-    let fields = errors.fields("adversary", "", node, keys::ADVERSARY)?;
+    // Any other table has the rules for one name, which the long form's reader checks.
+    let is_named = |it: &mut Entry| it.key != "pauses" && it.node.table().is_some();
+    let mut general = node.clone();
+    if let Some(table) = general.table_mut().filter(|it| it.get("pauses").is_some()) {
+        for named in table.entries.extract_if(.., is_named) {
+            errors.fields(
+                format!("adversary.{}", named.key),
+                "",
+                &named.node,
+                keys::CRASHES,
+            );
+        }
+    }
+    let fields = errors.fields("adversary", "", &general, keys::ADVERSARY)?;
     let field = errors.take(fields.required("pauses"))?;
     match &field.node.value {
         Value::Text(word) if word == "any" => Some(Pauses {

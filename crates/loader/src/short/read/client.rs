@@ -59,6 +59,8 @@ fn read(
     let program = program.and_then(|field| program::read(&field, errors));
     let pausable = fields.optional("pausable");
     let pausable = errors.take(pausable.map_or(Ok(true), |field| field.flag()));
+    let pace = fields.optional("pace");
+    let any_pace = errors.take(pace.map_or(Ok(false), |field| field.choice(&[("any", true)])));
     let arrives = errors.take(fields.optional("arrives").map_or(Ok(None), |field| {
         times.bound(&field, range::ARRIVES, &mut [])
     }));
@@ -75,5 +77,6 @@ fn read(
         rounds: rounds?,
         attempts: attempts?,
         pausable: pausable?,
+        any_pace: any_pace?,
     })
 }

@@ -4,6 +4,7 @@ use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::listed;
 use fencepost_language::document::{Location, SpecError};
 
+use crate::short::faults::REACH_KEY;
 use crate::short::shape::{ClientSetup, Expiry, Reach, Short, Step};
 
 /// With more servers there are too many subsets to try each of them in every attempt.
@@ -14,6 +15,7 @@ const MAX_SERVERS_FOR_SUBSETS: u8 = 6;
 pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
     if short.lock.reach == Reach::Any {
         few_servers(root, short)?;
+        no_other_loss(root)?;
         for (client, node) in short.clients.iter().zip(client_nodes(root)) {
             bounded(root, client, node)?;
         }
@@ -54,6 +56,19 @@ fn few_servers(root: &Node, short: &Short) -> Result<(), SpecError> {
         ),
         Side(place(root, "lock", "servers"), "too many for that"),
     ))
+}
+
+fn no_other_loss(root: &Node) -> Result<(), SpecError> {
+    let mut path = REACH_KEY.split('.');
+    let Some(loss) = path.try_fold(root, |node, key| Some(&node.entry(key)?.node)) else {
+        return Ok(());
+    };
+    let error = contradiction(
+        &format!("`lock.reach` at `any` already sets `{REACH_KEY}`"),
+        Side(&loss.place, "a budget for lost requests"),
+        Side(place(root, "lock", "reach"), "any number of them are lost"),
+    );
+    Err(error.help(["keep one of them"]))
 }
 
 fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecError> {

@@ -32,10 +32,13 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
     let reach = fields.optional("reach");
     let reach = reach.map_or(Ok(Reach::All), |field| field.choice(&keys::REACHES));
     let reach = errors.take(reach);
+    let durable = fields.optional("durable");
+    let is_durable = errors.take(durable.map_or(Ok(true), |field| field.flag()));
     Some(Lock {
         servers: u8::try_from(servers?).ok()?,
         ttl: ttl?,
         expiry: expiry?,
         reach: reach?,
+        is_durable: is_durable?,
     })
 }
