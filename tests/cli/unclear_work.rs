@@ -214,3 +214,47 @@ fn a_thread_that_only_takes_the_lock_is_told_about_background() {
         ],
     );
 }
+
+#[test]
+fn a_lock_that_is_taken_while_a_job_runs_must_be_stated() {
+    let text = model("cli/models/later-lock");
+    let with_under = text.replace("  wait until due", "  under lock.readers\n  wait until due");
+    let indirect = text.replace("start flusher", "start pool\n         wait 3").replace(
+        "thread flusher",
+        "thread pool, stopped\n  start flusher\n\nthread flusher",
+    );
+    let not_started = text
+        .replace("         start flusher\n", "")
+        .replace("flusher, stopped", "flusher")
+        .replace("work: wait", "work: under lock.readers\n        wait");
+    for text in [&text, &with_under, &indirect, &not_started] {
+        let message = "the thread `flusher` does not say whether it works under `lock.writer`";
+        assert_check(
+            text,
+            0,
+            &[
+                &warning_at(text, "thread flusher", message),
+                "belief-overlap unknown",
+            ],
+        );
+    }
+    let stated = text.replace("work: wait", "work: under lock.writer\n        wait");
+    assert_check(&stated, 1, &["belief-overlap violated"]);
+}
+
+#[test]
+fn a_job_need_not_state_a_lock_that_it_inherits_or_never_meets() {
+    let text = model("cli/models/later-lock");
+    let inherits = text.replace("         start flusher\n", "").replace(
+        "wait 2",
+        "start flusher\n         wait until flusher is stopped",
+    );
+    let first = |lines| text.replace("  up: ", &format!("         {lines}\n  up: "));
+    for text in [
+        inherits,
+        first("stop flusher"),
+        first("due = yes\n         wait until flusher is stopped"),
+    ] {
+        assert_check(&text, 0, &["belief-overlap proved"]);
+    }
+}

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::program::control_flow::reach_from;
 use crate::program::site::Site;
 use crate::program::work::{Change, Unclear};
-use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program};
+use crate::program::{ClientId, ClientKind, CodeId, Expr, Instruction, LockId, Program};
 
 impl Program {
     pub(super) fn unclear_work(&self) -> BTreeMap<Site, Unclear> {
@@ -37,15 +38,15 @@ impl Program {
         }
     }
 
-    /// The threads that say how they work under one lock of their client, each with a lock that it does not name.
+    /// The threads that work under one lock of their client, each with a lock that it does not name.
     fn unstated_locks(&self, kind: &ClientKind) -> Vec<(CodeId, LockId)> {
         let locks = Vec::from_iter((0..).take(self.locks.len()));
         let jobs = locks.chunks(1).chain([&locks[..]]);
-        let mut exempt = BTreeSet::from_iter(jobs.flat_map(|it| self.jobs(kind, it)));
-        exempt.extend(self.undeclared_threads(kind));
+        let jobs = BTreeSet::from_iter(jobs.flat_map(|it| self.jobs(kind, it)));
+        let undeclared = self.undeclared_threads(kind);
         let mut found = Vec::new();
-        for id in kind.threads.iter().map(|it| it.code) {
-            if self.is_background(id) || exempt.contains(&id) {
+        for (number, id) in (0..).zip(kind.threads.iter().map(|it| it.code)) {
+            if self.is_background(id) || undeclared.contains(&id) {
                 continue;
             }
             let names = |it: &LockId| {
@@ -53,7 +54,11 @@ impl Program {
             };
             let own = Vec::from_iter(locks.iter().copied().filter(names));
             let mut covered = own.clone();
-            for &lock in &locks {
+            for lock in self.locks_taken_meanwhile(kind, number, &own) {
+                covered.push(lock);
+                found.push((id, lock));
+            }
+            for &lock in locks.iter().filter(|_| !jobs.contains(&id)) {
                 if !covered
                     .iter()
                     .any(|it| self.are_parts_of_one_lock(*it, lock))
@@ -65,6 +70,80 @@ impl Program {
             }
         }
         found
+    }
+
+    /// The locks that a thread neither names nor inherits, and that the code it works for can take while it runs.
+    /// A `hold` with a variable index counts as its first lock.
+    fn locks_taken_meanwhile(
+        &self,
+        kind: &ClientKind,
+        thread: u8,
+        named: &[LockId],
+    ) -> BTreeSet<LockId> {
+        let own = kind.threads[usize::from(thread)].code;
+        let starters = self.starters(kind, thread);
+        let lends = |id: CodeId, lock: LockId| {
+            self.joins(own, lock) && self.code(id).lines.iter().any(|it| it.holds(lock))
+        };
+        let works_for = |id: &CodeId| {
+            *id != own && (starters.contains(id) || named.iter().any(|it| lends(*id, *it)))
+        };
+        let mut statements = BTreeMap::<_, Vec<LockId>>::new();
+        for id in kind.codes().filter(works_for) {
+            let (code, may_run) = (self.code(id), self.may_run_beside(kind, thread, id));
+            for (at, line) in code.lines.iter().enumerate().filter(|it| may_run[it.0]) {
+                if let Instruction::Hold { lock, .. } = line {
+                    statements
+                        .entry((id, code.spans[at].start))
+                        .or_default()
+                        .push(*lock);
+                }
+            }
+        }
+        let is_unstated = |locks: &Vec<LockId>| {
+            !locks.iter().any(|it| named.contains(it)) && !self.jobs(kind, locks).contains(&own)
+        };
+        statements
+            .into_values()
+            .filter(is_unstated)
+            .map(|it| it[0])
+            .collect()
+    }
+
+    /// The routines that start a thread, directly or through other threads.
+    fn starters(&self, kind: &ClientKind, thread: u8) -> BTreeSet<CodeId> {
+        let (mut found, mut todo) = (BTreeSet::new(), vec![thread]);
+        while let Some(started) = todo.pop() {
+            for id in kind.codes() {
+                if self.code(id).has(Instruction::StartThread(started)) && found.insert(id) {
+                    todo.extend(
+                        (0..)
+                            .zip(&kind.threads)
+                            .find(|it| it.1.code == id)
+                            .map(|it| it.0),
+                    );
+                }
+            }
+        }
+        found
+    }
+
+    /// For each line of another routine, whether a thread may be running.
+    fn may_run_beside(&self, kind: &ClientKind, thread: u8, id: CodeId) -> Vec<bool> {
+        let lines = &self.code(id).lines;
+        if self.is_handler(id) || self.starters(kind, thread).iter().any(|it| *it != id) {
+            return vec![true; lines.len()];
+        }
+        let starts = (0..lines.len()).filter(|at| lines[*at] == Instruction::StartThread(thread));
+        let entry = (!kind.threads[usize::from(thread)].stopped).then_some(0);
+        reach_from(
+            lines,
+            starts.chain(entry).collect(),
+            &|at| match &lines[at] {
+                Instruction::WaitUntil(condition) => implies_stopped(condition, thread),
+                line => *line == Instruction::StopThread(thread),
+            },
+        )
     }
 
     /// Whether a client has a section of a lock that is not within a section of the `outer` ones.
@@ -83,5 +162,12 @@ impl Program {
     fn are_parts_of_one_lock(&self, one: LockId, other: LockId) -> bool {
         let field = |it: LockId| self.locks[usize::from(it)].name.split('[').next();
         self.sharing.family(one).any(|it| field(it) == field(other))
+    }
+}
+
+fn implies_stopped(condition: &Expr, thread: u8) -> bool {
+    match condition {
+        Expr::And(one, other) => implies_stopped(one, thread) || implies_stopped(other, thread),
+        _ => *condition == Expr::IsStopped(thread),
     }
 }

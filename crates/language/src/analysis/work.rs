@@ -108,7 +108,7 @@ impl Program {
         self.code(id).lines.iter().any(|it| it.holds(lock)) || self.joins(id, lock)
     }
 
-    fn joins(&self, id: CodeId, lock: LockId) -> bool {
+    pub(super) fn joins(&self, id: CodeId, lock: LockId) -> bool {
         self.changes(id, lock).any(|(_, it)| it.is_under())
     }
 

@@ -78,6 +78,6 @@ pub enum Unclear {
     NoHolder,
     /// Several do, and its own client does not.
     SeveralHolders,
-    /// The thread that begins here names another lock of its client, but not this one.
+    /// The thread that begins here names or inherits another lock of its client, but not this one.
     Unstated,
 }
