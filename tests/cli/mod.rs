@@ -20,6 +20,7 @@ mod coverage;
 mod durations;
 mod empty_checks;
 mod encodings;
+mod ended_threads;
 mod explain;
 mod explore;
 mod fix;

@@ -131,6 +131,7 @@ impl Builder<'_> {
         for thread in self.program.clients[usize::from(client)].threads.clone() {
             self.close_connections(thread);
             self.clear_thread(thread);
+            self.reset_locals(thread, true);
             self.set_label(thread, None);
             for (data, _) in (0..).zip(&self.program.data) {
                 self.observe(Observation::Forgot(thread, data));

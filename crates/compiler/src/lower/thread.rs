@@ -5,6 +5,7 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -380,6 +381,7 @@ impl<'a> Builder<'a> {
     pub(super) fn start_thread(&mut self, thread: ThreadId) {
         let slots = self.slots_of(thread);
         self.fail_if(self.is_stopped(thread).not(), "a running thread is started");
+        self.reset_locals(thread, true);
         self.set(slots.location, slots.entry);
         self.set(slots.stepped, 1);
         self.set(slots.wait, self.program.thread_code(thread).waits_first());
@@ -409,12 +411,20 @@ impl<'a> Builder<'a> {
         });
     }
 
+    /// Resets either the locals that [outlive their thread](outlives_thread), or the others.
+    pub(super) fn reset_locals(&mut self, thread: ThreadId, outliving: bool) {
+        let program = self.program;
+        let locals = (0..).zip(&self.slots_of(thread).locals);
+        let chosen = locals.filter(|it| outlives_thread(program, thread, it.0) == outliving);
+        self.reset(chosen.flat_map(|it| it.1).flat_map(Storage::slots));
+    }
+
     /// Puts a thread's slots into the stopped state.
     pub(super) fn clear_thread(&mut self, thread: ThreadId) {
         let slots = self.slots_of(thread);
         self.set(slots.location, self.program.thread_code(thread).rests.len());
         self.set(slots.wait, 0);
-        self.reset(slots.locals.iter().flatten().flat_map(Storage::slots));
+        self.reset_locals(thread, false);
         self.reset(slots.calls.values().flatten().flat_map(Continuation::slots));
         self.forget_work_timers(thread);
     }

@@ -275,6 +275,17 @@ impl Program {
     }
 }
 
+/// Whether a local keeps its value while its thread is stopped, because the selected property reads it. The timer of a
+/// `hold while` never does, since that would prolong the hold.
+#[must_use]
+pub fn outlives_thread(program: &Program, thread: ThreadId, local: u16) -> bool {
+    let times_hold = |line: &Instruction| matches!(line, Instruction::Hold { while_: Some(it), .. } if it.base == Base::Local(local));
+    program
+        .selected_probes()
+        .any(|it| *it == Probe::Local(thread, local))
+        && !program.thread_code(thread).lines.iter().any(times_hold)
+}
+
 impl Code {
     /// The label that an [`Instruction::Step`] stands for; `None` if the step is generated.
     #[must_use]

@@ -41,7 +41,9 @@ impl Run<'_> {
             is_leaving = false;
             self.outdate_locals(&mut frame);
             if !self.state.threads[usize::from(id)].running {
-                break; // One of its own lines has stopped it.
+                // One of its own lines has stopped it.
+                self.reset_locals(id, frame.locals);
+                break;
             }
             match next {
                 Next::Line(next) => {
@@ -54,6 +56,7 @@ impl Run<'_> {
                 }
                 Next::Stop => {
                     self.signal_giving_up(id, code, pc);
+                    self.state.threads[usize::from(id)].locals = frame.locals;
                     self.stop(id);
                     break;
                 }

@@ -1,6 +1,7 @@
 //! Executes the instructions that update state without affecting control flow: assignments, grants,
 //! reads, writes, notifications and beliefs.
 
+use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{
     Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
@@ -404,6 +405,7 @@ impl Run<'_> {
             return Err(self.error("a thread is started that runs"));
         }
         thread.running = true;
+        thread.locals = super::state::initials(program, &code.locals);
         thread.acted = true;
         thread.pc = super::state::follow_jumps(&code.lines, 0);
         thread.left = super::state::first_countdown(program, code);
@@ -429,18 +431,29 @@ impl Run<'_> {
             return;
         }
         let program = self.program();
-        let code = program.threads[usize::from(id)].code;
-        let locals = &program.codes[usize::from(code)].locals;
         let thread = &mut self.state.threads[usize::from(id)];
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
-        thread.locals = super::state::initials(program, locals);
+        let last = std::mem::take(&mut thread.locals);
+        self.reset_locals(id, last);
         self.abandon_calls(id);
         self.forget_work_timers(id);
         self.emit(Observation::Stopped(id));
         if self.wants(id) {
             self.emit(Observation::Rests(program.client_of(id)));
         }
+    }
+
+    /// Resets the locals of a stopped thread. Those that a property reads keep their `last` values.
+    pub(super) fn reset_locals(&mut self, id: ThreadId, last: Vec<Value>) {
+        let program = self.program();
+        let mut locals = super::state::initials(program, &program.thread_code(id).locals);
+        for (index, value) in (0..).zip(last) {
+            if outlives_thread(program, id, index) {
+                locals[usize::from(index)] = value;
+            }
+        }
+        self.state.threads[usize::from(id)].locals = locals;
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {
