@@ -47,6 +47,8 @@ pub struct CheckPlan {
     pub(crate) expected_unknown: BTreeSet<PropertyId>,
     /// Likewise, those whose proof it expects to be vacuous.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
+    /// The properties of `--accept`.
+    pub(super) accepted: Vec<PropertyId>,
     /// Whether a warning fails the check.
     pub(crate) denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
@@ -114,6 +116,7 @@ impl CheckPlan {
     pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
         if let Criterion::Deciding(deciding) = &mut self.criterion {
             deciding.retain(|id| !accepted.contains(id));
+            self.accepted.extend(accepted);
         }
     }
 

@@ -194,6 +194,7 @@ impl<'a> Request<'a> {
             expected: expecting(|it| it.expected.is_some()),
             expected_unknown: expecting(|it| it.expected.is_none()),
             expected_vacuous: expecting(|it| it.is_vacuous),
+            accepted: Vec::new(),
             denies_warnings: false,
             any_clients: None,
             file: None,

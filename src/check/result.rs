@@ -5,6 +5,7 @@ use std::sync::Arc;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Verdict};
+use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
@@ -300,6 +301,11 @@ impl PropertyResult {
     /// The replayed counterexample or example, if there is one.
     pub(crate) fn trace(&self) -> Option<Trace> {
         Some(self.search.trace(self.verdict.counterexample()?))
+    }
+
+    /// Why a violation of `belief-overlap` counts although the data is checked.
+    pub(crate) fn unfenced(&self) -> Option<Unfenced> {
+        self.evidence().unfenced()
     }
 
     /// Whether it would fail the check, but the format of the model file is too old for that.

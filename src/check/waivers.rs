@@ -1,8 +1,9 @@
 //! [`WAIVERS`]: every reason for which a verdict passes although its strict status does not.
 
-use fencepost_loader::ExpectedVerdict;
+use fencepost_loader::{ExpectedVerdict, Model};
 use fencepost_search::{Undecided, Verdict, missing_background};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::annotations::may_lack_annotation;
@@ -46,7 +47,8 @@ impl Waiver {
 type Condition = fn(&Evidence<'_>) -> bool;
 
 /// Each waiver, the last model format that gets it, and its condition. The first match applies.
-const WAIVERS: [(Waiver, u16, Condition); 11] = [
+const WAIVERS: [(Waiver, u16, Condition); 12] = [
+    (Waiver::NewerProperty, 6, only_lacks_refusal),
     (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
     (Waiver::NewerProperty, 4, is_optional_leak),
     (Waiver::UnclearWork, u16::MAX, has_unclear_work),
@@ -109,7 +111,30 @@ impl<'a> Evidence<'a> {
     }
 
     fn strict(&self) -> Status {
-        self.plan.strict_status(self.id, self.verdict)
+        match self.unfenced() {
+            Some(_) => Status::Violated,
+            None => self.plan.strict_status(self.id, self.verdict),
+        }
+    }
+
+    /// For two holders that the model tolerates because its data is checked, why that check is no evidence.
+    pub(super) fn unfenced(&self) -> Option<Unfenced> {
+        let (plan, model) = (self.plan, &self.plan.model);
+        let rests_on_data = self.id == Property::BeliefOverlap.into()
+            && plan.strict_status(self.id, self.verdict) == Status::Note
+            && !plan.accepted.contains(&self.id)
+            && model.listed_requirements().is_empty()
+            && !model.format.predates_contenders()
+            && self
+                .search
+                .verdict(Property::StaleOverwrite.into())
+                .is_proof();
+        let why = self.search.found.unfenced.filter(|_| rests_on_data)?;
+        let mut others = Model::HARM
+            .into_iter()
+            .filter(|it| *it != Property::StaleOverwrite);
+        (why == Unfenced::WithoutGrant || others.all(|it| model.not_asked(it).is_some()))
+            .then_some(why)
     }
 
     fn is_violated(&self) -> bool {
@@ -123,6 +148,11 @@ impl<'a> Evidence<'a> {
             ..*self
         })
     }
+}
+
+/// Every write was judged, so the file may be correct.
+fn only_lacks_refusal(it: &Evidence<'_>) -> bool {
+    it.unfenced() == Some(Unfenced::NeverRefused)
 }
 
 fn is_optional_leak(it: &Evidence<'_>) -> bool {

@@ -85,6 +85,7 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
         scope.push(format!("Checked only {}.", names.join(", ")));
     }
+    scope.extend(harm::unexcused_overlap(check));
     let hint = match medium {
         Medium::Text => " (--verbose lists all assumptions)",
         Medium::VerboseText | Medium::Page => "",
@@ -195,6 +196,7 @@ fn result(check: &CheckResult) -> String {
     let lists = [
         ("STILL POSSIBLE", possible.into_values().collect()),
         ("Ruled out", harm::ruled_out(check)),
+        ("Not checked", harm::unchecked(check)),
         (
             "No evidence for",
             undecided.map(PropertyResult::name).collect(),

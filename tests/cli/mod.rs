@@ -6,6 +6,7 @@ mod applications;
 mod audit;
 mod audit_libraries;
 mod authoring;
+mod blind_writes;
 mod catalogue_claims;
 mod catalogue_pages;
 mod catalogue_timing;

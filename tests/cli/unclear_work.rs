@@ -219,10 +219,12 @@ fn a_thread_that_only_takes_the_lock_is_told_about_background() {
 fn a_lock_that_is_taken_while_a_job_runs_must_be_stated() {
     let text = model("cli/models/later-lock");
     let with_under = text.replace("  wait until due", "  under lock.readers\n  wait until due");
-    let indirect = text.replace("start flusher", "start pool\n         wait 3").replace(
-        "thread flusher",
-        "thread pool, stopped\n  start flusher\n\nthread flusher",
-    );
+    let indirect = text
+        .replace("start flusher", "start pool\n         wait 3")
+        .replace(
+            "thread flusher",
+            "thread pool, stopped\n  start flusher\n\nthread flusher",
+        );
     let not_started = text
         .replace("         start flusher\n", "")
         .replace("flusher, stopped", "flusher")

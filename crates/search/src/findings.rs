@@ -8,6 +8,7 @@ use std::time::Duration;
 use fencepost_language::program::Program;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, CheckSet, Subjects};
 use fencepost_semantics::vacuity;
 
@@ -47,6 +48,8 @@ pub struct Findings {
     pub coverage: Option<Coverage>,
     /// The properties whose [subject](Subjects) never occurred in a complete search.
     pub without_subject: CheckSet,
+    /// Present if a complete search of `stale-overwrite` has shown no fence for blind writes.
+    pub unfenced: Option<Unfenced>,
     /// The size of the search.
     pub statistics: Statistics,
     /// The searches of the driver.
@@ -230,6 +233,7 @@ impl Findings {
             stop,
             coverage,
             without_subject,
+            unfenced,
             statistics,
             log: _,
         } = other;
@@ -253,6 +257,7 @@ impl Findings {
         };
         self.coverage = self.coverage.take().or(coverage);
         self.without_subject = self.without_subject.union(without_subject);
+        self.unfenced = self.unfenced.max(unfenced);
         self.statistics = self.statistics.plus(statistics);
     }
 

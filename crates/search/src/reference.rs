@@ -35,7 +35,9 @@ impl Engine for Reference {
         findings.cutoffs.extend(space.checked.cutoffs.met());
         if findings.stop == Stop::Complete {
             findings.coverage = Some(Coverage::of(&pass.program, space.taken()));
-            findings.without_subject = space.checked.monitors().subjects().absent(&[]);
+            let subjects = space.checked.monitors().subjects();
+            findings.without_subject = subjects.absent(&[]);
+            findings.unfenced = subjects.unfenced();
         }
         if !pass.builds_lassos {
             findings.violations.retain(|it, _| !it.is_liveness());

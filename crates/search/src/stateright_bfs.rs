@@ -87,6 +87,9 @@ impl Engine for StaterightBfs {
             Reference.search(pass, limits)?;
         }
         all.cutoffs.extend(product.cutoffs.met());
+        if all.stop == Stop::Complete {
+            all.unfenced = product.monitors().subjects().unfenced();
+        }
         Ok(all)
     }
 }

@@ -155,6 +155,7 @@ impl Job {
             expected: ids(self.model.expected),
             expected_unknown: ids(self.model.expected_unknown),
             expected_vacuous: std::collections::BTreeSet::new(),
+            accepted: Vec::new(),
             denies_warnings: false,
         }
     }

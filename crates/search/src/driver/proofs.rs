@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::CheckSet;
+use fencepost_semantics::property::blind_writes::Unfenced;
 
 use crate::findings::{Bound, Statistics};
 use crate::{Abort, Cause, Findings, Limit, Stop};
@@ -23,6 +24,7 @@ pub(super) struct Proofs {
     pub(super) statistics: Statistics,
     asked: CheckSet,
     without_subject: CheckSet,
+    unfenced: Option<Unfenced>,
 }
 
 impl Proofs {
@@ -52,6 +54,7 @@ impl Proofs {
             statistics: found.statistics,
             asked: found.asked,
             without_subject: found.without_subject,
+            unfenced: found.unfenced,
         }))
     }
 
@@ -73,6 +76,7 @@ impl From<Proofs> for Findings {
             stop: proofs.stop,
             coverage: proofs.coverage,
             without_subject: proofs.without_subject,
+            unfenced: proofs.unfenced,
             statistics: proofs.statistics,
             ..Findings::default()
         }

@@ -15,6 +15,7 @@ mod belief_overlap;
 mod applicability;
 pub mod basis;
 mod beliefs;
+pub mod blind_writes;
 
 pub mod carrier;
 mod check;

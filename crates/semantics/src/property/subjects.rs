@@ -2,16 +2,18 @@
 //!
 //! This is no part of the state. Bits are only ever set, so the result does not depend on the order of the search.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use fencepost_language::program::{ClientId, LockId, Program, Sharing, ThreadId};
 
 use super::beliefs::belief_change;
+use super::blind_writes::{Unfenced, has_blind_write, holders};
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::{CheckSet, Property};
-use crate::interpreter::observation::Observation;
+use crate::interpreter::observation::{Observation, Provenance};
 
 /// The properties whose subjects are recorded, each with the sentence that reports the absence of its subject.
 const PROPERTIES: [(Property, &str); 6] = [
@@ -48,7 +50,14 @@ pub struct Subjects {
     clients: Vec<AtomicU64>,
     /// The rival threads that have acted as holder, one bit each.
     rivals: AtomicU64,
+    /// Who can hold which lock. `None` unless `stale-overwrite` is asked of a program with blind writes.
+    holders: Option<BTreeSet<(ClientId, LockId)>>,
+    /// The bits [`REFUSED_OUTDATED`] and [`ACCEPTED_WITHOUT_GRANT`], if there are `holders`.
+    writes: AtomicU64,
 }
+
+const REFUSED_OUTDATED: u64 = 1;
+const ACCEPTED_WITHOUT_GRANT: u64 = 2;
 
 impl Subjects {
     pub(super) fn new(program: &Program, asked: CheckSet) -> Subjects {
@@ -57,6 +66,9 @@ impl Subjects {
             asked,
             sharing: program.sharing.clone(),
             rivals: AtomicU64::new(0),
+            holders: (asked.contains(Property::StaleOverwrite) && has_blind_write(program))
+                .then(|| holders(program)),
+            writes: AtomicU64::new(0),
             locks,
             clients: (0..PROPERTIES.len() * locks)
                 .map(|_| AtomicU64::new(0))
@@ -69,14 +81,19 @@ impl Subjects {
             sharing: self.sharing.clone(),
             clients: self.clients.iter().map(|_| AtomicU64::new(0)).collect(),
             rivals: AtomicU64::new(0),
+            holders: self.holders.clone(),
+            writes: AtomicU64::new(0),
             ..*self
         }
     }
 
+    fn words(&self) -> impl Iterator<Item = &AtomicU64> {
+        self.clients.iter().chain([&self.rivals, &self.writes])
+    }
+
     pub(crate) fn is_within(&self, other: &Subjects) -> bool {
-        let pairs = self.clients.iter().zip(&other.clients);
-        pairs
-            .chain([(&self.rivals, &other.rivals)])
+        self.words()
+            .zip(other.words())
             .all(|(own, other)| own.load(Relaxed) & !other.load(Relaxed) == 0)
     }
 
@@ -108,7 +125,8 @@ impl Subjects {
 
     /// The guard and the sender of a write that is the subject of an asked property.
     fn write(&self, ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
-        let counts_refused = self.asked.contains(Property::FalseRejection);
+        let counts_refused =
+            self.asked.contains(Property::FalseRejection) || self.holders.is_some();
         let counts_accepted = counts_refused || self.asked.contains(Property::StaleOverwrite);
         match *input.seen {
             Observation::Wrote { thread, data, .. } if counts_accepted => {
@@ -146,12 +164,39 @@ impl Subjects {
         }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)
-            && order.rank(memory, order.principal(memory, thread)) > 0
         {
-            self.add(Property::FalseRejection, lock, ghost.client(thread));
-            if matches!(input.seen, Observation::Wrote { .. }) {
-                self.add(Property::StaleOverwrite, lock, ghost.client(thread));
+            let (client, writer) = (ghost.client(thread), order.principal(memory, thread));
+            let has_grant = order.rank(memory, writer) > 0;
+            if has_grant {
+                self.add(Property::FalseRejection, lock, client);
+                if matches!(input.seen, Observation::Wrote { .. }) {
+                    self.add(Property::StaleOverwrite, lock, client);
+                }
             }
+            let Some(holders) = &self.holders else { return };
+            let bit = match input.seen {
+                Observation::WriteRefused(..) if !order.is_newest(memory, writer) => {
+                    REFUSED_OUTDATED
+                }
+                Observation::Wrote {
+                    from: Provenance::Nothing,
+                    ..
+                } if !has_grant && holders.contains(&(client, lock)) => ACCEPTED_WITHOUT_GRANT,
+                _ => return,
+            };
+            if self.writes.load(Relaxed) & bit == 0 {
+                self.writes.fetch_or(bit, Relaxed);
+            }
+        }
+    }
+
+    /// What a complete search has shown about the blind writes, unless they are fenced.
+    #[must_use]
+    pub fn unfenced(&self) -> Option<Unfenced> {
+        self.holders.as_ref()?;
+        match self.writes.load(Relaxed) {
+            0 => Some(Unfenced::NeverRefused),
+            bits => (bits & ACCEPTED_WITHOUT_GRANT != 0).then_some(Unfenced::WithoutGrant),
         }
     }
 
@@ -217,16 +262,14 @@ impl Subjects {
     /// The record, for another process.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        self.clients
-            .iter()
-            .chain([&self.rivals])
+        self.words()
             .flat_map(|it| it.load(Relaxed).to_le_bytes())
             .collect()
     }
 
     /// Adds the record of another process from the start of `bytes`, and returns the rest.
     pub fn merge<'a>(&self, mut bytes: &'a [u8]) -> &'a [u8] {
-        for clients in self.clients.iter().chain([&self.rivals]) {
+        for clients in self.words() {
             if let Some((word, rest)) = bytes.split_first_chunk() {
                 clients.fetch_or(u64::from_le_bytes(*word), Relaxed);
                 bytes = rest;

@@ -1,0 +1,97 @@
+//! What a pass may claim about blind writes, and when they excuse two holders.
+
+use super::format_6::{assert_check, model};
+use crate::process::{check_text, shows};
+
+const FAILED: &str = "FAILED (violated: belief-overlap)";
+const NO_GRANT: &str = "the store accepts a blind write without a grant";
+
+#[test]
+fn a_holder_that_writes_without_a_grant_fails_in_every_engine() {
+    let text = model("cli/models/fail-open");
+    for engine in ["fast", "plain", "stateright"] {
+        shows(
+            &check_text(&text, &["--engine", engine]),
+            1,
+            &[FAILED, NO_GRANT],
+        );
+    }
+    let timed = text.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
+    assert_check(&timed, 1, &[FAILED, NO_GRANT]);
+    let fixed = text.replace("if call was refused\n            stop", "stop");
+    shows(
+        &check_text(&fixed, &["--deny-warnings"]),
+        0,
+        &["belief-overlap proved"],
+    );
+}
+
+#[test]
+fn neither_an_unrelated_refusal_nor_a_check_of_other_data_excuses_it() {
+    let text = model("cli/models/fail-open");
+    let refusing = text.replace("refuse if full", "full = any yes/no\n  refuse if full");
+    shows(
+        &check_text(&refusing, &["--accept", "false-rejection"]),
+        1,
+        &["FAILED belief-overlap", NO_GRANT],
+    );
+    let counting = text
+        .replace("full:   yes/no", "total:  data")
+        .replace("refuse if full", "read total\n  write total");
+    assert_check(&counting, 1, &[FAILED, NO_GRANT, "lost-update proved"]);
+}
+
+#[test]
+fn the_user_can_accept_the_overlap() {
+    let text = model("cli/models/fail-open");
+    let unchecked = ["blind writes without a grant."];
+    shows(
+        &check_text(&text, &["--accept", "belief-overlap"]),
+        0,
+        &unchecked,
+    );
+    assert_check(
+        &format!("require = ['stale-overwrite']\n{text}"),
+        0,
+        &unchecked,
+    );
+}
+
+#[test]
+fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
+    let fenced = "format = 6\nname = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
+        [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
+        refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
+        [client.job]\ncopies = 2\npace = 'any'\ncode = '''\nwant\nretry token = lock.acquire\nhold with token\n\
+        save: db.put(token)\nfree: drop\n'''\n";
+    shows(
+        &check_text(fenced, &["--deny-warnings"]),
+        0,
+        &["tolerated violations: belief-overlap"],
+    );
+    let idle = fenced
+        .replace("pace = 'any'\n", "")
+        .replace("free:", "wait 5\nfree:");
+    let reason = "the store never refuses an earlier holder's write";
+    shows(&check_text(&idle, &["--deny-warnings"]), 1, &[reason]);
+    assert_check(&idle, 0, &["does not fail a file of format 6", reason]);
+}
+
+#[test]
+fn the_order_of_a_holders_own_writes_is_checked_or_named_as_unchecked() {
+    let text = model("cli/models/late-put");
+    let claim = "Ruled out: stale writes under an older grant. Not checked: the order of a holder's own blind writes.";
+    assert_check(&text, 0, &[claim]);
+    let asserting = text.replace(
+        "  seen = token",
+        "  assert token is seen implies n >= part\n  seen = token",
+    );
+    assert_check(&asserting, 1, &["violated: assertions"]);
+    shows(
+        &check_text(&asserting, &["--set", "fixed=true"]),
+        0,
+        &["assertions proved"],
+    );
+    let computed = text.replace(" blind", "").replace("copies = 2", "");
+    assert_check(&computed, 1, &["violated: lost-update"]);
+}
