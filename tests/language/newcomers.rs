@@ -68,11 +68,30 @@ fn errors_in_an_operation_show_what_to_write() {
             "return\nfor any c in (any p in jobs).all, when n > 0\n  n = 0",
             "on an earlier line",
         ),
+        (
+            "wait until all k in 0..3: k > n",
+            "only in a property or an `assert`",
+        ),
+        (
+            "refuse if some j in jobs: j.who is caller",
+            "`for each x in …`",
+        ),
+        ("n = (count c in client: c is caller)", "`for each x in …`"),
         ("refuse if me is 3", "`lock` has no server 3"),
     ] {
         let service = format!("{STATE}operation get\n  {line}");
         assert_error(&model(&service, "lock.get to all", ""), expected);
     }
+}
+
+#[test]
+fn the_help_for_none_names_a_choice_without_a_match() {
+    let service =
+        "state\n  n: 0..3\noperation get\n  x = any k in 0..3 where k < n\n  if x > n\n    n = x";
+    assert_error(
+        &model(service, "lock.get to all", ""),
+        "`any` or `first` without a match",
+    );
 }
 
 #[test]

@@ -36,6 +36,9 @@ fn position(domain: &Domain, value: &Value) -> Option<usize> {
     }
 }
 
+const NONE_HELP: &str = "`none` comes from `any` or `first` without a match, a failed call or `await`, or a variable \
+                         that is not set yet; test `if x is none` first";
+
 impl<'a> Run<'a> {
     pub(super) fn eval(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<Value> {
         Ok(match expr {
@@ -155,10 +158,7 @@ impl<'a> Run<'a> {
             (Value::Instant(one), Value::Instant(other)) => Ok(one < other),
             (Value::Timer(one), Value::Timer(other)) => Ok(one < other),
             (Value::None, _) | (_, Value::None) => Err(ModelError {
-                way_out: Some(
-                    "a call that is refused answers with `none`: `retry` repeats it, and `if x is none` \
-                     finds out",
-                ),
+                way_out: Some(NONE_HELP),
                 ..self.error("`none` is ordered: it is neither more nor less than anything")
             }),
             _ => Err(self.error("things are ordered that have no order")),
@@ -319,9 +319,7 @@ impl<'a> Run<'a> {
             }
             (Type::Record(_), Value::None) if is_local => Ok(value),
             (_, Value::None) if !can_be_none(ty) => Err(ModelError {
-                way_out: Some(
-                    "a failed call and a search without a match give `none`; test for that first",
-                ),
+                way_out: Some(NONE_HELP),
                 ..self.error(format!(
                     "`none` is stored where {} is required",
                     type_name(ty)

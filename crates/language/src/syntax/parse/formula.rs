@@ -101,12 +101,20 @@ impl Cursor<'_> {
     pub(super) fn quantified(&mut self) -> ParseResult<Option<SpannedExpr>> {
         let has_binder = self.word_ahead(1).is_some_and(|it| !is_reserved(it))
             && self.word_ahead(2) == Some("in");
-        let quantifier = match self.peek_word().filter(|_| self.in_formula) {
-            Some("all") => Quantifier::All,
+        let quantifier = match self.peek_word() {
+            Some("all") if has_binder || self.in_formula => Quantifier::All,
             Some("some") if has_binder => Quantifier::Some,
             Some("count") if has_binder => Quantifier::Count,
             _ => return Ok(None),
         };
+        if !self.in_formula {
+            let title = "a quantifier works only in a property or an `assert`";
+            let help = "compute the result in a variable, with a loop such as `for each x in …`; to wait for it, \
+                        keep that variable in `state`";
+            return Err(
+                Diagnostic::new(self.here(), title, "not allowed in code").help([help.to_owned()])
+            );
+        }
         let start = self.start();
         self.advance();
         let binder = self.nested(Cursor::quantifier_binder)?;
