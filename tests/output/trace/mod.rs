@@ -1,6 +1,7 @@
 //! Tests of trace replay, timelines, SVG images and explanations.
 
 mod audit;
+mod causes;
 mod code_listing;
 mod explanations;
 mod fixtures;

@@ -7,7 +7,7 @@ use fencepost_semantics::interpreter::{Observation, Response, Value};
 
 use super::conditions::Test;
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::calls::Stage;
 use crate::phrase::{self, plain};
@@ -24,7 +24,7 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
             context.actor(action.step),
             context.time(until)
         );
-        return Some(Fact::new(Rank::Cause, lost, text));
+        return Some(Fact::new(Rank::Cause, lost, text).about(Some(Subject::Delay)));
     }
     let believes = |at| trace.before(at).believes[usize::from(party.client)][usize::from(lock)];
     let dropped = (party.acquired?..until).rfind(|it| believes(*it) && !believes(it + 1));

@@ -35,7 +35,12 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
             facts.extend(decision(context, last, Rank::Cause));
         }
         Witness::StaleOverwrite(..) | Witness::UnlockedWrite(..) | Witness::LostUpdate(_) => {
-            match loser.and_then(|it| Some((it.until, it.lost?))) {
+            // A write without the lock can make the holder lose an update, but it makes no other write stale.
+            let writer = match witness {
+                Witness::LostUpdate(_) => loser,
+                _ => parties.first(),
+            };
+            match writer.and_then(|it| Some((it.until, it.lost?))) {
                 Some((write, lost)) => passes(write, lost),
                 None if early_read.is_some() || parties[0].lock.is_none() => {
                     passes(last, parties[0].acquired.unwrap_or(0));

@@ -9,7 +9,7 @@ use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 
 use super::assignment::Assignment;
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::calls::Stage;
 use crate::changes;
@@ -59,6 +59,20 @@ pub(super) fn origins(context: &Context<'_>, witness: &Witness, parties: &[Party
         .take(MAX_ORIGINS)
         .map(|it| it.fact(context, Rank::Background))
         .collect()
+}
+
+/// The last assignment to the variables of a user property's condition, if the violating step makes it.
+pub(super) fn harmful_write(context: &Context<'_>, variables: &[Location]) -> Option<Fact> {
+    let last = context.slice.length.checked_sub(1)?;
+    let plain = variables.iter().filter(|it| is_plain(context.program, it));
+    let write = plain
+        .rev()
+        .find_map(|it| Assignment::in_step(context, last, it))?;
+    Some(
+        write
+            .fact(context, Rank::Reason)
+            .about(Some(Subject::HarmfulWrite)),
+    )
 }
 
 /// The last check that another's write has outdated before its client acts on it.

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::program::ServiceId;
+
 /// How much a fact explains, the most first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
@@ -13,6 +15,27 @@ pub(super) enum Rank {
     Background,
 }
 
+/// What an explanation names however little room it has: each kind of fault, and the steps that decide.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Subject {
+    Pause,
+    /// Of a server of this service, or else of a client.
+    Crash(Option<ServiceId>),
+    Restart(Option<ServiceId>),
+    Partition,
+    LostRequest,
+    LostAnswer,
+    Duplicate,
+    Delay,
+    ClockJump,
+    ClockSkew,
+    /// A `fault` block.
+    Declared(ServiceId, u8),
+    LostLock,
+    /// The assignment that violates a user property.
+    HarmfulWrite,
+}
+
 /// A statement that is true of the trace, whichever other facts are chosen.
 pub(super) struct Fact {
     rank: Rank,
@@ -20,6 +43,7 @@ pub(super) struct Fact {
     position: usize,
     /// A sentence without its full stop.
     text: String,
+    subject: Option<Subject>,
 }
 
 impl Fact {
@@ -28,19 +52,27 @@ impl Fact {
             rank,
             position,
             text,
+            subject: None,
         }
+    }
+
+    pub(super) fn about(self, subject: Option<Subject>) -> Fact {
+        Fact { subject, ..self }
     }
 }
 
-/// The sentences of the best facts that fit into `room` characters, each followed by a space. The best always fits.
+/// The best fact about each subject, and the best others that fit into `room` characters, each followed by a space.
+/// The best of all always fits.
 pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
     let mut by_rank: Vec<_> = facts.iter().enumerate().collect();
     by_rank.sort_by_key(|(_, it)| it.rank);
-    let mut chosen = BTreeMap::new();
+    let (mut chosen, mut named) = (BTreeMap::new(), Vec::new());
     for (index, fact) in by_rank {
         let sentence = format!("{}. ", fact.text);
         let length = sentence.chars().count();
-        if chosen.is_empty() || length <= room && chosen.values().all(|it| *it != sentence) {
+        let is_needed = chosen.is_empty() || fact.subject.is_some_and(|it| !named.contains(&it));
+        named.extend(fact.subject);
+        if (is_needed || length <= room) && chosen.values().all(|it| *it != sentence) {
             room = room.saturating_sub(length);
             chosen.insert((fact.position, index), sentence);
         }

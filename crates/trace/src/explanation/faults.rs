@@ -1,11 +1,11 @@
 //! The faults of a trace as facts, one for each run of like faults.
 
-use fencepost_language::program::Type;
 use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::{Machine, Type};
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::calls::{self, Stage, Tracked};
 use crate::narrate::{Narration, grouped};
@@ -17,10 +17,8 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     let positions = 0..context.slice.length;
     // The end of a lease names the fault that causes it.
     let others = positions.clone().filter(|it| {
-        matches!(
-            context.trace.steps[*it].event,
-            Event::Jump { .. } | Event::Deliver { .. }
-        ) || parties.iter().all(|party| party.lost != Some(*it))
+        named_by_actor(context, *it).is_none()
+            || parties.iter().all(|party| party.lost != Some(*it))
     });
     for (text, all) in grouped(others.filter_map(|it| Some((event(context, it)?, it)))) {
         let (first, last) = (all[0], all[all.len() - 1]);
@@ -35,7 +33,7 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
                 context.period(first, end(context, last))
             ),
         };
-        facts.push(Fact::new(Rank::Cause, first, text));
+        facts.push(Fact::new(Rank::Cause, first, text).about(kind(context, first)));
     }
     for position in positions {
         for (client, notice) in calls::lost_notices(context.trace, position) {
@@ -46,6 +44,32 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     }
     facts.extend(skew(context));
     facts
+}
+
+/// The kind of a step's [`event`].
+fn kind(context: &Context<'_>, position: usize) -> Option<Subject> {
+    named_by_actor(context, position).or(match context.trace.steps[position].event {
+        Event::Pause(_) => Some(Subject::Pause),
+        Event::Part { .. } => Some(Subject::Partition),
+        Event::Jump { .. } => Some(Subject::ClockJump),
+        _ => Some(Subject::Duplicate),
+    })
+}
+
+/// The kind of a step's fault, if [`Context::actor`] names it.
+pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<Subject> {
+    let service = |machine| match machine {
+        Machine::Server(service, _) => Some(service),
+        Machine::Node(_) => None,
+    };
+    match context.trace.steps[position].event {
+        Event::Crash(machine) => Some(Subject::Crash(service(machine))),
+        Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
+            Some(Subject::Restart(service(machine)))
+        }
+        Event::Fault { service, fault, .. } => Some(Subject::Declared(service, fault)),
+        _ => None,
+    }
 }
 
 /// A fault other than a loss, or a recovery, without its time.
@@ -171,15 +195,12 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
         let is_fault = all
             .iter()
             .any(|it| context.trace.steps[it.position].faults > 0);
-        Fact::new(
-            if is_fault {
-                Rank::Cause
-            } else {
-                Rank::Background
-            },
-            first.position,
-            text,
-        )
+        let (rank, kind) = match first.call.stage {
+            _ if !is_fault => (Rank::Background, None),
+            Stage::ReplyLost => (Rank::Cause, Some(Subject::LostAnswer)),
+            _ => (Rank::Cause, Some(Subject::LostRequest)),
+        };
+        Fact::new(rank, first.position, text).about(kind)
     };
     losses(context).map(fact).collect()
 }
@@ -215,5 +236,6 @@ fn skew(context: &Context<'_>) -> Option<Fact> {
         1 => Rank::Reason,
         _ => Rank::Background,
     };
-    Some(Fact::new(rank, 0, sentence_case(&clauses.join(", and "))))
+    let text = sentence_case(&clauses.join(", and "));
+    Some(Fact::new(rank, 0, text).about(Some(Subject::ClockSkew)))
 }

@@ -4,7 +4,8 @@ use fencepost_language::program::ServerId;
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
+use super::faults;
 use super::parties::Party;
 use crate::{Frame, phrase};
 
@@ -74,7 +75,9 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
     } else {
         Rank::Cause
     };
-    Some(Fact::new(rank, position, text))
+    let subject =
+        faults::named_by_actor(context, position).or((!is_release).then_some(Subject::LostLock));
+    Some(Fact::new(rank, position, text).about(subject))
 }
 
 /// The step in which a server last renewed a party's lease, unless that was its first grant.

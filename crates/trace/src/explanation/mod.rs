@@ -78,6 +78,7 @@ impl Explanation {
                 Err(_) => return without_cause(format!("Nothing in this trace violates {name}.")),
             },
         };
+        let variables = criteria.variables.clone();
         let context = Context::new(trace, view, Slice::from(trace, criteria));
         let mut notes = conclusion::notes(&context, &witness);
         let mut harm = match &evidence {
@@ -94,6 +95,8 @@ impl Explanation {
         let pending = evidence.and_then(|it| it.since);
         if trace.violation(property).is_none() || pending.is_some() {
             facts.extend(waiting::facts(&context, &witness, pending));
+        } else {
+            facts.extend(data::harmful_write(&context, &variables));
         }
         let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
         let cause = facts::paragraph(&facts, room) + &harm;

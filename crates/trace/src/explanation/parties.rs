@@ -121,7 +121,8 @@ fn tenure(
     )
 }
 
-/// The parties of a witness. If it names none, they are the clients whose last lease ended while they acted as holder.
+/// The parties of a witness, beginning with the one that overwrites a value.
+/// If it names none, they are the clients whose last lease ended while they acted as holder.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
     let of_claim = |it: &Claim| Party {
@@ -180,9 +181,9 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
                 ),
             ]
         }
+        Witness::StaleOverwrite(_, [newer, stale]) => vec![of_action(stale), of_action(newer)],
         Witness::TokenOrder(_)
         | Witness::ReleaseDuringWork(..)
-        | Witness::StaleOverwrite(..)
         | Witness::Diverged(..)
         | Witness::FalseRejection(..)
         | Witness::UnlockedWrite(..) => witness.actions().iter().map(of_action).collect(),

@@ -1,5 +1,6 @@
 //! Compares rendered text with the observations: every fault and witness is shown, and no event is invented.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
@@ -77,7 +78,23 @@ pub(super) fn check(trace: &Trace, property: Property) {
         timeline::lines(trace, trace.model.asked.checks()),
     );
     let cause = Explanation::of(trace, property.into(), timeline::View::default()).cause;
-    assert!(cause.split(' ').count() <= 80, "{cause}");
+    let kinds = assert_faults_named(trace, &cause);
+    assert!(
+        cause.split(' ').count() <= 80 + 15 * kinds.saturating_sub(2),
+        "{cause}"
+    );
+    if let Ok(Witness::StaleOverwrite(_, [newer, stale])) = witness(trace, property.into())
+        && newer.client != stale.client
+    {
+        let victim = &trace.program().clients[usize::from(newer.client)].name;
+        for call in crate::calls::of_step(trace, newer.step) {
+            let operation = &call.callee(trace.program()).name;
+            assert!(
+                !cause.contains(&format!("{victim}'s `{operation}` is executed without")),
+                "{cause}"
+            );
+        }
+    }
     assert_observed(trace, &cause);
     let losses = LossRuns::of(trace);
     let assert_shown = |position: usize, words: &[&str]| {
@@ -107,6 +124,26 @@ pub(super) fn check(trace: &Trace, property: Property) {
     for (position, words) in witness_words(&witness(trace, property.into()).expect(&explanation)) {
         assert_shown(position, words);
     }
+}
+
+/// The cause names each kind of fault. Returns their number.
+fn assert_faults_named(trace: &Trace, cause: &str) -> usize {
+    let faults = trace.steps.iter().filter(|it| it.faults > 0);
+    let kinds = BTreeSet::from_iter(faults.map(|it| fault_word(trace.program(), it)));
+    for kind in &kinds {
+        let words: &[&str] = match *kind {
+            "crashes" => &["crash"],
+            "restarts" => &["restart", "comes back"],
+            "first copy" => &["duplicates"],
+            "lost" => &["is lost", "comes too late"],
+            _ => &[kind],
+        };
+        assert!(
+            words.iter().any(|it| cause.contains(it)),
+            "no {kind}: {cause}"
+        );
+    }
+    kinds.len()
 }
 
 /// Each event that a cause dates was observed of that client at that tick.
