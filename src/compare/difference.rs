@@ -19,6 +19,8 @@ pub(super) enum Kind {
     Omitted(usize, Fact),
     /// The replay ends, because the step cannot happen.
     Impossible,
+    /// The replay ends, because further steps have taken time in which others went ahead.
+    Reordered,
     /// The replay ends at its limit on work.
     Exhausted,
 }
@@ -27,7 +29,7 @@ impl Kind {
     pub(super) fn position(&self) -> Option<usize> {
         match *self {
             Kind::Changed(it) | Kind::Added(it) | Kind::Omitted(it, _) => Some(it),
-            Kind::Impossible | Kind::Exhausted => None,
+            Kind::Impossible | Kind::Reordered | Kind::Exhausted => None,
         }
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! `actor` and `facts` describe a step in terms that both configurations share, and `rerun` executes the other one.
 //! `replay` follows the `schedule` there, with a `detour` for further steps and a `surplus` of further facts.
-//! `wording` states the `difference`.
+//! `postponed` follows a step that has moved, and `wording` states the `difference`.
 
 mod actor;
 mod detour;
@@ -11,6 +11,7 @@ mod difference;
 mod facts;
 mod narration;
 mod other;
+mod postponed;
 mod replay;
 mod rerun;
 mod schedule;
@@ -92,7 +93,7 @@ impl Comparison {
             _ if is_violated && was_violated => format!(", {link} {name} is still {violated}"),
             _ if is_violated => format!(", and {name} is {violated}"),
             _ if !has_changed => String::new(),
-            Some(Kind::Exhausted) => String::new(),
+            Some(Kind::Exhausted | Kind::Reordered) => String::new(),
             Some(Kind::Impossible) if has_loop => ", so the loop cannot repeat".to_owned(),
             Some(_) if has_loop => ", and the loop does not repeat as before".to_owned(),
             Some(_) => String::new(),

@@ -2,7 +2,8 @@
 //!
 //! Each step of the schedule is given to the same [`Actor`], and the same time passes between the steps. The other
 //! configuration may need more steps for the same facts, which a detour supplies, or fewer, so that facts come early.
-//! Neither is a difference.
+//! Neither is a difference. But a detour that takes time can change the order of the schedule. An outcome that then differs
+//! may be an accident, so the replay ends before it.
 
 use fencepost_semantics::interpreter::{Event, Product, State};
 use fencepost_trace::Trace;
@@ -10,6 +11,7 @@ use fencepost_trace::Trace;
 use super::detour::{self, Detour};
 use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, Topic};
+use super::postponed;
 use super::rerun::{Move, Rerun};
 use super::schedule::Schedule;
 use super::surplus::Surplus;
@@ -49,6 +51,8 @@ struct Replay<'a> {
     difference: Option<Difference>,
     /// The first step with the same facts and another narration, or the last step of the schedule if it is one.
     reworded: Option<Difference>,
+    /// Whether a detour has taken time, and done nothing else that is essential.
+    is_delayed: bool,
 }
 
 pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
@@ -60,6 +64,7 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
         early: Vec::new(),
         difference: None,
         reworded: None,
+        is_delayed: false,
     };
     let stem = original.loop_from.unwrap_or(usize::MAX).min(schedule.len());
     let mut is_complete = (0..stem).all(|it| replay.follow(it));
@@ -67,10 +72,15 @@ pub(super) fn replay(original: &Trace, product: &Product) -> Replayed {
     if is_complete && stem < schedule.len() {
         (is_complete, loop_from) = replay.repeat(stem);
     }
+    let first = replay
+        .difference
+        .as_ref()
+        .filter(|_| original.loop_from.is_none());
+    let postponed = first.and_then(|it| postponed::outcome(&mut replay.run, &schedule, it));
     let trace = Trace::replay(product, &replay.run.events(), loop_from);
     Replayed {
         trace: trace.unwrap_or(replay.run.trace),
-        difference: replay.difference,
+        difference: postponed.or(replay.difference),
         minor_difference: replay.surplus.first(Fact::is_major).or(replay.reworded),
         is_complete,
     }
@@ -107,10 +117,20 @@ impl Replay<'_> {
 
     /// Takes the step at this position of the schedule. Returns whether the replay can go on.
     fn follow(&mut self, at: usize) -> bool {
+        let (length, was_same) = (self.run.len(), self.difference.is_none());
+        let was_reordered = self.is_reordered();
         let goes_on = match self.schedule.at(at).step.event.duration() {
             0 => self.act(at),
             time => self.pass_time(at, time),
         };
+        if was_same && self.difference.is_some() && (was_reordered || self.is_reordered()) {
+            self.run.trace.steps.truncate(length);
+            self.difference = Some(Difference {
+                original: at,
+                kind: Kind::Reordered,
+            });
+            return false;
+        }
         goes_on && !self.run.is_exhausted() || {
             let kind = match self.run.is_exhausted() {
                 true => Kind::Exhausted,
@@ -119,6 +139,10 @@ impl Replay<'_> {
             self.differs(at, kind);
             false
         }
+    }
+
+    fn is_reordered(&self) -> bool {
+        self.is_delayed && self.surplus.is_out_of_order()
     }
 
     fn differs(&mut self, original: usize, kind: Kind) {
@@ -274,6 +298,12 @@ impl Replay<'_> {
     /// Takes the steps of a detour, which together stand for one step of the schedule.
     fn take_all(&mut self, at: usize, moves: Vec<Move>) {
         let wanted = self.schedule.at(at);
+        let own = moves
+            .iter()
+            .filter(|it| it.actor.client == wanted.actor.client);
+        let mut essential = own.flat_map(|it| &it.facts).filter(|it| it.is_essential());
+        self.is_delayed |= moves.iter().any(|it| it.step.event.duration() > 0)
+            && essential.all(|fact| wanted.facts.iter().any(|it| it.has_topic_of(fact)));
         for it in moves {
             match it.actor == wanted.actor {
                 true => self.take(at, it, &[]),

@@ -58,6 +58,13 @@ impl Schedule {
                 .is_some_and(|next| facts::missing(&facts::needed(&next.facts), actual).is_empty())
     }
 
+    /// Whether the `refused` call is no part of this step, and succeeds in a later one.
+    pub(super) fn succeeds_only_after(&self, at: usize, refused: &Fact) -> bool {
+        let mut later = self.ahead(at + 1).flat_map(|it| &it.facts);
+        !self.at(at).facts.iter().any(|it| it.has_topic_of(refused))
+            && later.any(|it| it.has_topic_of(refused) && !it.is_refusal())
+    }
+
     /// A step that keeps time from passing, with the choices that its actor makes next in the schedule, or made last.
     /// If the next thing that happens to its client is a pause, that begins instead.
     pub(super) fn due_step(&self, at: usize, run: &Rerun) -> Option<Move> {

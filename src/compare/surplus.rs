@@ -2,7 +2,7 @@
 //!
 //! Such a fact may just come early, or be harmless. It counts as a difference only if it explains a missing one.
 
-use super::difference::Difference;
+use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, Topic};
 use super::rerun::Move;
 
@@ -51,6 +51,13 @@ impl Surplus {
             }
         }
         lacking
+    }
+
+    /// Whether the passing of time has made something essential happen out of its turn.
+    pub(super) fn is_out_of_order(&self) -> bool {
+        let is_early =
+            |it: &Entry| it.fact.is_essential() && matches!(it.source.kind, Kind::Added(_));
+        self.0.iter().any(is_early)
     }
 
     /// The first step with such a fact.

@@ -78,6 +78,9 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
                 ),
             }
         }
+        Kind::Reordered => format!(
+            "\"{before}\" cannot happen at {time}: further steps take time, which changes the order of the schedule"
+        ),
         Kind::Exhausted => {
             format!("no outcome differs up to {time}, where the replay reaches its limit")
         }

@@ -52,6 +52,9 @@ name = "patient"
 set = { retry = "20s" }
 "#;
 
+const READ_BEFORE_LOCK: &str = include_str!("models/read-before-lock.toml");
+const RACING_UPDATE: &str = include_str!("models/racing-update.toml");
+
 fn replay_of(command: &str) -> String {
     let text = stdout(&run(command));
     field(&text, "Replay").unwrap_or_else(|| panic!("{text}"))
@@ -141,6 +144,39 @@ fn a_further_step_is_no_difference() {
         same.contains("to its end with the same outcomes, and stale-overwrite is still violated."),
         "{same}"
     );
+}
+
+#[test]
+fn a_read_that_moves_behind_the_lock_gets_another_value() {
+    for options in [
+        "",
+        "--set time.step=10ms",
+        "--set network.delay=1",
+        "--set client.run.pace=any",
+    ] {
+        let sentence = replay(
+            READ_BEFORE_LOCK,
+            &format!("--variant bug --compare fix {options}"),
+        );
+        let (before, after) = sentence.split_once(" becomes ").expect(&sentence);
+        assert!(
+            before.contains("''") && after.contains("'A'"),
+            "{options}: {sentence}"
+        );
+    }
+}
+
+#[test]
+fn an_outcome_that_differs_only_by_a_delay_is_not_named() {
+    for options in ["slower", "fix", "fix --set network.delay=1"] {
+        let sentence = replay(RACING_UPDATE, &format!("--variant bug --compare {options}"));
+        assert!(sentence.contains("further steps take time"), "{sentence}");
+    }
+    let timed = replay(
+        RACING_UPDATE,
+        "--variant bug --compare fix --set time.step=10ms",
+    );
+    assert!(timed.contains("(`put`) at 0 s is refused"), "{timed}");
 }
 
 #[test]
