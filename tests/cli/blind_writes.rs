@@ -5,6 +5,11 @@ use crate::process::{check_text, shows};
 
 const FAILED: &str = "FAILED (violated: belief-overlap)";
 const NO_GRANT: &str = "the store accepts a blind write without a grant";
+const FENCED: &str = "format = 6\nname = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
+        [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
+        refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
+        [client.job]\ncopies = 2\npace = 'any'\ncode = '''\nwant\nretry token = lock.acquire\nhold with token\n\
+        save: db.put(token)\nfree: drop\n'''\n";
 
 #[test]
 fn a_holder_that_writes_without_a_grant_fails_in_every_engine() {
@@ -59,17 +64,12 @@ fn the_user_can_accept_the_overlap() {
 
 #[test]
 fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
-    let fenced = "format = 6\nname = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
-        [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
-        refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
-        [client.job]\ncopies = 2\npace = 'any'\ncode = '''\nwant\nretry token = lock.acquire\nhold with token\n\
-        save: db.put(token)\nfree: drop\n'''\n";
     shows(
-        &check_text(fenced, &["--deny-warnings"]),
+        &check_text(FENCED, &["--deny-warnings"]),
         0,
         &["tolerated violations: belief-overlap"],
     );
-    let idle = fenced
+    let idle = FENCED
         .replace("pace = 'any'\n", "")
         .replace("free:", "wait 5\nfree:");
     let reason = "the store never refuses an earlier holder's write";
@@ -94,4 +94,44 @@ fn the_order_of_a_holders_own_writes_is_checked_or_named_as_unchecked() {
     );
     let computed = text.replace(" blind", "").replace("copies = 2", "");
     assert_check(&computed, 1, &["violated: lost-update"]);
+}
+
+#[test]
+fn a_write_before_the_first_lock_is_no_holders_write() {
+    let store = FENCED.replace("operation put", "  ready: yes/no\noperation init\n  refuse if ready\n  ready = yes\n  write value blind\noperation put");
+    for start in ["db.init\nlock: want", "want\ndb.init\nwait 1"] {
+        let text = store.replace("want", start);
+        for engine in ["fast", "plain"] {
+            shows(
+                &check_text(&text, &["--engine", engine, "--deny-warnings"]),
+                0,
+                &["tolerated violations: belief-overlap"],
+            );
+        }
+    }
+}
+
+#[test]
+fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
+    let text = model("cli/models/fail-open");
+    let initialising = text.replace("lock:   want", "init:   bucket.upload\nlock:   want");
+    let after_drop = initialising.replace("upload: ", "leave:  drop\nupload: ");
+    let without_hold = FENCED
+        .replace(
+            "operation put",
+            "operation force\n  write value blind\noperation put",
+        )
+        .replace(
+            "retry token = lock.acquire",
+            "token = lock.acquire\nif token is none\n  anyway: db.force\n  stop",
+        );
+    for text in [initialising, after_drop, without_hold] {
+        for engine in ["fast", "plain"] {
+            shows(
+                &check_text(&text, &["--engine", engine]),
+                1,
+                &["FAILED belief-overlap", NO_GRANT],
+            );
+        }
+    }
 }

@@ -1,7 +1,8 @@
 //! What a search shows about blind writes. Only `stale-overwrite` judges them, and it compares nothing but grants.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::program::control_flow::reach_from;
 use fencepost_language::program::{Basis, ClientId, Instruction, LockId, Program};
 
 use super::uses::Uses;
@@ -23,8 +24,8 @@ pub fn has_blind_write(program: &Program) -> bool {
         .any(|it| matches!(it, Instruction::Write(_, Basis::Blind)))
 }
 
-/// Each client with each lock that it can hold.
-pub(super) fn holders(program: &Program) -> BTreeSet<(ClientId, LockId)> {
+/// Each client with each lock that it can hold, and whether it [initialises] the data.
+pub(super) fn holders(program: &Program) -> BTreeMap<(ClientId, LockId), bool> {
     let uses = Uses::of(program);
     let pairs = |client| {
         (0..)
@@ -33,5 +34,38 @@ pub(super) fn holders(program: &Program) -> BTreeSet<(ClientId, LockId)> {
     };
     let all = (0..).take(program.clients.len()).flat_map(pairs);
     all.filter(|(client, lock)| uses.can_hold(*client, *lock))
+        .map(|it| (it, initialises(program, &uses, it)))
         .collect()
+}
+
+/// Whether a client has code that can write a lock's data blind before it asks for the lock or holds it.
+fn initialises(program: &Program, uses: &Uses<'_>, (client, lock): (ClientId, LockId)) -> bool {
+    let calls = |line: &Instruction, is_wanted: &dyn Fn(&Instruction) -> bool| {
+        let (Instruction::Call(call) | Instruction::Send(call)) = line else {
+            return false;
+        };
+        let operation =
+            &program.services[usize::from(call.service)].operations[usize::from(call.operation)];
+        let codes = program.with_callees(BTreeSet::from([operation.code]));
+        codes
+            .into_iter()
+            .flat_map(|it| &program.codes[usize::from(it)].lines)
+            .any(is_wanted)
+    };
+    let grants = |line: &Instruction| match line {
+        Instruction::Grant { place, .. } => program.locks_of(place).contains(&lock),
+        _ => false,
+    };
+    let writes = |line: &Instruction| match line {
+        Instruction::Write(place, Basis::Blind) => uses
+            .data_of(place)
+            .any(|it| program.data[usize::from(it)].guard == Some(lock)),
+        _ => false,
+    };
+    program.codes_of(client).any(|code| {
+        let lines = &program.codes[usize::from(code)].lines;
+        let locks = |at: usize| lines[at].holds(lock) || calls(&lines[at], &grants);
+        let mut early = lines.iter().zip(reach_from(lines, vec![0], &locks));
+        early.any(|(line, is_early)| is_early && calls(line, &writes))
+    })
 }

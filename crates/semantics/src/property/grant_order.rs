@@ -214,7 +214,7 @@ impl GrantOrder {
             && (1..newest).contains(&self.rank(memory, self.principal(memory, id)))
     }
 
-    fn newest_on_node(&self, memory: &[u16], client: ClientId) -> Option<Principal> {
+    pub(crate) fn newest_on_node(&self, memory: &[u16], client: ClientId) -> Option<Principal> {
         let all = self.neighbours(client).map(Principal::Client);
         all.filter(|it| self.rank(memory, *it) > 0)
             .max_by_key(|it| self.rank(memory, *it))

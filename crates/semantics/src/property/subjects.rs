@@ -2,7 +2,7 @@
 //!
 //! This is no part of the state. Bits are only ever set, so the result does not depend on the order of the search.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use fencepost_language::program::{ClientId, LockId, Program, Sharing, ThreadId};
@@ -50,14 +50,17 @@ pub struct Subjects {
     clients: Vec<AtomicU64>,
     /// The rival threads that have acted as holder, one bit each.
     rivals: AtomicU64,
-    /// Who can hold which lock. `None` unless `stale-overwrite` is asked of a program with blind writes.
-    holders: Option<BTreeSet<(ClientId, LockId)>>,
-    /// The bits [`REFUSED_OUTDATED`] and [`ACCEPTED_WITHOUT_GRANT`], if there are `holders`.
+    /// See [`holders`]. `None` unless `stale-overwrite` is asked of a program with blind writes.
+    holders: Option<BTreeMap<(ClientId, LockId), bool>>,
+    /// The bits below, if there are `holders`.
     writes: AtomicU64,
 }
 
 const REFUSED_OUTDATED: u64 = 1;
 const ACCEPTED_WITHOUT_GRANT: u64 = 2;
+/// Such a write need not be an initialisation: its client has none, or acts as holder without a grant.
+const WORKS_WITHOUT_GRANT: u64 = 4;
+const FAILS_OPEN: u64 = ACCEPTED_WITHOUT_GRANT | WORKS_WITHOUT_GRANT;
 
 impl Subjects {
     pub(super) fn new(program: &Program, asked: CheckSet) -> Subjects {
@@ -156,6 +159,13 @@ impl Subjects {
         }
         if let Some((client, lock, true)) = belief_change(input.seen) {
             self.add(Property::BeliefOverlap, lock, client);
+            if self.initialises(client, lock) == Some(true)
+                && input.grant.is_none()
+                && let Some(order) = ghost.ledger.order(lock)
+                && order.newest_on_node(memory, client).is_none()
+            {
+                self.add_writes(WORKS_WITHOUT_GRANT);
+            }
             if self.asked.contains(Property::BeliefWithoutEnd)
                 && ghost.ledger.holds_quorum(memory, lock, client)
             {
@@ -173,20 +183,36 @@ impl Subjects {
                     self.add(Property::StaleOverwrite, lock, client);
                 }
             }
-            let Some(holders) = &self.holders else { return };
-            let bit = match input.seen {
-                Observation::WriteRefused(..) if !order.is_newest(memory, writer) => {
+            let initialises = self.initialises(client, lock).filter(|_| !has_grant);
+            self.add_writes(match (input.seen, initialises) {
+                (Observation::WriteRefused(..), None | Some(false))
+                    if !order.is_newest(memory, writer) =>
+                {
                     REFUSED_OUTDATED
                 }
-                Observation::Wrote {
-                    from: Provenance::Nothing,
-                    ..
-                } if !has_grant && holders.contains(&(client, lock)) => ACCEPTED_WITHOUT_GRANT,
+                (
+                    Observation::Wrote {
+                        from: Provenance::Nothing,
+                        ..
+                    },
+                    Some(initialises),
+                ) => match initialises {
+                    true => ACCEPTED_WITHOUT_GRANT,
+                    false => FAILS_OPEN,
+                },
                 _ => return,
-            };
-            if self.writes.load(Relaxed) & bit == 0 {
-                self.writes.fetch_or(bit, Relaxed);
-            }
+            });
+        }
+    }
+
+    /// `None` unless the client is among the `holders` of the lock.
+    fn initialises(&self, client: ClientId, lock: LockId) -> Option<bool> {
+        self.holders.as_ref()?.get(&(client, lock)).copied()
+    }
+
+    fn add_writes(&self, bits: u64) {
+        if self.holders.is_some() && self.writes.load(Relaxed) & bits != bits {
+            self.writes.fetch_or(bits, Relaxed);
         }
     }
 
@@ -195,8 +221,8 @@ impl Subjects {
     pub fn unfenced(&self) -> Option<Unfenced> {
         self.holders.as_ref()?;
         match self.writes.load(Relaxed) {
-            0 => Some(Unfenced::NeverRefused),
-            bits => (bits & ACCEPTED_WITHOUT_GRANT != 0).then_some(Unfenced::WithoutGrant),
+            bits if bits & FAILS_OPEN == FAILS_OPEN => Some(Unfenced::WithoutGrant),
+            bits => (bits & REFUSED_OUTDATED == 0).then_some(Unfenced::NeverRefused),
         }
     }
 
@@ -211,6 +237,12 @@ impl Subjects {
             && !matches!(input.seen, Observation::Dropped(..))
         {
             ghost.ledger.add_quorum_reads(lock, client, footprint);
+        }
+        if let Some((client, lock, _)) = belief_change(input.seen)
+            && self.initialises(client, lock) == Some(true)
+            && let Some(order) = ghost.ledger.order(lock)
+        {
+            order.add_rank_reads(footprint);
         }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)

@@ -12,8 +12,12 @@ use crate::property::layout::Footprint;
 impl GrantOrder {
     /// Adds what the queries about a thread or message read.
     pub(crate) fn add_reads(&self, id: ThreadId, footprint: &mut Footprint) {
-        self.ranks.slots().for_each(|it| footprint.read(it));
+        self.add_rank_reads(footprint);
         self.add_principal_reads(id, footprint);
+    }
+
+    pub(crate) fn add_rank_reads(&self, footprint: &mut Footprint) {
+        self.ranks.slots().for_each(|it| footprint.read(it));
     }
 
     fn add_principal_reads(&self, id: ThreadId, footprint: &mut Footprint) {
