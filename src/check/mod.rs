@@ -16,6 +16,7 @@ mod compared;
 mod decided;
 pub(crate) mod faults;
 mod fix;
+mod local_reset;
 mod place;
 mod plan;
 mod plan_error;

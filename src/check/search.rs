@@ -104,7 +104,8 @@ impl Query {
                 return Ok(search);
             }
         }
-        self.search_both_ways(engine, limits)
+        self.search_both_ways(engine, limits)?
+            .with_each_reset(self, engine, limits)
     }
 
     /// The findings have only the size of the search and its limit.
@@ -214,6 +215,8 @@ pub struct Search {
     pub(crate) assumed: Option<Arc<Search>>,
     /// For an older file, the search that finds which thread is at work without the lock.
     pub(crate) enforced: Option<Arc<Search>>,
+    /// For an older file, whether its property has another verdict if locals outlive their threads.
+    pub(super) depends_on_reset: bool,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
     witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
@@ -228,6 +231,7 @@ impl Search {
             earlier: Vec::new(),
             assumed: None,
             enforced: None,
+            depends_on_reset: false,
             views: None,
             witnesses: OnceLock::new(),
         }

@@ -1,6 +1,7 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
 use super::result::{CheckResult, PropertyResult};
+use super::status::Status;
 
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]
@@ -23,12 +24,24 @@ impl<'a> Warning<'a> {
     }
 }
 
+impl PropertyResult {
+    /// Whether it has the wanted verdict only because its format resets the locals of an ended thread.
+    pub(crate) fn relies_on_reset(&self) -> bool {
+        self.search.depends_on_reset && self.status == Status::Good
+    }
+
+    /// Whether it has a [`Warning::Waived`].
+    pub(crate) fn passes_by_format(&self) -> bool {
+        self.is_warning() || self.relies_on_reset()
+    }
+}
+
 impl CheckResult {
     /// Those about the code first. A vacuous proof that fails the check anyway has none.
     pub(crate) fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
         let is_empty = self.empty_check().is_some();
         let of_rows = self.rows().filter_map(move |row| {
-            if row.is_warning() {
+            if row.passes_by_format() {
                 return Some(Warning::Waived(row));
             }
             let is_reported = is_empty || !row.status.passes();

@@ -98,6 +98,13 @@ pub(super) fn denied(checks: &[CheckResult]) -> String {
 /// The warning for a waived verdict, without a full stop.
 pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
     let (name, word, format) = (row.name(), row.word(), row.plan.model.format.number);
+    if row.relies_on_reset() {
+        return Some(format!(
+            "{name} is {word} only because format {format} resets a thread's locals when it ends, and format 7 does not; \
+             if the property should not see a value after that, clear the local in the thread's last step, as in \
+             `flag = no`; if it should, declare the variable under `state`"
+        ));
+    }
     let waived = format!("{name} is {word}, which does not fail a file of format {format}");
     let outdated =
         |change| format!("{name} is {word}: {change}; change its line to {name} = \"{word}\"");

@@ -3,6 +3,8 @@
 use super::format_6::model;
 use crate::process::{check_text, shows};
 
+const RESET: &str = "only because format 6 resets a thread's locals";
+
 /// Checks on the compiled model, on the interpreter, and with real durations.
 #[track_caller]
 fn assert_everywhere(text: &str, code: i32, phrase: &str) {
@@ -31,12 +33,11 @@ fn a_property_sees_the_values_of_the_last_step() {
 }
 
 #[test]
-fn a_local_outlives_every_kind_of_stop() {
+fn every_kind_of_last_step_counts() {
     for code in [
         "used = yes\ndb.delete\nstop",
+        "one: used = yes\ntwo: send db.delete",
         "thread job\n  used = yes\n  db.delete\n  stop job",
-        "thread job\n  used = yes\n  wait any\nthread main\n  wait 2\n  stop job\n  db.delete",
-        "thread job\n  used = yes\nthread main\n  wait until job is stopped\n  db.delete",
     ] {
         assert_everywhere(
             &client(code, "not (app.used and db.gone)"),
@@ -44,6 +45,53 @@ fn a_local_outlives_every_kind_of_stop() {
             "violated: kept",
         );
     }
+}
+
+#[test]
+fn a_later_violation_is_a_warning_in_format_6() {
+    for code in [
+        "thread job\n  used = yes\n  wait any\nthread main\n  wait 2\n  stop job\n  db.delete",
+        "thread job\n  used = yes\nthread main\n  wait until job is stopped\n  db.delete",
+    ] {
+        assert_everywhere(&client(code, "not (app.used and db.gone)"), 0, RESET);
+    }
+}
+
+fn mutex(property: &str) -> String {
+    format!(
+        "format = 6\nname = 'mutex'\n[service.lock]\nuse = 'library/lock'\nexpiry = 'never'\n[client.job]\ncopies = 2\n\
+         code = '''\nwant\nretry lock.acquire\nhold\ninside = yes\nfree: drop\nlock.release\n'''\n[property.own]\n{property}\n"
+    )
+}
+
+#[test]
+fn a_property_that_relies_on_the_reset_passes_with_advice_that_works() {
+    for property in [
+        "always = '(count c in job: c.inside) <= 1'",
+        "always = 'A.inside implies A holds'",
+        "always = 'A.inside implies lock.owner is A'",
+        "reachable = 'A at free and not A.inside'",
+        "whenever = 'A.inside'\neventually = 'not A.inside'",
+    ] {
+        let text = mutex(property);
+        assert_everywhere(&text, 0, RESET);
+        shows(&check_text(&text, &["--deny-warnings"]), 1, &[RESET]);
+        let cleared = text.replace("lock.release", "lock.release\ninside = no");
+        shows(&check_text(&cleared, &["--deny-warnings"]), 0, &["passed"]);
+    }
+}
+
+#[test]
+fn relying_on_the_reset_hides_no_other_violation() {
+    let in_last_step =
+        "always = 'not (A.inside and B.inside or A.inside and A at free and B at free)'";
+    assert_everywhere(&mutex(in_last_step), 1, "violated: own");
+    // The `when` rule ends the only state that violates it.
+    let by_reset = client("used = yes\ndb.delete", "db.gone implies app.used").replace(
+        "operation delete",
+        "when gone\n  gone = no\noperation delete",
+    );
+    assert_everywhere(&by_reset, 1, "violated: kept");
 }
 
 #[test]

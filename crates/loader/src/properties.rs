@@ -1,10 +1,16 @@
 //! Which properties apply to a model.
 
+use std::sync::Arc;
+
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::program::properties::LocalReset;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::{Fencing, Model};
+
+/// The last model format whose properties may rely on the reset of a thread's locals at its end.
+const LAST_FORMAT_WITH_RESET: u16 = 6;
 
 impl Model {
     /// Why the property does not apply to this model, if so.
@@ -34,6 +40,11 @@ impl Model {
     pub fn select(&self, id: PropertyId) -> Option<Model> {
         let mut model = self.clone();
         model.program = id.select(&self.program)?;
+        if self.format.number <= LAST_FORMAT_WITH_RESET
+            && let Some(reset) = LocalReset::for_older_format(&model.program)
+        {
+            reset.apply(Arc::make_mut(&mut model.program));
+        }
         (model.expected, model.expected_unknown) = Default::default();
         Some(model)
     }

@@ -121,7 +121,7 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     let table_end = text.len();
     text += &warning::about_code(variants, options);
     for variant in variants {
-        let has_warning = variant.rows().any(PropertyResult::is_warning);
+        let has_warning = variant.rows().any(PropertyResult::passes_by_format);
         if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
             text += &configuration(variant, options, verbose);
         }

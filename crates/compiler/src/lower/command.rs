@@ -51,7 +51,11 @@ impl Builder<'_> {
                 false => enabled,
             }
         });
-        let (body, index) = (self.procedure(body), self.out.commands.len());
+        let body = self.procedure(|b| {
+            b.reset_ended_threads();
+            body(b);
+        });
+        let index = self.out.commands.len();
         self.out.groups.push(Group {
             label,
             needs: equalities,

@@ -5,7 +5,7 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::properties::outlives_thread;
+use fencepost_language::program::properties::{outlives_thread, threads_reset_late};
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -417,6 +417,21 @@ impl<'a> Builder<'a> {
         let locals = (0..).zip(&self.slots_of(thread).locals);
         let chosen = locals.filter(|it| outlives_thread(program, thread, it.0) == outliving);
         self.reset(chosen.flat_map(|it| it.1).flat_map(Storage::slots));
+    }
+
+    /// Begins a transition, for the [threads that are reset late](threads_reset_late).
+    pub(super) fn reset_ended_threads(&mut self) {
+        for thread in threads_reset_late(self.program) {
+            self.when(self.is_stopped(thread), |b| b.reset_locals(thread, true));
+        }
+    }
+
+    /// Stops a thread from outside.
+    pub(super) fn cancel_thread(&mut self, thread: ThreadId) {
+        self.stop_thread(thread);
+        if threads_reset_late(self.program).contains(&thread) {
+            self.reset_locals(thread, true);
+        }
     }
 
     /// Puts a thread's slots into the stopped state.

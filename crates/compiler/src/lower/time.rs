@@ -42,7 +42,10 @@ impl Builder<'_> {
         let mut updates = Vec::new();
         let mut update = |body: &dyn Fn(&mut Self)| updates.push(self.procedure(body));
         if !layout.statuses.is_empty() {
-            update(&Builder::check_response_deadlines);
+            update(&|b| {
+                b.reset_ended_threads();
+                b.check_response_deadlines();
+            });
         }
         for part in 0..monitor_parts {
             update(&|b| b.event(Event::Tick(part)));

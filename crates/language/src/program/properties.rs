@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
     Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
-    ServiceId, ThreadId, Ticks, Variable,
+    ServiceId, ThreadId, Ticks, Type, Variable,
 };
 use crate::syntax::ast::Span;
 
@@ -23,6 +23,8 @@ pub struct Properties {
     pub annotations: super::annotations::Annotations,
     /// Set by [`Program::select`].
     pub selected: Option<Selection>,
+    /// When the locals that the selected property reads are reset.
+    pub(crate) local_reset: LocalReset,
     /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
     pub(crate) counter_keys: BTreeMap<ClassId, u16>,
     /// For the names of table entries in counterexamples.
@@ -275,15 +277,92 @@ impl Program {
     }
 }
 
-/// Whether a local keeps its value while its thread is stopped, because the selected property reads it. The timer of a
+/// When a stopped thread loses the locals that the selected property reads.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LocalReset {
+    /// As it stops, like its other locals.
+    AtStop,
+    /// If it has ended by itself, as the next transition begins. A condition thus sees the result of its last step.
+    AfterLastStep,
+    /// When it is started again, or its client crashes.
+    #[default]
+    AtStart,
+}
+
+impl LocalReset {
+    /// The rule of a program.
+    #[must_use]
+    pub fn of(program: &Program) -> LocalReset {
+        program.properties.local_reset
+    }
+
+    /// The rule for a selected property that may rely on [`LocalReset::AtStop`]; `None` if it reads no local.
+    #[must_use]
+    pub fn for_older_format(program: &Program) -> Option<LocalReset> {
+        let property = program.selected_property()?;
+        property
+            .probes()
+            .find(|it| matches!(it, Probe::Local(..)))?;
+        // A later reset would let a flag outlast the unlock that ends its thread, or miss a deadline.
+        let reads_lock = property.probes().any(|it| match *it {
+            Probe::Variable(owner, index) => {
+                let variable = &program.variables_of(owner)[usize::from(index)];
+                has_part(&variable.ty, |it| matches!(it, Type::Grant(_)))
+            }
+            _ => matches!(it, Probe::Ghost(Ghost::Holds(..))),
+        });
+        Some(
+            match reads_lock || matches!(property.kind, PropertyKind::Response(_)) {
+                true => LocalReset::AtStop,
+                false => LocalReset::AfterLastStep,
+            },
+        )
+    }
+
+    /// Makes it the rule of a program.
+    pub fn apply(self, program: &mut Program) {
+        program.properties.local_reset = self;
+    }
+}
+
+/// Whether a local keeps its value when its thread ends, because the selected property reads it. The timer of a
 /// `hold while` never does, since that would prolong the hold.
 #[must_use]
 pub fn outlives_thread(program: &Program, thread: ThreadId, local: u16) -> bool {
+    let code = program.thread_code(thread);
     let times_hold = |line: &Instruction| matches!(line, Instruction::Hold { while_: Some(it), .. } if it.base == Base::Local(local));
     program
         .selected_probes()
         .any(|it| *it == Probe::Local(thread, local))
-        && !program.thread_code(thread).lines.iter().any(times_hold)
+        && match LocalReset::of(program) {
+            LocalReset::AtStop => false,
+            // Its expiry could be the next transition.
+            LocalReset::AfterLastStep => !has_part(&code.locals[usize::from(local)].ty, |it| {
+                matches!(it, Type::Timer(_))
+            }),
+            LocalReset::AtStart => !code.lines.iter().any(times_hold),
+        }
+}
+
+fn has_part(ty: &Type, is_wanted: fn(&Type) -> bool) -> bool {
+    match ty {
+        Type::Queue(it, _) | Type::Set(it, _) | Type::Table(_, it) => has_part(it, is_wanted),
+        Type::Record(fields) => fields.iter().any(|it| has_part(&it.1, is_wanted)),
+        _ => is_wanted(ty),
+    }
+}
+
+/// The threads whose locals each transition first resets if they have ended. See [`LocalReset::AfterLastStep`].
+#[must_use]
+pub fn threads_reset_late(program: &Program) -> BTreeSet<ThreadId> {
+    if LocalReset::of(program) != LocalReset::AfterLastStep {
+        return BTreeSet::new();
+    }
+    let threads = program.selected_probes().filter_map(|it| match it {
+        Probe::Local(thread, _) => Some(*thread),
+        _ => None,
+    });
+    threads.collect()
 }
 
 impl Code {

@@ -161,6 +161,7 @@ impl Run<'_> {
 
     /// Executes an event without updating the beliefs and deadlines that follow from the state.
     pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
+        self.reset_ended_threads();
         match event {
             Event::Resume(of) => self.resume(*of),
             Event::Act { thread, .. } => self.act(*thread)?,

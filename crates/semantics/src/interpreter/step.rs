@@ -56,8 +56,8 @@ impl Run<'_> {
                 }
                 Next::Stop => {
                     self.signal_giving_up(id, code, pc);
-                    self.state.threads[usize::from(id)].locals = frame.locals;
                     self.stop(id);
+                    self.reset_locals(id, frame.locals);
                     break;
                 }
             }

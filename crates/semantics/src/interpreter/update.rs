@@ -1,7 +1,7 @@
 //! Executes the instructions that update state without affecting control flow: assignments, grants,
 //! reads, writes, notifications and beliefs.
 
-use fencepost_language::program::properties::outlives_thread;
+use fencepost_language::program::properties::{LocalReset, outlives_thread, threads_reset_late};
 use fencepost_language::program::{
     Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
@@ -434,7 +434,10 @@ impl Run<'_> {
         let thread = &mut self.state.threads[usize::from(id)];
         thread.running = false;
         (thread.pc, thread.left, thread.call) = (0, 0, None);
-        let last = std::mem::take(&mut thread.locals);
+        let last = match LocalReset::of(program) {
+            LocalReset::AtStart => std::mem::take(&mut thread.locals),
+            LocalReset::AtStop | LocalReset::AfterLastStep => Vec::new(),
+        };
         self.reset_locals(id, last);
         self.abandon_calls(id);
         self.forget_work_timers(id);
@@ -454,6 +457,15 @@ impl Run<'_> {
             }
         }
         self.state.threads[usize::from(id)].locals = locals;
+    }
+
+    /// Begins a transition under [`LocalReset::AfterLastStep`].
+    pub(super) fn reset_ended_threads(&mut self) {
+        for id in threads_reset_late(self.program()) {
+            if !self.state.threads[usize::from(id)].running {
+                self.reset_locals(id, Vec::new());
+            }
+        }
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {
