@@ -10,6 +10,10 @@ pub(crate) fn off(program: &Program) -> Vec<String> {
     describe(program, false)
 }
 
+pub(super) fn are_off(program: &Program) -> bool {
+    describe(program, true).is_empty()
+}
+
 /// "faults: pauses, restarts (redis)".
 pub(crate) fn allowed(program: &Program) -> String {
     match describe(program, true).join(", ").as_str() {

@@ -6,6 +6,7 @@
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
 //! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
 //! 5. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
+//! 6. On request, `try_faults` checks a passing configuration again with each further fault.
 
 mod annotations;
 mod any_clients;
@@ -14,6 +15,7 @@ mod budget;
 mod clients;
 mod compared;
 mod decided;
+mod fault_table;
 pub(crate) mod faults;
 mod fix;
 mod local_reset;
@@ -27,6 +29,7 @@ mod result;
 mod runtime_error;
 mod search;
 mod status;
+mod try_faults;
 mod waivers;
 mod warnings;
 
@@ -34,6 +37,7 @@ pub(crate) use annotations::is_progress;
 pub use budget::Budget;
 pub(crate) use budget::limited;
 pub(crate) use clients::{AbstractionFailure, ClientScope};
+pub(crate) use fault_table::{FaultOutcome, FaultRow};
 pub(crate) use fix::{Assessment, Candidate, CheckedFix, WantedFixes, advise};
 pub(crate) use place::place;
 pub use plan::CheckPlan;
@@ -47,5 +51,6 @@ pub use result::{Answer, CheckResult, PropertyResult};
 pub use runtime_error::RuntimeError;
 pub use search::{Query, Search};
 pub use status::{Conclusion, Status};
+pub(crate) use try_faults::try_faults;
 pub(crate) use waivers::Waiver;
 pub(crate) use warnings::Warning;

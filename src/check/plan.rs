@@ -120,6 +120,27 @@ impl CheckPlan {
         }
     }
 
+    /// The properties that fail the check unless they are [accepted](CheckPlan::accept), and are.
+    pub(crate) fn accepted(&self) -> Vec<PropertyId> {
+        let is_accepted = |id: &PropertyId| {
+            !self.checks_expectations() && self.model.requires(*id) && !self.requires(*id)
+        };
+        self.properties
+            .iter()
+            .copied()
+            .filter(is_accepted)
+            .collect()
+    }
+
+    /// The properties, if they were selected by name.
+    pub(crate) fn named_properties(&self) -> &[PropertyId] {
+        if self.asked_by_name {
+            &self.properties
+        } else {
+            &[]
+        }
+    }
+
     /// Whether the check fails if the property is violated.
     pub(crate) fn requires(&self, id: PropertyId) -> bool {
         match &self.criterion {

@@ -165,7 +165,7 @@ impl<'a> Request<'a> {
             .to_string()
     }
 
-    fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
+    pub(super) fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
         let (properties, asked_by_name) =
             (self.properties(variant, &model), !self.by_name.is_empty());
         let decides = |id: &PropertyId| match asked_by_name {

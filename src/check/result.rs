@@ -11,6 +11,7 @@ use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
 use super::clients::ClientScope;
+use super::fault_table::FaultTable;
 use super::fix::Advice;
 use super::plan::CheckPlan;
 use super::runtime_error::RuntimeError;
@@ -36,6 +37,8 @@ pub struct CheckResult {
     pub(crate) advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
     pub(crate) compared: Option<Box<CheckResult>>,
+    /// The result of `--try-faults`.
+    pub(crate) fault_table: Option<FaultTable>,
 }
 
 /// The searches beyond the configured number of clients.
@@ -88,6 +91,7 @@ impl CheckResult {
             any_clients: None,
             advice: Advice::default(),
             compared: None,
+            fault_table: None,
         }
     }
 
@@ -105,6 +109,7 @@ impl CheckResult {
             any_clients: None,
             advice: Advice::default(),
             compared: None,
+            fault_table: None,
         }
     }
 
@@ -202,6 +207,11 @@ impl CheckResult {
         } else {
             None
         }
+    }
+
+    /// Whether it passes, and its model allows no fault.
+    pub(crate) fn passes_without_faults(&self) -> bool {
+        self.conclusion() == Conclusion::Holds && super::faults::are_off(&self.plan.model.program)
     }
 
     /// The overall result.

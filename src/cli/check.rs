@@ -40,6 +40,7 @@ use crate::resolve::{self, Input, Skipped};
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
   fencepost check --fencing reads --clients any
+  fencepost check --fencing reads --try-faults
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory
   fencepost check models/ --recursive --deny-warnings
@@ -80,6 +81,12 @@ pub(super) struct Check {
     /// does not change the exit code. --fencing, --clients and --set apply to both sides.
     #[arg(long, value_name = "VARIANT", conflicts_with_all = ["save_expect", "hosts"])]
     compare: Option<String>,
+
+    /// After a pass, add one kind of fault at a time, and list those that break a required property
+    ///
+    /// Of a model's variants, the passing one with the fewest violations is tried. The exit code does not change.
+    #[arg(long, conflicts_with = "save_expect")]
+    try_faults: bool,
 
     /// Exit with 1 if there is a warning, such as a vacuous proof
     #[arg(long)]
@@ -141,6 +148,15 @@ impl Check {
         outputs.check_files(files.iter().map(|it| &it.origin))?;
         let mut session = self.session(&plans, begin, revision)?;
         let options = report_options();
+        let stream = |model: &[CheckResult], is_first: bool| {
+            if !outputs.streams_text() {
+                return Ok(());
+            }
+            let gap = if is_first { "" } else { "\n" };
+            emit(painted(&options, |options| {
+                gap.to_owned() + &text::models(model, options, self.verbose)
+            }))
+        };
         let mut checks = Vec::new();
         for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
             let start = checks.len();
@@ -153,15 +169,23 @@ impl Check {
             if revision.is_some_and(Revision::is_outdated) {
                 return Ok(Conclusion::Unknown.exit_code());
             }
-            if outputs.streams_text() && !session.is_worker() {
-                let gap = if start == 0 { "" } else { "\n" };
-                emit(painted(&options, |options| {
-                    gap.to_owned() + &text::models(&checks[start..], options, self.verbose)
-                }))?;
+            if !self.try_faults && !session.is_worker() {
+                stream(&checks[start..], start == 0)?;
             }
         }
         if session.is_worker() {
             return session.wait_for_report();
+        }
+        // After all checks, so that it takes nothing of the limits that a verdict needs.
+        if self.try_faults {
+            let models = checks.chunk_by_mut(|one, next| one.plan.origin == next.plan.origin);
+            for (index, model) in models.enumerate() {
+                session.try_faults(model);
+                if revision.is_some_and(Revision::is_outdated) {
+                    return Ok(Conclusion::Unknown.exit_code());
+                }
+                stream(model, index == 0)?;
+            }
         }
         let conclusions = checks.iter().map(CheckResult::conclusion);
         let conclusion = conclusions.max().unwrap_or(Conclusion::Holds);

@@ -13,7 +13,7 @@ use super::progress::Progress;
 use super::{CliError, CliResult};
 use crate::check::{
     Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError, WantedFixes, advise,
-    limited,
+    limited, try_faults,
 };
 
 pub(super) struct Session {
@@ -37,6 +37,19 @@ impl Backend {
                 answer(&Distributed { engine, session }, query, limits)
             }
         }
+    }
+
+    /// In this process. A limit on states must always stop the search at the same point, so a model in ticks gets one thread.
+    fn answer_repeatably(&self, query: &Query, limits: &Limits) -> Option<Answer> {
+        let engine = match *self {
+            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine,
+            Backend::Interpreted(_) => Fast::default(),
+        };
+        let threads = match query.model.program.timing {
+            Some(_) => engine.threads,
+            None => 1,
+        };
+        answer(&Fast { threads, ..engine }, query, limits).ok()
     }
 }
 
@@ -129,24 +142,20 @@ impl Session {
         })
     }
 
-    /// Searches for the fixes of one model's checks, in this process. A limit on states must always stop that at the same
-    /// point, so a model in ticks gets one thread.
+    /// Searches for the fixes of one model's checks.
     pub(super) fn advise(&mut self, checks: &mut [CheckResult], wanted: WantedFixes) {
-        if self.is_worker() {
-            return;
+        if !self.is_worker() {
+            advise(checks, wanted, &mut self.budget, &mut |query, limits| {
+                self.backend.answer_repeatably(query, limits)
+            });
         }
-        let engine = match self.backend {
-            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine,
-            Backend::Interpreted(_) => Fast::default(),
-        };
-        let mut search = |query: &Query, limits: &Limits| {
-            let threads = match query.model.program.timing {
-                Some(_) => engine.threads,
-                None => 1,
-            };
-            answer(&Fast { threads, ..engine }, query, limits).ok()
-        };
-        advise(checks, wanted, &mut self.budget, &mut search);
+    }
+
+    /// Adds each further fault to one of a model's checks, with what is left of the limits.
+    pub(super) fn try_faults(&mut self, checks: &mut [CheckResult]) {
+        try_faults(checks, &mut self.budget, &mut |query, limits| {
+            self.backend.answer_repeatably(query, limits)
+        });
     }
 
     /// Searches the variant of `--compare`, with what is left of the limits.

@@ -105,6 +105,9 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         let details = check.cut_off().map_or(" --verbose", |_| "");
         commands.push(invocation.recheck(&row.plan, row.id) + details);
     }
+    if check.passes_without_faults() && check.fault_table.is_none() {
+        commands.push(invocation.try_faults(&check.plan));
+    }
     commands.extend(fix::commands(check, None, invocation));
     let shown = finding::first_drawn(check).map(|it| it.id);
     if let Some(id) = shown.filter(|it| it.built_in().is_some()) {

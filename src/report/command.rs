@@ -22,6 +22,13 @@ impl Invocation {
         self.command("check", plan, &[id])
     }
 
+    /// The command that adds each further fault to the plan.
+    pub(super) fn try_faults(&self, plan: &CheckPlan) -> String {
+        let accepted =
+            String::from_iter(plan.accepted().iter().map(|id| format!(" --accept {id}")));
+        self.command("check", plan, plan.named_properties()) + &accepted + " --try-faults"
+    }
+
     /// The command that records the verdicts of the plan's variant.
     pub(super) fn save_expect(&self, plan: &CheckPlan) -> String {
         self.command("check", plan, &[]) + " --save-expect"

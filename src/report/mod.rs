@@ -14,6 +14,7 @@ mod command;
 mod coverage;
 mod evidence;
 pub(crate) mod explanation;
+mod fault_table;
 mod file_names;
 mod finding;
 mod fix;

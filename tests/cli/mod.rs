@@ -58,6 +58,8 @@ mod timed_search;
 mod toml_files;
 mod trace_files;
 #[cfg(unix)]
+mod try_faults;
+#[cfg(unix)]
 mod tutorials;
 mod unclear_work;
 mod user_properties;

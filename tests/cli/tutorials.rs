@@ -22,7 +22,7 @@ fn first_block<'a>(page: &'a str, info: &str) -> &'a str {
     blocks(page).find(|(it, _)| *it == info).expect(info).1
 }
 
-fn shell(directory: &Path, line: &str) -> Command {
+pub(super) fn shell(directory: &Path, line: &str) -> Command {
     let mut shell = Command::new("sh");
     shell
         .args(["-c", &format!("fencepost() {{ \"$0\" \"$@\"; }}; {line}")])
@@ -86,6 +86,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("reference/audit", &[1, 1, 3, 0, 1]),
         ("reference/defects", &[0]),
         ("reference/properties", &[0, 1, 1, 1, 1]),
+        ("start/proved", &[0]),
     ] {
         let (page, directory) = (
             manual::page(&format!("docs/{path}.md")),

@@ -25,7 +25,7 @@ pub(crate) enum Assessment {
 }
 
 impl Assessment {
-    fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
+    pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
         match (&row.verdict, row.info().is_goal()) {
             (Verdict::Unknown(_), _) if is_cut_off => Assessment::Unfinished,
             (Verdict::Unknown(_), _) => Assessment::Undecided,

@@ -17,7 +17,8 @@ use super::status::{Conclusion, Status};
 use candidates::Configuration;
 pub(crate) use candidates::{Candidate, DESCRIPTIONS};
 pub(crate) use effect::{Assessment, Effect};
-use trials::{Searcher, Trials};
+pub(super) use trials::Searcher;
+use trials::Trials;
 
 /// The searches for a fix get twice the states of the check itself, within these limits. The variants of a model
 /// share the lower one.

@@ -12,6 +12,7 @@ use crate::check::{
 use crate::compare::Comparison;
 use crate::explore;
 use crate::report::assumptions::Assumptions;
+use crate::report::fault_table::Table;
 use crate::report::{Invocation, Replayed, clients, coverage, warning};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -74,6 +75,8 @@ struct RunView<'a> {
     properties: Vec<PropertyView<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     fix: Option<FixView<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tried_faults: Option<Table<'a>>,
 }
 
 #[derive(Serialize)]
@@ -187,6 +190,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .map(|row| property_view(check, row, invocation))
             .collect(),
         fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
+        tried_faults: Table::of(check, invocation),
     }
 }
 

@@ -7,6 +7,7 @@ use fencepost_trace::mermaid;
 
 use super::text;
 use crate::check::{CheckResult, Conclusion};
+use crate::report::fault_table::{TITLES, Table};
 use crate::report::{ReportOptions, closing, variant_table, verdict, warning};
 
 /// The closing block, the warnings, and for each model its verdicts and what does not pass.
@@ -27,6 +28,10 @@ pub(crate) fn report(checks: &[CheckResult], options: &ReportOptions) -> String 
     }
     for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
         page += &verdicts(model);
+        let tables = model
+            .iter()
+            .filter_map(|it| Table::of(it, &options.invocation));
+        page.extend(tables.map(|it| tried_faults(&it)));
         page.extend(model.iter().map(|it| problems(it, options)));
     }
     page
@@ -58,6 +63,21 @@ fn verdicts(model: &[CheckResult]) -> String {
         );
     }
     table
+}
+
+fn tried_faults(table: &Table<'_>) -> String {
+    let mut text = format!("\n{}\n", escaped(&table.heading));
+    if !table.rows.is_empty() {
+        let _ = writeln!(text, "\n| {} |\n|---|---|---|---|", TITLES.join(" | "));
+    }
+    for row in &table.rows {
+        let _ = writeln!(
+            text,
+            "| {} |",
+            row.cells().map(|it| escaped(&it)).join(" | ")
+        );
+    }
+    text
 }
 
 /// Each verdict that does not pass with its cause, and a diagram of the first counterexample.

@@ -77,6 +77,13 @@ pub(in crate::report) fn block(
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
+    let is_untried = |it: &CheckResult| it.passes_without_faults() && it.fault_table.is_none();
+    if is_one_model && checks.iter().all(is_untried) {
+        let check = options
+            .invocation
+            .check_all(&checks[0].plan.argument, &checks[0].plan.overrides);
+        block.next.push(check + " --try-faults");
+    }
     Some(block)
 }
 

@@ -17,6 +17,7 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 
 use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
+use crate::report::fault_table::Table;
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
 use crate::report::{
@@ -39,6 +40,9 @@ pub(in crate::report) fn configuration(
     };
     let mut text = body(check, options, detail);
     if has_block {
+        if let Some(table) = Table::of(check, &options.invocation) {
+            let _ = write!(text, "\n{}", table.text(options));
+        }
         let block = closing::of_configuration(check, &options.invocation, verbose);
         let _ = write!(text, "\n{}", block.text(options.color, verbose));
     }
@@ -97,12 +101,15 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
         .iter()
         .filter(|it| severity(it) == severity(worst))
         .count();
-    let result = format!(
+    let mut result = format!(
         "{}: {} in {count} of {}",
         plan.name,
         result_word(worst),
         counted(variants.len(), "variant")
     );
+    if variants.iter().all(|it| it.passes_without_faults()) {
+        result += ", without faults";
+    }
     let mut text = options
         .paint()
         .by_result(worst.conclusion(), &wrapped(&printable(&result), "", "  "))
@@ -129,6 +136,10 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     if text.len() > table_end && !text.ends_with("\n\n") {
         text.push('\n');
     }
+    let tables = variants
+        .iter()
+        .filter_map(|it| Table::of(it, &options.invocation));
+    text.extend(tables.map(|it| it.text(options) + "\n"));
     text
 }
 
@@ -154,6 +165,9 @@ pub(in crate::report) fn result(check: &CheckResult) -> String {
     }
     if has_passed && !check.bounds().is_empty() {
         text += " within bounds";
+    }
+    if check.passes_without_faults() {
+        text += " without faults";
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {

@@ -27,7 +27,8 @@ const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(checks);
     let sections = checks.iter().zip(&ids).enumerate();
-    let sections = sections.map(|(index, (check, ids))| verdicts::section(index, check, ids));
+    let sections =
+        sections.map(|(index, (check, ids))| verdicts::section(index, check, ids, invocation));
     let in_block = match checks {
         [check] if !check.plan.checks_expectations() => finding::first_drawn(check),
         _ => None,

@@ -5,20 +5,29 @@ use fencepost_trace::escape::markup;
 use super::parts::{cell, table};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::report::assumptions::Assumptions;
-use crate::report::coverage;
+use crate::report::fault_table::{TITLES, Table};
 use crate::report::file_names::Stems;
 use crate::report::formats::text;
+use crate::report::{Invocation, coverage};
 
 /// Takes the anchor of each row's counterexample from `ids`.
-pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems) -> String {
+pub(super) fn section(
+    index: usize,
+    check: &CheckResult,
+    ids: &Stems,
+    invocation: &Invocation,
+) -> String {
     format!(
-        "<section class=\"world\" id=\"{}\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}</section>\n",
+        "<section class=\"world\" id=\"{}\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}{}</section>\n",
         anchor(index),
         markup(&check.plan.configuration_name()),
         markup(&text::result(check)),
         markup(&check.plan.summary),
         markup(&check.plan.model.line()),
         of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
+        Table::of(check, invocation)
+            .map(|it| tried_faults(&it))
+            .unwrap_or_default(),
         never_taken(check),
     )
 }
@@ -57,6 +66,18 @@ fn remarks(check: &CheckResult) -> String {
         .chain(roundings)
         .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", markup(&text)))
         .collect()
+}
+
+fn tried_faults(faults: &Table<'_>) -> String {
+    let heading = format!("\n<p><strong>{}</strong></p>\n", markup(&faults.heading));
+    let rows = faults.rows.iter().map(|row| {
+        let [fault, result, details, command] = row.cells().map(|it| markup(&it));
+        format!("<tr><th scope=\"row\">{fault}</th><td>{result}</td><td>{details}</td><td><code>{command}</code></td></tr>")
+    });
+    match &Vec::from_iter(rows)[..] {
+        [] => heading,
+        rows => heading + &table("", &TITLES, rows),
+    }
 }
 
 fn never_taken(check: &CheckResult) -> String {
