@@ -1,6 +1,6 @@
 //! The intervals in which threads are at work, and what they overlap.
 
-use fencepost_language::analysis::work::{Worker, inherits_hold, workers};
+use fencepost_language::analysis::work::{Worker, begins_by_asking, inherits_hold, workers};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -73,12 +73,14 @@ impl History<'_> {
                 Change::Ends => None,
             },
             What::Signal(&Signal::Starts(starter, thread)) if Agent::Thread(thread) == agent => {
-                new(None).filter(|_| {
-                    open(starter).is_some()
-                        || starter.client(self.program) == holder
-                            && is_held()
-                            && inherits_hold(self.program, starter.thread(), thread, lock)
-                })
+                new(None)
+                    .filter(|_| !begins_by_asking(self.program, thread, lock))
+                    .filter(|_| {
+                        open(starter).is_some()
+                            || starter.client(self.program) == holder
+                                && is_held()
+                                && inherits_hold(self.program, starter.thread(), thread, lock)
+                    })
             }
             what => current.filter(|_| !self.ends(worker, what)),
         };

@@ -24,6 +24,19 @@ pub struct Worker {
     pub holder: ClientId,
 }
 
+/// Whether a thread's first statement is a `want` that ends its work. It then has none to inherit from its starter.
+#[must_use]
+pub fn begins_by_asking(program: &Program, thread: ThreadId, lock: LockId) -> bool {
+    let (id, work) = (
+        program.threads[usize::from(thread)].code,
+        &program.annotations().work,
+    );
+    let code = program.code(id);
+    let entry = code.rests_first();
+    let first = entry + u16::from(code.lines.get(usize::from(entry)) == Some(&Instruction::Step));
+    work.changes.get(&(id, first, lock)) == Some(&Change::Asks) && !work.has_inner_section(id, lock)
+}
+
 impl Program {
     /// Fills in [`Work`](crate::program::work::Work). It follows [`Program::add_contenders`], whose beliefs come first.
     pub(crate) fn add_workers(&mut self) {

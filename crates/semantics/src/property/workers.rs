@@ -4,7 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::analysis::work::{self, can_release_beside, inherits_hold, workers};
+use fencepost_language::analysis::work::{
+    self, begins_by_asking, can_release_beside, inherits_hold, workers,
+};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ThreadId};
 
@@ -43,6 +45,8 @@ struct Worker {
     job_of: Vec<(ThreadId, SlotIndex)>,
     /// The starters that pass on the hold of their client.
     inherits_from: Vec<Agent>,
+    /// See [`begins_by_asking`].
+    begins_by_asking: bool,
     /// The thread and the messages on its connections. `None` if no other code releases the lock.
     own_requests: Option<BTreeSet<ThreadId>>,
     /// Which of those are a handler's, if handlers share the thread's id and connections.
@@ -93,6 +97,9 @@ impl Worker {
             inherits_from: Agent::all_of(program, worker.holder)
                 .filter(inherits)
                 .collect(),
+            begins_by_asking: worker
+                .thread
+                .is_some_and(|it| begins_by_asking(program, it, lock)),
             own_requests: (worker.thread)
                 .filter(|_| can_release_beside(program, worker))
                 .map(requests),
@@ -345,6 +352,7 @@ impl Workers {
                     let inherits: S::Term = own
                         .into_iter()
                         .chain(of_client)
+                        .filter(|_| !it.begins_by_asking)
                         .fold(Term::number(0), Term::or);
                     it.begin(store, inherits);
                 }
