@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 use fencepost_search::{Limit, Limits, Stop};
 
-use super::any_clients;
 use super::plan::CheckPlan;
 use super::result::{Answer, CheckResult};
 use super::search::{Query, Search};
+use super::{any_clients, pace};
 
 /// What is left of the limits of a command.
 #[derive(Debug)]
@@ -64,8 +64,7 @@ impl Budget {
 
     /// Reserves time for the searches of these plans, which one or more calls of [`Budget::run`] will run.
     pub fn reserve_for(&mut self, plans: &[Arc<CheckPlan>]) {
-        let searches: usize = plans.iter().map(|it| it.search_count()).sum();
-        self.waiting = u32::try_from(searches).unwrap_or(u32::MAX);
+        self.waiting = search_count(plans);
         self.reserve = self.time_left() / 2 / self.waiting.max(1);
     }
 
@@ -81,9 +80,40 @@ impl Budget {
     pub fn run<E>(
         &mut self,
         plans: &[Arc<CheckPlan>],
-        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
-        self.complete(plans, slots(plans), search)
+        self.at_each_pace(plans, |budget, plans| {
+            budget.complete(plans, slots(plans), &mut search)
+        })
+    }
+
+    /// Has `check` run the plans, and then those that [`pace`] derives from their results. The limit on states applies
+    /// to each of the two rounds alone.
+    fn at_each_pace<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut check: impl FnMut(&mut Budget, &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        let spent_before = self.limits.spent.states;
+        let mut results = check(self, plans)?;
+        let (open, second): (Vec<_>, Vec<_>) = results
+            .iter_mut()
+            .filter_map(|first| pace::second_plan(first).map(|it| (first, Arc::new(it))))
+            .unzip();
+        let reserved = plans
+            .iter()
+            .map(|it| u32::from(it.needs_fast_steps()))
+            .sum();
+        self.waiting = self
+            .waiting
+            .saturating_sub(reserved)
+            .saturating_add(search_count(&second));
+        let spent = std::mem::replace(&mut self.limits.spent.states, spent_before);
+        for (first, second) in open.into_iter().zip(check(self, &second)?) {
+            pace::merge(first, second);
+        }
+        self.limits.spent.states = spent;
+        Ok(results)
     }
 
     /// Answers the queries that have no answer yet, one at a time, and concludes each check.
@@ -262,6 +292,11 @@ pub(crate) fn limited(limits: &Limits, states: usize) -> Limits {
         states: Some(limits.states.map_or(most, |it| it.min(most))),
         ..limits.clone()
     }
+}
+
+fn search_count(plans: &[Arc<CheckPlan>]) -> u32 {
+    let searches: usize = plans.iter().map(|it| it.search_count()).sum();
+    u32::try_from(searches).unwrap_or(u32::MAX)
 }
 
 /// The unanswered queries of each plan.

@@ -16,6 +16,7 @@ pub(crate) struct ClientFamily {
     overrides: Vec<Override>,
     /// A parameter behind `copies` that changes with the number.
     parameter: Option<String>,
+    has_fast_steps: bool,
 }
 
 /// The numbers of clients that a verdict is about, in a check that asks for any number.
@@ -61,7 +62,16 @@ impl ClientFamily {
                 variant: variant.map(String::from),
                 overrides: others.cloned().collect(),
                 parameter: None,
+                has_fast_steps: false,
             })
+        })
+    }
+
+    /// The family in whose members a step takes at most one tick.
+    pub(super) fn without_lockstep(&self) -> Arc<ClientFamily> {
+        Arc::new(ClientFamily {
+            has_fast_steps: true,
+            ..self.clone()
         })
     }
 
@@ -92,7 +102,11 @@ impl ClientFamily {
         let build = |key: &str, value: usize| {
             let overrides = [&self.overrides[..], &set(key, value)].concat();
             let model = self.file.model(self.variant.as_deref(), &overrides);
-            Ok((model.map_err(fencepost_loader::first)?, overrides))
+            let mut model = model.map_err(fencepost_loader::first)?;
+            if self.has_fast_steps {
+                model = fencepost_loader::without_lockstep(&model);
+            }
+            Ok((model, overrides))
         };
         let Some(name) = &self.parameter else {
             return build(CLIENT_COUNT, count);

@@ -5,8 +5,9 @@
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
 //! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
-//! 5. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
-//! 6. On request, `try_faults` checks a passing configuration again with each further fault.
+//! 5. For a model in ticks, `pace` repeats these steps for the proofs of safety, without lockstep.
+//! 6. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
+//! 7. On request, `try_faults` checks a passing configuration again with each further fault.
 
 mod annotations;
 mod any_clients;
@@ -19,6 +20,7 @@ mod fault_table;
 pub(crate) mod faults;
 mod fix;
 mod local_reset;
+mod pace;
 mod place;
 mod plan;
 mod plan_error;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
+use fencepost_language::pace::lockstep_hides_orders;
 use fencepost_loader::{Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
@@ -57,6 +58,8 @@ pub struct CheckPlan {
     pub(crate) file: Option<Arc<ModelFile>>,
     /// The variant of `--compare`, which suggested commands repeat.
     pub(crate) compare: Option<String>,
+    /// Whether a proof in lockstep is enough.
+    pub(super) assumes_lockstep: bool,
     /// How the built-in properties are decided.
     pub(super) method: Method,
 }
@@ -75,11 +78,26 @@ impl CheckPlan {
     #[must_use]
     pub fn queries(&self) -> Vec<Query> {
         let mut queries = Query::all(&self.model, &self.properties);
-        let built_in = queries
-            .iter_mut()
-            .filter(|it| it.model.program.properties.selected.is_none());
-        built_in.for_each(|it| it.method = self.method.clone());
+        for query in &mut queries {
+            let is_built_in = query.model.program.properties.selected.is_none();
+            if is_built_in || matches!(self.method, Method::Local) {
+                query.method = self.method.clone();
+            }
+        }
         queries
+    }
+
+    /// The same check, without the search with faster steps.
+    pub(crate) fn in_lockstep(self) -> CheckPlan {
+        CheckPlan {
+            assumes_lockstep: true,
+            ..self
+        }
+    }
+
+    /// Whether its proofs of safety need the search with faster steps.
+    pub(super) fn needs_fast_steps(&self) -> bool {
+        !self.assumes_lockstep && lockstep_hides_orders(&self.model.program)
     }
 
     /// The same check, for a caller to whom one violation is answer enough.
@@ -91,7 +109,7 @@ impl CheckPlan {
     }
 
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
-    /// clients counts as one more.
+    /// clients counts as one more, and so do faster steps.
     pub(super) fn search_count(&self) -> usize {
         let others = self
             .properties
@@ -101,6 +119,7 @@ impl CheckPlan {
         others
             + usize::from(others == 0 || others < self.properties.len())
             + usize::from(self.any_clients.is_some())
+            + usize::from(self.needs_fast_steps())
     }
 
     pub(crate) fn checks_expectations(&self) -> bool {

@@ -199,6 +199,7 @@ impl<'a> Request<'a> {
             any_clients: None,
             file: None,
             compare: None,
+            assumes_lockstep: false,
             method: Method::Ordinary,
             model,
             properties,

@@ -33,6 +33,8 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub(crate) any_clients: Option<AnyClients>,
+    /// The second check, without lockstep. The verdicts that it changes are in `properties` too.
+    pub(crate) with_fast_steps: Option<Box<CheckResult>>,
     /// Empty unless a fix was searched for.
     pub(crate) advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
@@ -56,7 +58,7 @@ pub(crate) struct AnyClients {
 }
 
 /// The result for one property.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct PropertyResult {
     pub(crate) id: PropertyId,
     pub(crate) verdict: Verdict,
@@ -89,6 +91,7 @@ impl CheckResult {
             searches,
             error: None,
             any_clients: None,
+            with_fast_steps: None,
             advice: Advice::default(),
             compared: None,
             fault_table: None,
@@ -107,6 +110,7 @@ impl CheckResult {
             properties: IndexMap::new(),
             error: Some(error),
             any_clients: None,
+            with_fast_steps: None,
             advice: Advice::default(),
             compared: None,
             fault_table: None,
@@ -147,13 +151,15 @@ impl CheckResult {
     #[must_use]
     pub fn stopped_search(&self) -> Option<&Search> {
         let mut searches = self.searches.iter().map(Arc::as_ref);
-        searches.find(|it| it.found.limit().is_some())
+        let own = searches.find(|it| it.found.limit().is_some());
+        own.or_else(|| self.with_fast_steps.as_ref()?.stopped_search())
     }
 
     /// Whether Ctrl-C stopped a search.
     #[must_use]
     pub fn was_interrupted(&self) -> bool {
         self.limits().any(|it| it == Limit::Interrupted)
+            || self.with_fast_steps.iter().any(|it| it.was_interrupted())
     }
 
     pub(crate) fn cut_off(&self) -> Option<Limit> {
@@ -167,6 +173,7 @@ impl CheckResult {
         let assumed = undecided.map(|it| it.search.assumed.as_ref()?.found.limit());
         own.chain(assumed)
             .chain(self.any_clients.iter().map(|it| it.limit))
+            .chain(self.with_fast_steps.iter().map(|it| it.cut_off()))
             .flatten()
     }
 
@@ -175,10 +182,11 @@ impl CheckResult {
         let searched = self.searches.iter().flat_map(|it| it.bounds());
         let bounds = self.plan.model.bounds().into_iter().chain(searched);
         let bounds = bounds.chain(self.any_clients.iter().flat_map(|it| it.bounds.clone()));
+        let bounds = bounds.chain(self.with_fast_steps.iter().flat_map(|it| it.bounds()));
         bounds.collect::<IndexSet<_>>().into_iter().collect()
     }
 
-    /// The sum over all searches.
+    /// The sum over all searches, except those with faster steps.
     pub(crate) fn statistics(&self) -> Statistics {
         let each = self.searches.iter().map(|it| it.found.statistics);
         let further = self.any_clients.iter().map(|it| it.statistics);

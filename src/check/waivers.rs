@@ -32,6 +32,8 @@ pub(crate) enum Waiver {
     UndecidedNote,
     /// The proof for any number of clients fails on a condition that came with format 5.
     OlderProofForAnyClients,
+    /// The property passes in lockstep, which was enough before format 7. [`super::pace`] applies this one.
+    Lockstep,
 }
 
 impl Waiver {

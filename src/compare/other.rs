@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_language::document::wording::{counted, for_a_shell};
+use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_search::Verdict;
@@ -41,10 +42,13 @@ impl<'a> Other<'a> {
         })
     }
 
-    /// The model with as many clients and as much room for messages as `original`, and its product with the monitor of the
+    /// The model with the same pace, as many clients and as much room for messages as `original`, and its product with the monitor of the
     /// property, if that applies.
     pub(super) fn prepared(&self, id: PropertyId, original: &Program) -> (Model, Product) {
         let mut model = self.plan.model_for(original.clients.len());
+        if has_fast_steps(original) {
+            model = fencepost_loader::without_lockstep(&model);
+        }
         let mut checks = CheckSet::default();
         if model.why_inapplicable(id).is_none()
             && let Some(query) = Query::all(&model, &[id]).pop()

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use fencepost_search::Counterexample;
 
-use crate::check::PropertyResult;
+use crate::check::{CheckResult, PropertyResult};
 
 /// Below either page, this and a property's name redirect to its counterexample.
 pub(super) const PATH_OF: &str = "path/";
@@ -55,12 +55,18 @@ pub fn address(addr: SocketAddr, counterexample: &Counterexample) -> String {
 }
 
 /// The links to the timeline and to stateright's Explorer in a report. Only the server knows the action indices of a
-/// timed counterexample.
-pub(crate) fn links(addr: SocketAddr, row: &PropertyResult, found: &Counterexample) -> [String; 2] {
-    match row.model().program.timing {
-        Some(_) => ["/", STATERIGHT_UI]
+/// timed counterexample, and those in a check that it shows with faster steps.
+pub(crate) fn links(
+    addr: SocketAddr,
+    check: &CheckResult,
+    row: &PropertyResult,
+    found: &Counterexample,
+) -> [String; 2] {
+    match row.model().program.timing.is_some() || check.rows().any(PropertyResult::needs_fast_steps)
+    {
+        true => ["/", STATERIGHT_UI]
             .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), row.name())),
-        None => [address(addr, found), stateright_address(addr, found)],
+        false => [address(addr, found), stateright_address(addr, found)],
     }
 }
 

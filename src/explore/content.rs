@@ -3,7 +3,7 @@
 //! The first search defines the states and action indices. Every other one is an *observer*: it follows the same
 //! events in its own product, to tell where its property is violated.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use serde::Serialize;
 
 use super::address::fragment;
 use super::position::{Action, Observed, Position};
-use crate::check::{CheckResult, PropertyResult};
+use crate::check::{CheckResult, PropertyResult, Search};
 use crate::compare::Comparison;
 use crate::report::explanation::explain_row;
 use crate::report::html::overview;
@@ -157,9 +157,7 @@ impl Content {
 
     /// `None` if there is no search.
     pub(super) fn of(check: &CheckResult) -> Option<Content> {
-        let searches = check.searches.iter();
-        let searches = searches.flat_map(|it| [it].into_iter().chain(&it.earlier));
-        let mut listed = searches.map(|search| {
+        let mut listed = searches(check).into_iter().map(|search| {
             let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));
             let item = |row: &PropertyResult| Item {
                 id: row.id,
@@ -169,7 +167,15 @@ impl Content {
                     None => crate::report::annotations::obstacle(row),
                 },
             };
-            (search.product(), rows.map(item).collect())
+            // A property that was searched at both paces belongs to the search that has decided it.
+            let product = match check.with_fast_steps {
+                Some(_) => {
+                    let decided = CheckSet::from_iter(rows.clone().map(PropertyResult::check));
+                    Product::new(&search.query.model.program, decided.into())
+                }
+                None => search.product(),
+            };
+            (product, rows.map(item).collect())
         });
         let first = listed.next()?;
         let model = &check.plan.model;
@@ -279,6 +285,18 @@ impl Content {
             .chain(others.flatten())
             .collect()
     }
+}
+
+/// The searches of a check. One with a counterexample that needs faster steps is first, because it has the most paths.
+fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
+    let fast = check.rows().filter(|it| it.needs_fast_steps());
+    let own = check.searches.iter();
+    let own = own.flat_map(|it| [it].into_iter().chain(&it.earlier));
+    let all = fast.map(|it| &it.search).chain(own);
+    let mut all = Vec::from_iter(all.chain(check.rows().map(|it| &it.search)));
+    let mut seen = HashSet::new();
+    all.retain(|it| seen.insert(Arc::as_ptr(it)));
+    all
 }
 
 fn safety_properties(product: &Product) -> impl Iterator<Item = PropertyInfo<'_>> {

@@ -237,7 +237,7 @@ impl<'a> Plan<'a> {
 
     /// The check of the properties that the model requires, and of the named ones too.
     pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
-        let mut whole = Request::new(self.file, overrides, &[]).plan(self.variant)?;
+        let mut whole = self.plan_in_lockstep(overrides, &[])?;
         let mut ids = whole.properties.clone();
         ids.retain(|id| whole.requires(*id));
         whole.properties.clone_from(&ids);
@@ -248,8 +248,17 @@ impl<'a> Plan<'a> {
         );
         match ids == whole.properties {
             true => Ok(whole),
-            false => Request::new(self.file, overrides, &ids).plan(self.variant),
+            false => self.plan_in_lockstep(overrides, &ids),
         }
+    }
+
+    fn plan_in_lockstep(
+        &self,
+        overrides: &[Override],
+        ids: &[PropertyId],
+    ) -> Result<CheckPlan, RequestError> {
+        let plan = Request::new(self.file, overrides, ids).plan(self.variant);
+        plan.map(CheckPlan::in_lockstep)
     }
 
     /// The check of the margin's properties.
@@ -265,7 +274,7 @@ impl<'a> Plan<'a> {
         overrides: &[Override],
         by_name: &[PropertyId],
     ) -> Result<Option<CheckPlan>, RequestError> {
-        let plan = |ids: &[PropertyId]| Request::new(self.file, overrides, ids).plan(self.variant);
+        let plan = |ids: &[PropertyId]| self.plan_in_lockstep(overrides, ids);
         let mut whole = plan(&[])?;
         if by_name.is_empty() {
             whole.properties = required_by_default(&whole);

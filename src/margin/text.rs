@@ -1,6 +1,7 @@
 //! The text report of `margin`.
 
 use fencepost_language::document::wording::counted;
+use fencepost_language::pace::lockstep_hides_orders;
 use fencepost_loader::broken_limits;
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
@@ -188,6 +189,12 @@ fn notes(margin: &Margin) -> Vec<String> {
         .any(|it| !it.plan.model.rounded().is_empty())
     {
         notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
+    }
+    if margin
+        .all_checks()
+        .any(|it| lockstep_hides_orders(&it.plan.model.program))
+    {
+        notes.push(crate::report::pace::ASSUMES_LOCKSTEP.to_owned());
     }
     let proofs = margin
         .all_checks()

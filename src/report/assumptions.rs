@@ -4,6 +4,7 @@ use std::fmt;
 
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
+use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{Delay, Instruction, LossKind, Program, ServiceId};
 use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
@@ -36,6 +37,13 @@ impl Assumptions {
     pub(super) fn of_configuration(check: &CheckResult) -> Assumptions {
         let starvation = check.properties.get(&PropertyId::Starvation);
         let mut all = Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model));
+        if let Some(second) = &check.with_fast_steps {
+            all.pace = format!(
+                "{} for safety, and {} for progress",
+                paces(&second.plan.model.program),
+                all.pace
+            );
+        }
         if let Some(any) = &check.any_clients {
             all.clients_vary = true;
             all.rules.extend(any.views.assumptions.iter().cloned());
@@ -45,20 +53,6 @@ impl Assumptions {
 
     fn of(model: &Model) -> Assumptions {
         let program = &*model.program;
-        let paces = program.clients.iter().map(|client| {
-            let kind = &program.kinds[usize::from(client.kind)];
-            let step = program.timing.as_ref().map(|it| duration::format(it.step));
-            let pace = match (kind.any_pace, step) {
-                (true, _) if kind.handlers.is_empty() => "steps at any pace".to_string(),
-                (true, None) => "steps at any pace but handlers at once".to_string(),
-                (true, Some(step)) => format!("steps at any pace but handlers within {step}"),
-                (false, None) => "one step per tick".to_string(),
-                (false, Some(step)) => {
-                    format!("a ready thread steps within 0 to {step}, and again after a pause")
-                }
-            };
-            (client.name.as_str(), pace)
-        });
         let delays = (0..).zip(&program.services).map(|(id, service)| {
             (
                 service.name.as_str(),
@@ -68,7 +62,7 @@ impl Assumptions {
         Assumptions {
             clients: program.clients.len(),
             clients_vary: false,
-            pace: grouped(paces),
+            pace: paces(program),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
             rules: semantic_rules::rules(model),
@@ -153,6 +147,28 @@ fn grouped<'a>(phrases: impl Iterator<Item = (&'a str, String)>) -> String {
         _ => format!("{phrase} ({})", names.join(", ")),
     });
     described.collect::<Vec<_>>().join(", ")
+}
+
+fn paces(program: &Program) -> String {
+    let step = program.timing.as_ref().map(|it| duration::format(it.step));
+    grouped(program.clients.iter().map(|client| {
+        let kind = &program.kinds[usize::from(client.kind)];
+        let has_prompt_handlers =
+            !kind.handlers.is_empty() && !program.annotations().has_slow_handlers;
+        let pace = match (kind.any_pace, &step) {
+            (true, _) if !has_prompt_handlers => "steps at any pace".to_string(),
+            (true, None) => "steps at any pace but handlers at once".to_string(),
+            (true, Some(step)) => format!("steps at any pace but handlers within {step}"),
+            (false, None) if can_step_again(program, client.threads.start, None) => {
+                "at least one step per tick".to_string()
+            }
+            (false, None) => "one step per tick".to_string(),
+            (false, Some(step)) => {
+                format!("a ready thread steps within 0 to {step}, and again after a pause")
+            }
+        };
+        (client.name.as_str(), pace)
+    }))
 }
 
 fn continuous_time(program: &Program) -> String {

@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 
 use super::block::Block;
 use super::command::Invocation;
-use super::{assumptions, explanation, finding, fix, harm, semantic_rules, verdict, warning};
+use super::{assumptions, explanation, finding, fix, harm, pace, semantic_rules, verdict, warning};
 use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
 use crate::compare::Comparison;
 
@@ -90,6 +90,10 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         Medium::Text => " (--verbose lists all assumptions)",
         Medium::VerboseText | Medium::Page => "",
     };
+    let paces = pace::assumed(check).join("; ");
+    if has_bounds(check) && !paces.is_empty() {
+        scope.push(format!("Assumed pace: {paces}."));
+    }
     scope.push(assumed.join("; ") + hint);
     scope
 }
@@ -205,7 +209,10 @@ fn result(check: &CheckResult) -> String {
             undecided.map(PropertyResult::name).collect(),
         ),
     ];
-    let mut text = "No required property fails.".to_owned();
+    let mut text = match check.rows().any(pace::is_waived_violation) {
+        true => "No required property fails in lockstep.".to_owned(),
+        false => "No required property fails.".to_owned(),
+    };
     for (label, items) in lists.iter().filter(|(_, items)| !items.is_empty()) {
         text += &format!(" {label}: {}.", items.join(", "));
     }
@@ -218,6 +225,19 @@ pub(super) fn covered(check: &CheckResult) -> String {
         return format!("Model error: {}", error.error.title());
     }
     let bounds = check.bounds();
+    let is_first_complete = check.searches.iter().all(|it| it.found.limit().is_none());
+    let second = check.with_fast_steps.as_ref().filter(|_| is_first_complete);
+    if let Some(limit) = second.and_then(|it| it.cut_off()) {
+        return format!(
+            "Every schedule in lockstep was explored, but the search with faster steps was CUT OFF by {limit}"
+        );
+    }
+    if let Some(error) = second.and_then(|it| it.model_error()) {
+        return format!(
+            "Every schedule in lockstep was explored, but the search with faster steps ends in a model error: {}",
+            error.error.title()
+        );
+    }
     match check.cut_off() {
         Some(limit)
             if check

@@ -7,7 +7,8 @@ use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 use crate::check::{CheckResult, place};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
-    let Some(first) = check.searches.first() else {
+    let last = check.with_fast_steps.as_deref().unwrap_or(check);
+    let Some(first) = last.searches.first() else {
         return Vec::new();
     };
     let model = &first.query.model;

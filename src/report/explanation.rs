@@ -9,6 +9,7 @@ use fencepost_trace::timeline::View;
 
 use super::annotations::advice;
 use super::options::wrapped;
+use super::pace;
 use crate::check::PropertyResult;
 
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
@@ -22,6 +23,9 @@ fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanatio
         Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
         None => advice(model, trace, property).map(|it| format!("{it}.")),
     });
+    explanation
+        .notes
+        .extend(pace::needed(trace.program()).map(String::from));
     explanation
 }
 

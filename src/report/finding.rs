@@ -8,7 +8,7 @@ use super::advice;
 use super::case::{Replayed, view};
 use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
-use crate::check::{CheckResult, PropertyResult, Status};
+use crate::check::{CheckResult, PropertyResult, Status, Waiver};
 use crate::explore;
 use crate::report::explanation::{around, excerpt, notes};
 
@@ -87,8 +87,12 @@ pub(super) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> Str
 fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
     let (row, invocation) = (case.row, &options.invocation);
     let again = invocation.recheck(&row.plan, row.id);
-    let browse = invocation.repeat("explore", &row.plan, &row.search.query.properties);
-    let [timeline, stateright] = explore::links(invocation.explorer, row, case.found);
+    let browse = match case.check.rows().any(PropertyResult::needs_fast_steps) {
+        // The paths of the two paces may number their messages differently.
+        true => invocation.command("explore", &row.plan, &[row.id]),
+        false => invocation.repeat("explore", &row.plan, &row.search.query.properties),
+    };
+    let [timeline, stateright] = explore::links(invocation.explorer, case.check, row, case.found);
     let all = [
         verbose.then_some(("Show it again:", again)),
         Some(("Browse it:", browse)),
@@ -113,7 +117,9 @@ fn aligned(lines: &[(String, String)]) -> String {
 }
 
 fn is_drawn(row: &PropertyResult) -> bool {
-    !matches!(row.status, Status::Note | Status::Good) || row.plan.asked_by_name
+    !matches!(row.status, Status::Note | Status::Good)
+        || row.plan.asked_by_name
+        || row.waiver == Some(Waiver::Lockstep)
 }
 
 fn note(case: &Replayed, options: &ReportOptions) -> String {

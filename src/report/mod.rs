@@ -22,6 +22,7 @@ pub mod formats;
 mod harm;
 pub mod html;
 mod options;
+pub(crate) mod pace;
 mod promises;
 mod property_table;
 pub(crate) mod real_code;

@@ -99,7 +99,7 @@ pub mod human {
         let paths = check.rows().filter_map(|row| {
             Some((
                 row.name(),
-                explore::links(addr, row, row.verdict.counterexample()?),
+                explore::links(addr, &check, row, row.verdict.counterexample()?),
             ))
         });
         link_list(&paths.collect::<Vec<_>>(), options)

@@ -6,17 +6,24 @@ use crate::check::{CheckResult, Search};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let mut lines = Vec::new();
+    add_all(&mut lines, check, "");
+    if let Some(second) = &check.with_fast_steps {
+        add_all(&mut lines, second, ", without lockstep");
+    }
+    lines
+}
+
+fn add_all(lines: &mut Vec<String>, check: &CheckResult, pace: &str) {
     for search in &check.searches {
-        add(&mut lines, search, "");
+        add(lines, search, pace);
     }
     for (clients, search) in check.any_clients.iter().flat_map(|it| &it.searches) {
         add(
-            &mut lines,
+            lines,
             search,
-            &format!(", with {}", counted(clients, "client")),
+            &format!("{pace}, with {}", counted(clients, "client")),
         );
     }
-    lines
 }
 
 fn add(lines: &mut Vec<String>, search: &Search, context: &str) {

@@ -64,6 +64,7 @@ fn conditions(variants: &[&CheckResult]) -> String {
     for variant in variants {
         if harm::found(variant).next().is_none() && variant.rows().any(|it| it.verdict.is_proof()) {
             let mut phrases = vec![assumptions::in_brief(variant)];
+            phrases.extend(super::pace::assumed(variant));
             phrases.extend(variant.bounds());
             phrases.extend(super::work_assumptions::of(&variant.plan.model));
             phrases.extend(

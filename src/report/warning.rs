@@ -9,7 +9,7 @@ use indexmap::IndexSet;
 
 use super::formats::annotation::is_option;
 use super::options::{ReportOptions, wrapped};
-use super::{annotations, threads};
+use super::{annotations, pace, threads};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
 
 impl<'a> Warning<'a> {
@@ -114,6 +114,7 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
             Some(advice) => format!("{waived}: {advice}"),
             None => format!("{waived}: end a thread that gives up its attempt with `stop`"),
         },
+        Waiver::Lockstep => pace::warning(row, annotations::obstacle(row)),
         Waiver::NewProof => outdated("no thread is at work without the lock"),
         Waiver::BeliefWithGaps => {
             outdated("since format 5 it covers acting as holder again and again")

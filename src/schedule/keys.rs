@@ -8,6 +8,7 @@ pub(super) const SCHEDULE: &[Key] = &[
     key("model", r#""study-guide""#),
     key("variant", r#""fenced""#),
     key("set", r#"{ "lock.ttl" = 10 }"#),
+    key("lockstep", "false"),
     key("first", r#"["A", "B"]"#),
     key("until", "100"),
     key("happens", r#"["3 store crashes", "9 store comes back"]"#),

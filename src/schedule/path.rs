@@ -40,6 +40,8 @@ struct Entry {
 pub(super) struct EventPath {
     stem: Vec<Entry>,
     cycle: Vec<Entry>,
+    /// Whether a step can take less than a tick.
+    has_fast_steps: bool,
     /// The list that ends it.
     place: Location,
 }
@@ -52,6 +54,15 @@ impl EventPath {
         errors: &mut Errors,
     ) -> Option<EventPath> {
         let (stem, cycle) = (fields.optional("path"), fields.optional("loop"));
+        let lockstep = fields.optional("lockstep");
+        if let Some(field) = &lockstep
+            && (stem.is_none() || program.timing.is_some())
+        {
+            let title = "`lockstep` needs a `path` in a model that counts ticks";
+            let error = SpecError::at(&field.node.place, title, "not allowed here");
+            errors.push(error.help(["remove this line"]));
+        }
+        let has_fast_steps = lockstep.and_then(|it| errors.take(it.flag())) == Some(false);
         let place = cycle.as_ref().or(stem.as_ref())?.node.place.clone();
         for key in EXCLUDED {
             if let Some(field) = fields.optional(key) {
@@ -95,12 +106,16 @@ impl EventPath {
         Some(EventPath {
             stem: entries(stem),
             cycle: entries(cycle),
+            has_fast_steps,
             place,
         })
     }
 
     /// Executes the path, and the loop once.
-    pub(super) fn run(&self, model: Model) -> Result<Execution, SpecError> {
+    pub(super) fn run(&self, mut model: Model) -> Result<Execution, SpecError> {
+        if self.has_fast_steps {
+            model = fencepost_loader::without_lockstep(&model);
+        }
         let mut walk = Walk::new(&model);
         self.stem.iter().try_for_each(|it| walk.follow(it))?;
         let loop_from = Some(walk.events.len()).filter(|_| !self.cycle.is_empty());

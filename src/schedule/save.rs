@@ -6,6 +6,7 @@ use std::ops::Range;
 use fencepost_language::document::Override;
 use fencepost_language::document::duration;
 use fencepost_language::document::node::Value;
+use fencepost_language::pace::has_fast_steps;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, describe_event};
 
@@ -35,6 +36,9 @@ pub(crate) fn text(
             "set     = {{ {} }}",
             settings(&plan.overrides).join(", ")
         );
+    }
+    if has_fast_steps(&plan.model.program) {
+        text += "lockstep = false\n";
     }
     let (mut walk, end) = (Walk::new(&plan.model), trace.steps.len());
     text += &list("path", trace, 0..trace.loop_from.unwrap_or(end), &mut walk)?;

@@ -45,7 +45,8 @@ impl Recipe {
         let axes = axes.iter().zip(values);
         let settings = axes.map(|(axis, value)| axis.setting(*value));
         let settings: Vec<_> = self.overrides.iter().cloned().chain(settings).collect();
-        Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref())
+        let plan = Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref());
+        plan.map(CheckPlan::in_lockstep)
     }
 }
 

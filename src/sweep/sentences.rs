@@ -9,7 +9,7 @@ use indexmap::IndexSet;
 use super::boundary::{Region, Shape};
 use super::series::{self, Series};
 use super::{Comparison, Grid, Kind};
-use crate::report::{advice, warning};
+use crate::report::{advice, pace, warning};
 
 pub(super) fn about(grid: &Grid) -> Vec<String> {
     let mut paragraphs = verdicts(grid);
@@ -112,6 +112,10 @@ fn qualifications(grid: &Grid) -> impl Iterator<Item = String> {
         .chain(warnings)
         .chain(of_code)
         .chain(rounded)
+        .chain(
+            grid.assumes_lockstep
+                .then(|| pace::ASSUMES_LOCKSTEP.to_owned()),
+        )
 }
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {

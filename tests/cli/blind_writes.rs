@@ -1,6 +1,6 @@
 //! What a pass may claim about blind writes, and when they excuse two holders.
 
-use super::format_6::{assert_check, model};
+use super::format_6::{assert_check, in_format, model};
 use crate::process::{check_text, shows};
 
 const FAILED: &str = "FAILED (violated: belief-overlap)";
@@ -75,6 +75,7 @@ fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
     let reason = "the store never refuses an earlier holder's write";
     shows(&check_text(&idle, &["--deny-warnings"]), 1, &[reason]);
     assert_check(&idle, 0, &["does not fail a file of format 6", reason]);
+    assert_check(&in_format(7, &idle), 1, &[FAILED, reason]);
 }
 
 #[test]

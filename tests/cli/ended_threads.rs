@@ -1,6 +1,6 @@
 //! What a property sees of the locals of a thread that no longer runs.
 
-use super::format_6::model;
+use super::format_6::{in_format, model};
 use crate::process::{check_text, shows};
 
 const RESET: &str = "only because format 6 resets a thread's locals";
@@ -48,12 +48,14 @@ fn every_kind_of_last_step_counts() {
 }
 
 #[test]
-fn a_later_violation_is_a_warning_in_format_6() {
+fn a_later_violation_fails_and_is_a_warning_in_format_6() {
     for code in [
         "thread job\n  used = yes\n  wait any\nthread main\n  wait 2\n  stop job\n  db.delete",
         "thread job\n  used = yes\nthread main\n  wait until job is stopped\n  db.delete",
     ] {
-        assert_everywhere(&client(code, "not (app.used and db.gone)"), 0, RESET);
+        let text = client(code, "not (app.used and db.gone)");
+        assert_everywhere(&text, 0, RESET);
+        assert_everywhere(&in_format(7, &text), 1, "FAILED");
     }
 }
 

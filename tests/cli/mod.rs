@@ -36,6 +36,7 @@ mod margin_remedies;
 mod messages;
 mod model_directories;
 mod options;
+mod pace;
 mod parameter_limits;
 mod passing;
 mod permissions;

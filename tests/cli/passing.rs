@@ -97,13 +97,13 @@ fn a_parameter_called_fencing_matters_only_in_older_files() {
         )
         .replace("if fenced", "if fencing is on");
     assert_all_agree(&model, false);
-    let (code, text) = run(&model.replace("format  = 6", "format = 3"), "check");
+    let (code, text) = run(&model.replace("format  = 7", "format = 3"), "check");
     assert_eq!(code, 0, "{text}");
 }
 
 #[test]
 fn an_older_file_keeps_its_exit_code_and_learns_why() {
-    let model = fenced("").replace("format  = 6", "");
+    let model = fenced("").replace("format  = 7", "");
     for (line, expected) in [
         ("check", 1),
         ("margin ttl --to 3", 0),
@@ -162,7 +162,7 @@ fn an_invalid_require_is_one_located_error() {
         (fenced("require = []"), "no required property applies"),
         (fenced("require = ['stale-read']"), "has a `serve`"),
         (
-            fenced("require = ['lost-update']").replace("format  = 6", ""),
+            fenced("require = ['lost-update']").replace("format  = 7", ""),
             "needs format 4",
         ),
     ] {

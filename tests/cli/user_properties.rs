@@ -145,7 +145,7 @@ fn exit_codes_follow_the_selected_property() {
         (
             "prompt --property exclusive --set size=0",
             0,
-            "passed (vacuous: prompt)",
+            "passed without faults (vacuous: prompt)",
         ),
         ("exclusiv", 2, "did you mean `exclusive`"),
         ("starvation", 2, "cannot be checked"),

@@ -6,6 +6,7 @@
 
 pub mod analysis;
 pub mod document;
+pub mod pace;
 pub mod program;
 pub mod resolve;
 pub mod syntax;

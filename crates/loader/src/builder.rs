@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
+use fencepost_language::pace::state_lockstep;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
@@ -102,6 +103,7 @@ impl ModelBuilder {
         });
         let program = program.map(|(mut program, remarks)| {
             program.sharing.fair_polling = read.fair_polling;
+            state_lockstep(&mut program, read.lockstep.clone());
             match self.format.predates_background() {
                 true => program.properties.annotations.guesses = Guesses::of(&program),
                 false => program.properties.annotations.work.is_enforced = true,

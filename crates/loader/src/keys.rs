@@ -13,6 +13,7 @@ use crate::key::{
     number_or_expression, one_of, or_duration, table, words,
 };
 use crate::library::{COMPONENTS, Component, ComponentParameter};
+use crate::pace::Pace;
 
 pub(super) const MAX_SERVICES: usize = 8;
 
@@ -68,8 +69,8 @@ pub(super) const NETWORK: Key = key("network", "[network]")
     .takes(any_table);
 
 pub(super) const PACE: Key = key("pace", r#""any""#)
-    .about("`any`: it may be slow without counting as a fault.")
-    .takes(|| one_of(["any"]));
+    .about("How long a step takes (default: at most one tick). `any`: it may be slow without counting as a fault. `lockstep`: exactly one tick.")
+    .takes(|| one_of(Pace::ALL.map(Pace::word)));
 
 pub(super) const CRASH: Key = key("crash", "1")
     .about("How often a server or a client may crash. It may recover at any time, or never.")

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::pace;
 use fencepost_language::program::{ClientId, PauseRule, Program};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 
@@ -56,6 +57,15 @@ pub(super) enum Required {
 #[must_use]
 pub fn broken_limits(model: &Model) -> &[BrokenLimit] {
     &model.broken_limits
+}
+
+/// The model in which a step takes at most one tick. See [`pace::without_lockstep`].
+#[must_use]
+pub fn without_lockstep(model: &Model) -> Model {
+    Model {
+        program: Arc::new(pace::without_lockstep(&model.program)),
+        ..model.clone()
+    }
 }
 
 impl Model {

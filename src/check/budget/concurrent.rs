@@ -38,12 +38,14 @@ impl Budget {
         threads: usize,
         search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
     ) -> Result<Vec<CheckResult>, E> {
-        let mut checks = slots(plans);
-        let threads = threads.min(checks.iter().map(Vec::len).sum());
-        if threads > 1 && self.limits.states.is_none() && self.limits.memory.is_none() {
-            Schedule::new(self, &mut checks).run(threads, &search)?;
-        }
-        self.complete(plans, checks, search)
+        self.at_each_pace(plans, |budget, plans| {
+            let mut checks = slots(plans);
+            let threads = threads.min(checks.iter().map(Vec::len).sum());
+            if threads > 1 && budget.limits.states.is_none() && budget.limits.memory.is_none() {
+                Schedule::new(budget, &mut checks).run(threads, &search)?;
+            }
+            budget.complete(plans, checks, &search)
+        })
     }
 }
 

@@ -14,6 +14,7 @@ use fencepost_semantics::property::PropertyId;
 use super::budget::Budget;
 use super::result::{CheckResult, PropertyResult};
 use super::status::{Conclusion, Status};
+use super::waivers::Waiver;
 use candidates::Configuration;
 pub(crate) use candidates::{Candidate, DESCRIPTIONS};
 pub(crate) use effect::{Assessment, Effect};
@@ -112,7 +113,9 @@ fn reported(check: &CheckResult) -> Vec<PropertyId> {
         Conclusion::Fails => Status::Violated,
         _ => Status::Finding,
     };
-    violations(check, |it| it.status == status)
+    violations(check, |it| {
+        it.status == status || it.waiver == Some(Waiver::Lockstep)
+    })
 }
 
 /// The harms of each variant. If none has any, its other violations, except notes.

@@ -1,5 +1,6 @@
 //! [`Trials`]: checks configurations within a count of states, and none of them twice.
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::Settings;
 use fencepost_search::Limits;
 
@@ -8,6 +9,8 @@ use crate::check::{Answer, Budget, CheckPlan, CheckResult, Query, limited};
 
 /// A zone takes about as long as this many states.
 const STATES_PER_ZONE: usize = 20;
+
+const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
 
 /// Answers a query; `None` after an internal error.
 pub(crate) type Searcher<'a> = dyn FnMut(&Query, &Limits) -> Option<Answer> + 'a;
@@ -83,6 +86,11 @@ impl<'a, 'b> Trials<'a, 'b> {
             return None;
         }
         let search = |query: &Query, limits: &Limits| {
+            // This search follows only one that has finished within the count.
+            if has_fast_steps(&query.model.program) {
+                return (self.search)(query, &limited(limits, MAX_STATES_WITH_FAST_STEPS))
+                    .ok_or(());
+            }
             let limits = limited(limits, self.states_left / cost(plan, 1));
             let answer = (self.search)(query, &limits).ok_or(())?;
             let states = answer.as_ref().map_or(0, |it| it.found.statistics.states);

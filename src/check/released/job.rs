@@ -132,6 +132,7 @@ impl Job {
             any_clients: None,
             file: None,
             compare: None,
+            assumes_lockstep: false,
             method: Method::Ordinary,
             name: self.name.clone(),
             summary: self.summary.clone(),

@@ -5,6 +5,7 @@
 
 pub(super) mod findings;
 mod job;
+mod pace;
 mod query;
 mod remedy;
 mod run;

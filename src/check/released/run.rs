@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_search::{self as inner, Counterexample, Failure, Limits, Undecided};
 use fencepost_semantics::property::{Property, PropertyInfo};
 use fencepost_trace::Trace;
@@ -11,7 +12,7 @@ use crate::check::result::{CheckResult, PropertyResult};
 use crate::check::runtime_error::RuntimeError;
 use crate::check::search::{Local, Search};
 use crate::check::status::{Conclusion, Status};
-use crate::check::waivers::Evidence;
+use crate::check::waivers::{Evidence, Waiver};
 use crate::search::{Engine, Outcome, Verdict, adapted, in_one_program};
 
 /// The result of checking one [`Job`].
@@ -66,8 +67,12 @@ impl Run {
             .map(|it| (&it.query.model.program, &it.found));
         (job.model.program, search.found) =
             in_one_program((&search.query.model.program, &search.found), earlier);
-        let outcome = Outcome::of(&search.found);
-        let result = CheckResult::new(&Arc::new(job.plan()), vec![search]);
+        let mut found = search.found.clone();
+        let mut result = CheckResult::new(&Arc::new(job.plan()), vec![search]);
+        if let Some(both) = super::pace::add_counterexamples(&mut result, engine, limits)? {
+            (job.model.program, found) = both;
+        }
+        let outcome = Outcome::of(&found);
         let row = |it: &PropertyResult| Row {
             property: it.search.query.carrier(it.id),
             verdict: Verdict::of(it.verdict.clone(), &it.search.found),
@@ -171,12 +176,13 @@ impl Run {
         if row.standing == Status::Note {
             // A run does not keep the search with assumed annotations. If there was one, it has passed.
             let assumed = Some(&inner::Verdict::Proved);
-            result.waiver = Evidence {
+            let (status, waiver) = Evidence {
                 assumed,
                 ..result.evidence()
             }
-            .decide()
-            .1;
+            .decide();
+            let is_fast = has_fast_steps(&self.job.model.program);
+            result.waiver = waiver.or((is_fast && !status.passes()).then_some(Waiver::Lockstep));
         }
         result
     }

@@ -307,7 +307,7 @@ fn standing(standing: Status) -> &'static str {
 }
 
 fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
-    let [explorer, _] = explore::links(invocation.explorer, case.row, case.found);
+    let [explorer, _] = explore::links(invocation.explorer, case.check, case.row, case.found);
     CounterexampleView {
         explanation: case.explanation(),
         values: case

@@ -15,14 +15,17 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
+use indexmap::IndexSet;
 
-use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
+use crate::check::{
+    CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status, Waiver,
+};
 use crate::report::fault_table::Table;
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
 use crate::report::{
-    clients, closing, coverage, property_table, searches, variant_list, variant_table, verdict,
-    warning,
+    clients, closing, coverage, pace, property_table, searches, variant_list, variant_table,
+    verdict, warning,
 };
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
@@ -110,6 +113,19 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     if variants.iter().all(|it| it.passes_without_faults()) {
         result += ", without faults";
     }
+    let rows = variants.iter().flat_map(|it| it.rows());
+    let waived = IndexSet::<_>::from_iter(
+        rows.filter(|it| pace::is_waived_violation(it))
+            .map(PropertyResult::name),
+    );
+    if !waived.is_empty() {
+        let _ = write!(
+            result,
+            " ({}: {})",
+            pace::VIOLATED,
+            Vec::from_iter(waived).join(", ")
+        );
+    }
     let mut text = options
         .paint()
         .by_result(worst.conclusion(), &wrapped(&printable(&result), "", "  "))
@@ -170,6 +186,7 @@ pub(in crate::report) fn result(check: &CheckResult) -> String {
         text += " without faults";
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
+        _ if pace::is_waived_violation(row) => Some(pace::VIOLATED),
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
@@ -216,7 +233,12 @@ fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOption
         }
         Criterion::Deciding(_) => paint.bad(&format!("{}: MODEL ERROR", title(check))),
     };
-    format!("{heading}\n\n{}\n", error.render(options.color))
+    let pace = pace::needed(&check.plan.model.program).map(|it| format!("  {it}\n"));
+    format!(
+        "{heading}\n\n{}\n{}",
+        error.render(options.color),
+        pace.unwrap_or_default()
+    )
 }
 
 /// "study-guide, variant fenced".
@@ -277,7 +299,9 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
             .rows()
             .filter_map(|row| unexpected_verdict(row, options)),
     );
-    text += &findings(check, |row| row.status.is_failure(), options, detail);
+    let is_shown =
+        |row: &PropertyResult| row.status.is_failure() || row.waiver == Some(Waiver::Lockstep);
+    text += &findings(check, is_shown, options, detail);
     text + &warning::section(check, options) + &missing_expectations(check, options)
 }
 

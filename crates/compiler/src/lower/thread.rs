@@ -1,9 +1,10 @@
 //! Lowers client threads, with one command for each control location.
 //!
-//! A step runs atomically from one location to the next, as between PlusCal labels. A thread steps at most
+//! A step runs atomically from one location to the next, as between PlusCal labels. In lockstep, a thread steps at most
 //! once per tick, not counting a step that only tests, and a ready thread blocks the tick unless its pace is `any`.
 
 use fencepost_language::analysis::steps::Progress;
+use fencepost_language::pace::{can_step_again, forgets_step};
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::properties::{outlives_thread, threads_reset_late};
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
@@ -67,9 +68,13 @@ impl<'a> Builder<'a> {
                 .clone()
                 .unwrap_or_else(|| format!("line {}", location.pc));
             let label = format!("{}: {name}", self.program.thread_name(thread));
+            let line = self.line_of(thread, location.pc);
             let equalities = [
                 vec![(self.slots_of(thread).location, index)],
-                self.schedulable(thread),
+                match can_step_again(self.program, thread, Some(line)) {
+                    true => self.unpaused(thread),
+                    false => self.schedulable(thread),
+                },
             ]
             .concat();
             let command = self.command(
@@ -357,6 +362,7 @@ impl<'a> Builder<'a> {
         let Some(location) = location_at(code, pc) else {
             return self.fail("a step ends at a line that is not a control location");
         };
+        self.forget_step(thread, Some(self.line_of(thread, pc)));
         self.set(slots.wait, ticks);
         self.set(slots.location, location);
         let dead = code.rests[usize::from(location)].forget.locals.iter();
@@ -366,6 +372,12 @@ impl<'a> Builder<'a> {
         );
         self.signal_giving_up(thread, pc);
         self.goto(EXIT);
+    }
+
+    fn forget_step(&mut self, thread: ThreadId, line: Option<&Instruction>) {
+        if forgets_step(self.program, thread, line) {
+            self.set(self.slots_of(thread).stepped, 0);
+        }
     }
 
     fn signal_giving_up(&mut self, thread: ThreadId, pc: Pc) {
@@ -405,6 +417,7 @@ impl<'a> Builder<'a> {
         self.shared(&Key::Stop(thread), |b| {
             b.when(b.is_stopped(thread).not(), |b| {
                 b.clear_thread(thread);
+                b.forget_step(thread, None);
                 b.abandon_messages(thread);
                 b.observe(Observation::Stopped(thread));
             });

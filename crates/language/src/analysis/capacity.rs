@@ -16,6 +16,9 @@ use crate::program::{
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
+/// With fast steps, a loop can send without end in one tick. It gets room for this many more messages than in lockstep.
+const BURST: u8 = 2;
+
 /// The estimated duration of a wait without a constant bound.
 const ESTIMATED_WAIT: Ticks = 2;
 
@@ -142,7 +145,7 @@ fn executed(
     (all * times).min(MAX_IN_FLIGHT.into())
 }
 
-/// The weight that a thread can send within `ticks`, at one step per tick.
+/// The weight that a thread can send within `ticks`.
 fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) -> usize {
     let it = &program.threads[usize::from(thread)];
     let client = &program.clients[usize::from(it.client)];
@@ -155,7 +158,16 @@ fn sent(program: &Program, thread: ThreadId, weights: &Weights, ticks: Ticks) ->
     let by_handlers: usize = handlers.map(|handler| sent_by(handler.code)).sum();
     let restarts = program.is_started(kind, it.number)
         || program.adversary.can_restart(Machine::Node(client.node));
-    let own = max_sent(program, thread, weights, ticks, restarts);
+    let with_steps_of = |step| max_sent(program, thread, weights, ticks, restarts, step);
+    let own = match program
+        .annotations()
+        .has_fast_steps
+        .then(|| with_steps_of(0))
+    {
+        None => with_steps_of(1),
+        Some(MAX_IN_FLIGHT) => with_steps_of(1) + BURST,
+        Some(fast) => fast,
+    };
     usize::from(own).max(at_least) + by_handlers * usize::from(ticks)
 }
 
@@ -206,7 +218,7 @@ fn longest_at_server(
     each.max().unwrap_or(0)
 }
 
-/// The minimum number of ticks a thread stays at an instruction.
+/// The minimum number of ticks a thread stays at an instruction, if a step takes no time.
 fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> Ticks {
     let node = program.node_of(thread);
     let keeps_time = program
@@ -218,19 +230,18 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
         Expr::Value(Literal::Number(ticks)) if keeps_time => Ticks::try_from(*ticks).unwrap_or(1),
         _ => 1,
     };
-    let min = match line {
-        Some(Instruction::Wait { least: min, .. }) => length(min),
+    match line {
+        Some(Instruction::Wait { least: min, .. }) => length(min).max(1),
         // A round trip, unless the quorum is unreachable from the start.
         Some(Instruction::Call(call))
             if (1..=min_targets(program, call)).contains(&call.enough) =>
         {
             let delay = program.network.delay(call.service);
-            let travels = delay.map_or(1, |delay| 2 * delay.least);
+            let travels = delay.map_or(0, |delay| 2 * delay.least);
             travels.min(call.within.as_ref().map_or(travels, length))
         }
-        _ => 1,
-    };
-    min.max(1)
+        _ => 0,
+    }
 }
 
 /// The minimum number of servers called.
@@ -250,6 +261,7 @@ fn max_sent(
     weights: &Weights,
     ticks: Ticks,
     restarts: bool,
+    shortest_step: Ticks,
 ) -> u8 {
     let code = program.threads[usize::from(thread)].code;
     let code = &program.codes[usize::from(code)];
@@ -258,26 +270,32 @@ fn max_sent(
     let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
     let start = code.first_wait().map_or(code.rests_first(), |it| it.pc);
     // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
-    let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
-    for left in 1..=usize::from(ticks) {
+    let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new(); usize::from(ticks) + 1];
+    let mut left = 1;
+    while left < sent.len() {
         let later = |pc: Pc, points: Ticks| {
             let then = left.checked_sub(points.into());
             let known = then.and_then(|left| sent[left].get(&pc));
             known.copied().unwrap_or(0)
         };
         let after_restart = match restarts {
-            true => later(start, 1),
+            true => later(start, shortest_step),
             false => 0,
         };
         let now = steps.iter().map(|(pc, ends)| {
             let each = ends.iter().map(|(end, now)| {
                 let line = code.lines.get(usize::from(*end));
-                now + later(*end, min_stay(program, thread, line)).max(after_restart)
+                let stay = min_stay(program, thread, line).max(shortest_step);
+                now + later(*end, stay).max(after_restart)
             });
             (*pc, each.max().unwrap_or(0).min(MAX_IN_FLIGHT))
         });
         let now = now.collect();
-        sent.push(now);
+        // Steps that take no time make a row depend on itself.
+        match sent[left] == now {
+            true => left += 1,
+            false => sent[left] = now,
+        }
     }
     let last = sent.last().into_iter().flat_map(BTreeMap::values);
     last.copied().max().unwrap_or(0)

@@ -43,6 +43,10 @@ pub struct Annotations {
     pub keeps_grants: bool,
     /// Whether a tick may pass while a handler is ready. See [`Program::at_any_pace`].
     pub has_slow_handlers: bool,
+    /// The names of the client types with `pace = "lockstep"`.
+    pub(crate) lockstep: BTreeSet<String>,
+    /// Whether the threads of the other clients can take several steps in one tick. See [`crate::pace`].
+    pub(crate) has_fast_steps: bool,
 }
 
 /// What a contender's next `hold` and `drop` mean.

@@ -10,6 +10,7 @@ use fencepost_language::resolve::declaration::{ClientDecl, CopyDecl, Parameter};
 use super::reader::Reader;
 use super::{parameter, program_text};
 use crate::keys;
+use crate::pace::Pace;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("client")) else {
@@ -62,16 +63,16 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
     let on = fields
         .optional("on")
         .and_then(|field| node_name(reader, &field));
-    let pace = fields
-        .optional("pace")
-        .map(|field| field.choice(&[("any", true)]));
-    let any_pace = reader.errors.take(pace.transpose()).flatten();
+    let pace = reader.errors.take(Pace::read(&fields)).flatten();
     if let (Some(name), Some(source)) = (name, source) {
+        if pace == Some(Pace::Lockstep) {
+            reader.lockstep.insert(name.clone());
+        }
         reader.decl.clients.push(ClientDecl {
             name,
             copies,
             on,
-            any_pace: any_pace.unwrap_or(false),
+            any_pace: pace == Some(Pace::Any),
             source,
         });
     }

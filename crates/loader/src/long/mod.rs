@@ -20,6 +20,8 @@ mod reader;
 mod service;
 mod summary;
 
+use std::collections::BTreeSet;
+
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
 use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
@@ -50,6 +52,8 @@ pub(super) struct LongForm {
     pub fencing: Option<Fencing>,
     /// The fencing rule of the only library component that has one.
     pub library_rule: Option<Fencing>,
+    /// The client types with `pace = "lockstep"`.
+    pub lockstep: BTreeSet<String>,
     pub fair_polling: bool,
     pub broken_limits: Vec<BrokenLimit>,
     pub broken: Broken,
@@ -77,6 +81,7 @@ pub(super) fn read(
         times: Times::default(),
         sources: Vec::new(),
         places: Vec::new(),
+        lockstep: BTreeSet::new(),
         rules: Vec::new(),
         broken: Broken::default(),
         as_written,
@@ -114,6 +119,7 @@ pub(super) fn read(
         line: summary::line(&reader.decl, &reader.times),
         fair_polling,
         broken_limits,
+        lockstep: reader.lockstep,
         decl: reader.decl,
         times: reader.times,
         has_invalid_durations,

@@ -175,8 +175,8 @@ impl File {
             let names: Vec<String> = kind.copies.iter().map(|copy| string(&copy.name)).collect();
             self.line(&format!("copies = [{}]", names.join(", ")));
         }
-        if kind.copies[0].any_pace {
-            self.line("pace = \"any\"");
+        if let Some(pace) = kind.copies[0].pace {
+            self.line(&format!("pace = {}", string(pace.word())));
         }
         self.code(&kind.code);
     }

@@ -68,7 +68,7 @@ pub(super) const LOCK: &[Key] = &[
         .about("How many lock servers there are; a majority has to grant.")
         .takes(|| number(&range::SERVERS)),
     key("ttl", "10")
-        .about("The length of a lease, with a unit or in ticks; a running client needs one tick for each step.")
+        .about("The length of a lease, with a unit or in ticks; a running client needs up to one tick for each step.")
         .takes(|| or_duration(number(&range::TTL))),
     key("token", r#""counter""#)
         .about("Each server counts its grants; the highest count of the majority is the token.")

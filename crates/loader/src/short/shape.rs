@@ -5,6 +5,7 @@ use fencepost_language::program::timing::Nanos;
 
 use super::seeded_fault::SeededFault;
 use crate::fencing::Fencing;
+use crate::pace::Pace;
 use crate::times::Times;
 
 pub(crate) type Ticks = u16;
@@ -58,7 +59,7 @@ pub(crate) struct ClientSetup {
     /// The attempts per round.
     pub attempts: Bound,
     pub pausable: bool,
-    pub any_pace: bool,
+    pub pace: Option<Pace>,
 }
 
 /// When a client first requests the lock.

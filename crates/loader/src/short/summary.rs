@@ -6,6 +6,7 @@ use fencepost_language::program::Bound;
 use super::bounds::often;
 use super::shape::{Arrival, ClientSetup, Expiry, Pauses, Reach, Short};
 use crate::fencing::Fencing;
+use crate::pace::Pace;
 use crate::times::Times;
 
 pub(crate) fn line(short: &Short, environment: &[String]) -> String {
@@ -82,7 +83,11 @@ fn client_line(client: &ClientSetup, short: &Short) -> String {
     } else {
         ", never paused"
     };
-    let pace = if client.any_pace { ", at any pace" } else { "" };
+    let pace = match client.pace {
+        Some(Pace::Any) => ", at any pace",
+        Some(Pace::Lockstep) => ", in lockstep",
+        None => "",
+    };
     let asks = if short.fencing == Fencing::Ask {
         " (write in two steps)"
     } else {

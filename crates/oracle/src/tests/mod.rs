@@ -6,6 +6,7 @@ mod explore;
 mod grid;
 mod laws;
 mod longer_pauses;
+mod pace;
 mod protocols;
 mod quorums;
 mod sharing;

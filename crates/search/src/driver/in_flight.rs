@@ -7,6 +7,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 
@@ -20,12 +21,29 @@ use crate::limits::Limits;
 const BUDGET: usize = 20_000;
 
 /// The bound that the search has assumed, if it has left out executions.
-pub(super) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
+pub(crate) fn bound(program: &Program, findings: &Findings) -> Option<Bound> {
     let is_cut = findings.cutoffs.contains(&Cutoff::InFlightBound);
-    let capacity = program.assumed_capacity().filter(|_| is_cut)?;
+    let (least, most) = assumed_capacities(program).filter(|_| is_cut)?;
+    let capacity = match least == most {
+        true => most.to_string(),
+        false => format!("{least} to {most}"),
+    };
     Some(Bound::Other(format!(
         "at most {capacity} messages in flight from a thread to a server"
     )))
+}
+
+/// The smallest and the largest capacity of the links that can fill although the model does not bound them.
+fn assumed_capacities(program: &Program) -> Option<(u8, u8)> {
+    if !has_fast_steps(program) {
+        return program.assumed_capacity().map(|it| (it, it));
+    }
+    let network = &program.network;
+    let capacities = network.links.iter().filter_map(|link| {
+        let is_assumed = network.delay(link.service)?.under_way.is_none();
+        is_assumed.then_some(link.room)
+    });
+    capacities.clone().min().zip(capacities.max())
 }
 
 pub(super) fn with_enough_room(

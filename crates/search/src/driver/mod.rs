@@ -3,7 +3,7 @@
 //! Every search of every command goes through [`check`]. ARCHITECTURE.md lists each reason for a further search.
 
 mod clock_ranges;
-mod in_flight;
+pub(crate) mod in_flight;
 mod lassos;
 mod merged_notices;
 mod pauses;

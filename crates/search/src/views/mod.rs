@@ -45,6 +45,7 @@ use self::cross_check::cross_check;
 use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::Deadline;
+use crate::driver::in_flight;
 use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::{Limit, Limits};
@@ -245,6 +246,9 @@ fn search(
                 .filter(|it| findings.verdict(*it, &[]).is_proof());
             result.proved_if_time_passes = proved.collect();
             result.cutoffs.extend(&findings.cutoffs);
+            result
+                .bounds
+                .extend(in_flight::bound(&family.programs[0], &findings));
             traps::exclude(closure.candidates)?;
             let cutoff = |it| Some((it, crate::missing_background(&findings.verdict(it, &[]))?));
             result.missing_background = asked.iter().filter_map(cutoff).collect();

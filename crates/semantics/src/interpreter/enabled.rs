@@ -1,5 +1,6 @@
 //! The conditions under which a thread, handler, blocked operation or pause is enabled.
 
+use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{
     ClientId, Expr, Instruction, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
@@ -12,7 +13,12 @@ impl State {
     /// Whether a thread must take a step before the tick can end.
     #[must_use]
     pub fn is_due(&self, program: &Program, id: ThreadId) -> bool {
-        self.has_deadline(program, id) && self.can_act(program, id)
+        self.has_deadline(program, id) && self.is_ready(program, id)
+    }
+
+    /// Whether a thread can take its first step of this tick.
+    pub(super) fn is_ready(&self, program: &Program, id: ThreadId) -> bool {
+        !self.threads[usize::from(id)].acted && self.can_act(program, id)
     }
 
     pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
@@ -23,7 +29,9 @@ impl State {
 
     fn is_awake(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[usize::from(id)];
-        thread.running && !thread.acted && self.pause_of(program, id).is_none()
+        thread.running
+            && (!thread.acted || can_step_again(program, id, self.line(program, id)))
+            && self.pause_of(program, id).is_none()
     }
 
     /// Whether a thread is at an unbounded wait.

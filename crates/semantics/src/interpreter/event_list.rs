@@ -178,10 +178,6 @@ impl<'a> EventList<'a> {
         check(&mut run).unwrap_or(true)
     }
 
-    fn can_act(&self, id: ThreadId) -> bool {
-        self.state.can_act(self.program(), id)
-    }
-
     fn is_due(&self, at: usize, instance: &Instance) -> bool {
         let service = &self.program().services[usize::from(instance.service)];
         match service.acts[usize::from(instance.number)].within {
@@ -215,7 +211,7 @@ impl<'a> EventList<'a> {
     }
 
     fn act(&mut self, thread: ThreadId) {
-        if self.can_act(thread) {
+        if self.state.can_act(self.program(), thread) {
             let choices = Choices::new();
             self.with_choices(&Event::Act { thread, choices });
         }
@@ -241,7 +237,7 @@ impl<'a> EventList<'a> {
         let is_endless = program.adversary.pauses[rule].length.is_none();
         let delays_thread = |id: ThreadId| {
             let thread = &state.threads[usize::from(id)];
-            self.can_act(id) && !state.is_free(program, id)
+            state.is_ready(program, id) && !state.is_free(program, id)
                 || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
         };
         let delays_handler = |client: ClientId| {

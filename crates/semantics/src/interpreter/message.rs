@@ -7,6 +7,7 @@
 //! Observations identify a message as a pseudo-thread of its client (see
 //! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, Sender, ServerId, ThreadId, Ticks,
 };
@@ -311,7 +312,7 @@ impl Run<'_> {
     }
 
     /// Checks a link's capacity. Exceeding a bound is a cutoff; exceeding the capacity that is computed for
-    /// ticks is an error.
+    /// lockstep is an error.
     pub(super) fn check_capacity(&mut self, at: usize) -> Fallible<()> {
         let program = self.program();
         let (link, number) = (program.network.links[at], self.state.letters[at].len());
@@ -319,7 +320,10 @@ impl Run<'_> {
             return Ok(());
         }
         let delay = program.network.delay(link.service);
-        if program.timing.is_some() || delay.is_some_and(|delay| delay.under_way.is_some()) {
+        if program.timing.is_some()
+            || has_fast_steps(program)
+            || delay.is_some_and(|delay| delay.under_way.is_some())
+        {
             self.cut(super::cutoff::Cutoff::InFlightBound);
             return Ok(());
         }

@@ -2,6 +2,7 @@
 //! handler. Also resumes the blocked operations of instant calls.
 
 use fencepost_language::analysis::steps::Progress;
+use fencepost_language::pace::forgets_step;
 use fencepost_language::program::{
     Base, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
@@ -218,7 +219,9 @@ impl Run<'_> {
     fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
         self.signal_giving_up(id, frame.code, pc);
         let code = &self.program().codes[usize::from(frame.code)];
+        let forgets = forgets_step(self.program(), id, code.lines.get(usize::from(pc)));
         let thread = &mut self.state.threads[usize::from(id)];
+        thread.acted &= !forgets;
         thread.pc = pc;
         thread.left = left;
         thread.locals = frame.locals;

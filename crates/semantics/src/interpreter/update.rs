@@ -1,6 +1,7 @@
 //! Executes the instructions that update state without affecting control flow: assignments, grants,
 //! reads, writes, notifications and beliefs.
 
+use fencepost_language::pace::forgets_step;
 use fencepost_language::program::properties::{LocalReset, outlives_thread, threads_reset_late};
 use fencepost_language::program::{
     Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
@@ -430,6 +431,7 @@ impl Run<'_> {
         if !self.state.threads[usize::from(id)].running {
             return;
         }
+        self.state.threads[usize::from(id)].acted &= !forgets_step(self.program(), id, None);
         let program = self.program();
         let thread = &mut self.state.threads[usize::from(id)];
         thread.running = false;

@@ -16,7 +16,7 @@ const REMEDY: &str =
 
 /// Whether a program can have a fault-free cycle without a tick.
 ///
-/// A thread takes one step per tick and a message travels for at least one. That leaves `when` actions, handlers
+/// A thread need not step twice in a tick, and a message travels for at least one. That leaves `when` actions, handlers
 /// that can cause another notification, and operations that wait in a loop.
 pub fn may_stop_time(program: &Program) -> bool {
     program.services.iter().any(|it| !it.acts.is_empty())

@@ -6,6 +6,7 @@ use fencepost_language::document::keys::range;
 use fencepost_language::document::{Errors, SpecError};
 
 use super::program;
+use crate::pace::Pace;
 use crate::short::keys;
 use crate::short::shape::{Arrival, ClientSetup};
 use crate::times::Times;
@@ -59,8 +60,7 @@ fn read(
     let program = program.and_then(|field| program::read(&field, errors));
     let pausable = fields.optional("pausable");
     let pausable = errors.take(pausable.map_or(Ok(true), |field| field.flag()));
-    let pace = fields.optional("pace");
-    let any_pace = errors.take(pace.map_or(Ok(false), |field| field.choice(&[("any", true)])));
+    let pace = errors.take(Pace::read(&fields));
     let arrives = errors.take(fields.optional("arrives").map_or(Ok(None), |field| {
         times.bound(&field, range::ARRIVES, &mut [])
     }));
@@ -77,6 +77,6 @@ fn read(
         rounds: rounds?,
         attempts: attempts?,
         pausable: pausable?,
-        any_pace: any_pace?,
+        pace: pace?,
     })
 }

@@ -1,0 +1,30 @@
+//! The key `pace` of a client, in either form.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Fields;
+
+/// Without the key, a step takes at most one tick.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Pace {
+    /// A step takes any time.
+    Any,
+    /// A step takes exactly one tick.
+    Lockstep,
+}
+
+impl Pace {
+    pub(crate) const ALL: [Pace; 2] = [Pace::Any, Pace::Lockstep];
+
+    pub(crate) fn read(client: &Fields<'_>) -> Result<Option<Pace>, SpecError> {
+        let choices = Pace::ALL.map(|it| (it.word(), it));
+        let pace = client.optional("pace").map(|it| it.choice(&choices));
+        pace.transpose()
+    }
+
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Pace::Any => "any",
+            Pace::Lockstep => "lockstep",
+        }
+    }
+}

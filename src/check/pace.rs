@@ -1,0 +1,114 @@
+//! Checks the proofs of safety again with steps that take less than a tick.
+//!
+//! A model in ticks is first searched in lockstep, which has fewer states and decides progress. A second check, of the
+//! [program without lockstep](pace::without_lockstep), then has the last word on each safety property that is left.
+
+use fencepost_language::pace;
+use fencepost_loader::Model;
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
+
+use super::plan::CheckPlan;
+use super::result::{CheckResult, PropertyResult};
+use super::search::Method;
+use super::status::Status;
+use super::waivers::Waiver;
+
+/// The last model format whose proofs held only in lockstep.
+const LAST_FORMAT_IN_LOCKSTEP: u16 = 6;
+
+/// The plan of the second check, unless it has nothing to decide.
+pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {
+    let plan = Some(&*first.plan).filter(|it| it.needs_fast_steps())?;
+    let open = first.rows().filter(|it| is_open(it));
+    let properties = Vec::from_iter(open.map(|it| it.id));
+    (!properties.is_empty()).then(|| CheckPlan {
+        model: fencepost_loader::without_lockstep(&plan.model),
+        any_clients: plan.any_clients.as_ref().map(|it| it.without_lockstep()),
+        method: Method::Local,
+        properties,
+        ..plan.clone()
+    })
+}
+
+/// Whether a complete search has found no violation of a safety property, or two holders whose harm depends on the
+/// [blind writes](PropertyResult::unfenced) that it has seen.
+fn is_open(row: &PropertyResult) -> bool {
+    !row.check().is_liveness()
+        && match row.verdict {
+            Verdict::Unknown(why) => !why.is_limit(),
+            Verdict::Violated(_) => {
+                row.id == Property::BeliefOverlap.into()
+                    && has_blind_write(&row.model().program)
+                    && row.unfenced() != Some(Unfenced::WithoutGrant)
+            }
+            _ => row.verdict.is_proof(),
+        }
+}
+
+/// Replaces each verdict that the second check changes.
+pub(super) fn merge(first: &mut CheckResult, second: CheckResult) {
+    let model = &first.plan.model;
+    if second.error.is_some() && model.format.number > LAST_FORMAT_IN_LOCKSTEP {
+        *first = second;
+        return;
+    }
+    for row in first.properties.values_mut().filter(|it| is_open(it)) {
+        let mut fast = match second.properties.get(&row.id) {
+            Some(fast) => fast.clone(),
+            None => after_model_error(row),
+        };
+        if !changes(row, &fast) {
+            continue;
+        }
+        if row.status.passes() && !fast.status.passes() && only_warns(model, &fast, &second) {
+            (fast.status, fast.waiver) = (Status::Note, Some(Waiver::Lockstep));
+        }
+        *row = fast;
+    }
+    first.with_fast_steps = Some(Box::new(second));
+}
+
+fn after_model_error(row: &PropertyResult) -> PropertyResult {
+    PropertyResult {
+        verdict: Verdict::Unknown(Undecided::NotSearched),
+        status: Status::Unknown,
+        waiver: None,
+        clients: None,
+        ..row.clone()
+    }
+}
+
+fn changes(lockstep: &PropertyResult, fast: &PropertyResult) -> bool {
+    let is_refuted = fast.verdict.counterexample().is_some();
+    match lockstep.verdict {
+        Verdict::Unknown(_) => is_refuted,
+        Verdict::Violated(_) | Verdict::Reached(_) => {
+            is_refuted && fast.unfenced() != lockstep.unfenced()
+        }
+        Verdict::Proved | Verdict::ProvedWithin(_) => {
+            fast.verdict != lockstep.verdict
+                || fast.relies_on_reset()
+                || lockstep.vacuity().is_some()
+                    && fast.vacuity().is_none()
+                    && fast.search.found.coverage.is_some()
+        }
+    }
+}
+
+/// An older file may have meant lockstep, unless it has a counterexample and nothing that measures time.
+fn only_warns(model: &Model, fast: &PropertyResult, second: &CheckResult) -> bool {
+    model.format.number <= LAST_FORMAT_IN_LOCKSTEP
+        && match fast.verdict {
+            Verdict::Violated(_) => pace::measures_time(&model.program),
+            _ => !second.was_interrupted(),
+        }
+}
+
+impl PropertyResult {
+    /// Whether its counterexample or example comes from the second check.
+    pub(crate) fn needs_fast_steps(&self) -> bool {
+        self.verdict.counterexample().is_some() && pace::has_fast_steps(&self.model().program)
+    }
+}

@@ -1,0 +1,269 @@
+//! No proof of safety rests on lockstep, unless the model or the report says so.
+
+use super::format_6::{assert_check, in_format, model};
+use crate::process::{check_text, directory_with, field, run, run_in, shows, stdout};
+use crate::server::{browse, request};
+
+const WITHOUT_TIME: &str = include_str!("../../docs/examples/commit-after-unlock.toml");
+const COMMIT: &str = "  commit: db.commit\n";
+
+fn with_lease() -> String {
+    WITHOUT_TIME.replace("expiry = \"never\"", "ttl = 5")
+}
+
+fn repaired(text: &str) -> String {
+    text.replace(COMMIT, "")
+        .replace("  unlock:", &format!("{COMMIT}  unlock:"))
+}
+
+/// One client with this code, and a service that counts to 3.
+fn with_code(code: &str, tables: &str) -> String {
+    format!(
+        "format = 7\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..3\noperation add\n  if n < 3\n    n = n + 1\n'''\n\
+         [client.c]\ncode = '''\n{code}\n'''\n{tables}\n"
+    )
+}
+
+#[test]
+fn without_time_an_overtaking_client_fails_in_every_format() {
+    let with_steps = WITHOUT_TIME.replace(
+        "  unlock:",
+        "  one: lock.acquire\n  two: lock.acquire\n  unlock:",
+    );
+    for text in [
+        WITHOUT_TIME,
+        &in_format(6, &with_steps),
+        &in_format(3, WITHOUT_TIME),
+    ] {
+        assert_check(
+            text,
+            1,
+            &["FAILED stale-overwrite", "no faults", "to overtake another"],
+        );
+        let report = shows(&check_text(&repaired(text), &["--deny-warnings"]), 0, &[]);
+        assert!(!report.contains("a step takes"), "{report}");
+    }
+}
+
+#[test]
+fn with_time_it_fails_and_only_warns_in_an_older_file() {
+    assert_check(
+        &with_lease(),
+        1,
+        &["FAILED stale-overwrite", "less than a tick"],
+    );
+    let older = in_format(6, &with_lease());
+    let output = check_text(&older, &[]);
+    shows(
+        &output,
+        0,
+        &[
+            "counterexample to stale-overwrite",
+            "put `format = 7`",
+            "STILL POSSIBLE: stale writes",
+        ],
+    );
+    let report = stdout(&output);
+    assert!(
+        report
+            .lines()
+            .next()
+            .unwrap()
+            .contains("VIOLATED with faster steps"),
+        "{report}"
+    );
+    shows(
+        &check_text(&older, &["--deny-warnings"]),
+        1,
+        &["FAILED BY WARNINGS"],
+    );
+}
+
+#[test]
+fn an_expected_proof_of_an_older_file_gets_the_warning() {
+    let text = with_lease() + "[[variant]]\nname = 'v'\nexpect = { stale-overwrite = 'proved' }";
+    let options = ["--property", "stale-overwrite"];
+    shows(&check_text(&text, &options), 1, &["NOT AS EXPECTED"]);
+    shows(
+        &check_text(&in_format(6, &text), &options),
+        0,
+        &[
+            "1 variant, without faults (VIOLATED with faster steps: stale-overwrite)",
+            "counterexample to stale-overwrite",
+        ],
+    );
+}
+
+#[test]
+fn the_scope_states_the_pace_that_a_proof_needs() {
+    let text = repaired(&with_lease());
+    assert_check(&text, 0, &["a step takes at most one tick"]);
+    let timed = ["--set", "time.step=10ms", "--set", "lock.ttl=30s"];
+    shows(
+        &check_text(&text, &timed),
+        0,
+        &["a step takes at most 10 ms"],
+    );
+}
+
+#[test]
+fn a_model_can_state_lockstep() {
+    let options = ["--set", "client.*.pace=lockstep", "--deny-warnings"];
+    for text in [WITHOUT_TIME, &with_lease()] {
+        shows(
+            &check_text(text, &options),
+            0,
+            &["a step takes exactly one tick (lockstep)"],
+        );
+    }
+}
+
+#[test]
+fn a_sweep_says_that_it_assumes_lockstep() {
+    let directory = directory_with(&[("m.toml", &with_lease())]);
+    let output = run_in(
+        &directory,
+        "sweep m.toml lock.ttl=5..6 --property stale-overwrite",
+    );
+    shows(
+        &output,
+        0,
+        &["violated in none of the 2 cells", "assume lockstep"],
+    );
+}
+
+#[test]
+fn unlimited_pauses_replace_the_search_also_for_the_threads_of_one_client() {
+    let report = shows(
+        &run("check --fencing reads --property lost-update -v"),
+        0,
+        &["at least one tick"],
+    );
+    assert!(!report.contains("without lockstep"), "{report}");
+    let code = "state\n  ready: yes/no\nthread first\n  ready = yes\nthread second\n  a: s.add\n  b: s.add\n  c: assert ready";
+    assert_check(
+        &with_code(code, "[adversary]\npauses = 'any'"),
+        1,
+        &["FAILED assertions"],
+    );
+}
+
+#[test]
+fn a_wait_keeps_its_length_and_a_step_does_not() {
+    let code =
+        |work| format!("state\n  t: timer\nstart t for 2\na: s.add\n{work}\nassert t is over");
+    assert_check(&with_code(&code("wait 2"), ""), 0, &[]);
+    assert_check(&with_code(&code("wait 1\nwait 1"), ""), 0, &[]);
+    assert_check(&with_code(&code("b: s.add"), ""), 1, &["FAILED assertions"]);
+    assert_check(
+        &with_code(&code("b: s.add"), "pace = 'any'"),
+        1,
+        &["FAILED assertions"],
+    );
+}
+
+#[test]
+fn only_an_endless_burst_of_messages_bounds_the_proof() {
+    let tables = "[network]\ndelay = 1\n[property.p]\nalways = 's.n <= 3'";
+    let burst = with_code(
+        "a: send s.add\nb: send s.add\nc: send s.add\nd: send s.add",
+        tables,
+    );
+    assert_check(&burst, 0, &["Every schedule was explored"]);
+    let endless = with_code("loop\n  a: send s.add", tables);
+    assert_check(
+        &endless,
+        0,
+        &["within bounds", "at most 3 messages in flight"],
+    );
+}
+
+#[test]
+fn a_model_error_that_needs_faster_steps_only_warns_in_an_older_file() {
+    let code = "state\n  t: timer\n  tries: 0..5\nstart t for 2\nloop\n  a: s.add\n  tries = tries + 1\n  if t is over\n    break\nassert tries > 0";
+    let text = with_code(code, "");
+    assert_check(&text, 2, &["6 is outside the bounds", "less than a tick"]);
+    assert_check(
+        &in_format(6, &text),
+        0,
+        &["assertions unknown", "6 is outside the bounds"],
+    );
+}
+
+#[test]
+fn a_search_that_is_cut_off_proves_nothing() {
+    // In lockstep, the count follows from the timer.
+    let code = "state\n  t: timer\n  k: 0..50\nstart t for 40\ns.add\nloop\n  a: assert k < 50 or t is running or k is 50\n  if k < 50\n    k = k + 1";
+    let (text, options) = (with_code(code, ""), ["--max-states", "300"]);
+    let phrases = [
+        "assertions unknown",
+        "the search with faster steps was CUT OFF",
+    ];
+    shows(&check_text(&text, &options), 3, &phrases);
+    shows(&check_text(&in_format(6, &text), &options), 0, &phrases);
+}
+
+#[test]
+fn a_proof_for_any_number_of_clients_covers_faster_steps() {
+    let options = ["--clients", "any", "--property", "stale-overwrite"];
+    let text = with_lease().replace("copies = 2", "copies = 1");
+    shows(&check_text(&text, &options), 1, &["FAILED stale-overwrite"]);
+    shows(&check_text(&repaired(&text), &options), 0, &["any number"]);
+}
+
+#[test]
+fn a_fix_must_hold_at_any_pace() {
+    let text = model("cli/models/retried-commit");
+    for variant in ["bug", "half-fix"] {
+        let report = stdout(&check_text(&text, &["--variant", variant]));
+        let fix = field(&report, "Fix").unwrap();
+        assert!(fix.contains("verify=by-history"), "{report}");
+    }
+}
+
+#[test]
+fn the_counterexample_runs_as_a_schedule() {
+    for text in [WITHOUT_TIME, &with_lease()] {
+        let directory = directory_with(&[("m.toml", text)]);
+        run_in(
+            &directory,
+            "check m.toml --property stale-overwrite --trace-format schedule --trace-out s.toml",
+        );
+        shows(&run_in(&directory, "run s.toml"), 1, &["stale-overwrite"]);
+    }
+}
+
+#[test]
+fn the_counterexample_opens_in_the_explorer() {
+    let (server, link) = browse("docs/examples/commit-after-unlock.toml");
+    let (_, path) = link.split_once(&server.addr.to_string()).unwrap();
+    let redirect = request(server.addr, "GET", path);
+    let (_, steps) = redirect.split_once("#/steps").unwrap();
+    let (before_last, _) = steps.lines().next().unwrap().rsplit_once('/').unwrap();
+    let states = request(server.addr, "GET", &format!("/.states{before_last}"));
+    assert!(
+        states.contains("200 OK") && states.contains("commit"),
+        "{states}"
+    );
+}
+
+#[test]
+fn the_released_run_has_the_counterexample_beside_those_of_lockstep() {
+    use fencepost::Property::{LostUpdate, StaleOverwrite, StuckLock};
+    let run = crate::runs::checked("shedlock", &["clock-of=node", "clock.offset=3"]);
+    for property in [LostUpdate, StaleOverwrite] {
+        assert!(
+            run.counterexample(property)
+                .unwrap()
+                .violation(property)
+                .is_some()
+        );
+    }
+    assert!(run.verdict(StuckLock).is_some());
+}
+
+#[test]
+fn no_fault_is_tried_on_a_violation_that_only_warns() {
+    let output = check_text(&in_format(6, &with_lease()), &["--try-faults"]);
+    shows(&output, 0, &["stale-overwrite is already violated"]);
+}
