@@ -5,6 +5,7 @@ use fencepost::search::{Fast, Limits};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
+use super::format_6::in_format;
 use crate::process::{check_text, run_in, shows, stderr, words};
 
 fn model(path: &str) -> String {
@@ -12,9 +13,7 @@ fn model(path: &str) -> String {
 }
 
 fn in_format_4(model: &str) -> String {
-    model
-        .replace("format  = 5", "format = 4")
-        .replace("format = 5", "format = 4")
+    in_format(4, model)
 }
 
 /// Asserts the exit code and a phrase, and returns the output with its lines unwrapped.
@@ -44,7 +43,7 @@ fn a_finding_that_may_be_intended_only_warns_in_format_4() {
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
         ("nested-without-end", 3, "keeps nesting holds in a loop"),
     ] {
-        let model = model(&format!("soundness/{name}"));
+        let model = in_format(5, &model(&format!("soundness/{name}")));
         assert_check(&model, &[], code, phrase);
         let text = assert_check(&in_format_4(&model), &[], 0, phrase);
         assert!(text.contains("warning: "), "{text}");
@@ -60,7 +59,7 @@ fn a_broken_lock_fails_both_formats() {
         ("zombie-with-gaps", "belief-without-end violated"),
         ("diverged-replicas", "were both acknowledged"),
     ] {
-        let model = model(&format!("soundness/{name}"));
+        let model = in_format(5, &model(&format!("soundness/{name}")));
         assert_check(&model, &[], 1, phrase);
         assert_check(&in_format_4(&model), &[], 1, phrase);
     }

@@ -133,3 +133,34 @@ fn a_value_that_is_read_back_for_a_replica_gets_advice_that_works() {
         &["lost-update proved"],
     );
 }
+
+#[test]
+fn an_unfinished_job_prevents_a_proof_in_an_older_file() {
+    for (name, code) in [
+        ("job-checks-and-never-releases", 0),
+        ("job-drop-ends-its-starter", 3),
+        ("job-ended-by-a-handler", 3),
+        ("job-holds-after-its-work", 0),
+        ("job-outlives-its-starter", 3),
+        ("job-polls-the-lock", 3),
+        ("job-with-under", 3),
+        ("job-without-drop", 0),
+        ("job-without-hold-ends-its-starter", 3),
+        ("job-works-after-its-write", 0),
+    ] {
+        let text = in_format(5, &model(&format!("soundness/{name}")));
+        shows(
+            &check_text(&text, &["--property", "belief-overlap"]),
+            code,
+            &["belief-overlap unknown"],
+        );
+    }
+}
+
+#[test]
+fn a_thread_that_begins_by_asking_inherits_no_work() {
+    let text = model("soundness/work-not-in-the-release-of-a-second-lock");
+    assert_check(&text, 0, &["belief-overlap proved"]);
+    let working = text.replace("  ask: ", "  pay: effect pay for me\n  ask: ");
+    assert_check(&working, 1, &["belief-overlap violated"]);
+}
