@@ -74,7 +74,7 @@ fn summary(name: &str) -> String {
 #[test]
 #[ignore = "exhaustive"]
 fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
-    // `recheck-before-the-revoke` and `lock-delay-forgotten` prove `stale-overwrite`, but lose updates unfenced.
+    // `recheck-before-the-revoke` and `lock-delay-forgotten` have a stale overwrite only with faster steps.
     let election = summary("etcd-election");
     assert!(!election.contains("recheck = true"), "{election}");
     assert!(election.contains("prevented by `fence = \"revision\""));
@@ -85,9 +85,8 @@ fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
     assert!(
         restart
             .unwrap()
-            .contains("stale-overwrite: depends on speed")
+            .contains("stale-overwrite, belief-overlap: **violated**")
     );
-    assert!(!summary("kafka-leader").contains("depends on speed"));
 }
 
 #[test]

@@ -27,16 +27,6 @@ impl Configuration<'_> {
     fn known(&self) -> Verdicts<'_> {
         Verdicts::expected(self.variant, &self.settings)
     }
-
-    /// Whether `property` is a `stale-overwrite` that only the clients' speed prevents: an update is lost, and the
-    /// store refuses no write.
-    fn depends_on_speed(&self, property: PropertyId) -> bool {
-        let holds = |it: Property| self.known().holds(it.into());
-        property == Property::StaleOverwrite.into()
-            && holds(Property::StaleOverwrite) == Some(true)
-            && holds(Property::LostUpdate) == Some(false)
-            && holds(Property::FalseRejection).is_none()
-    }
 }
 
 /// Renders one item for each set of faults and kind of variant. Historical and hypothetical variants are left out.
@@ -105,16 +95,12 @@ fn verdict(
     let of_kind = || group.iter().filter(|it| it.variant.kind == kind);
     let with = |holds| of_kind().filter(move |it| it.known().holds(property) == Some(holds));
     let Some(broken) = with(false).next() else {
-        if of_kind().any(|it| it.depends_on_speed(property)) {
-            return Some("depends on speed".to_string());
-        }
         let proofs = with(true).filter_map(|it| it.variant.expectations[&property].expected);
         let weakest = proofs.max_by_key(|it| it.verdict == ExpectedVerdict::ProvedWithinBounds);
         return weakest.map(|it| it.verdict.word().to_string());
     };
     let violated = format!("**violated** in `{}`", broken.variant.name);
-    let candidates = group.iter().filter(|it| !it.depends_on_speed(property));
-    let known: Vec<_> = candidates.map(Configuration::known).collect();
+    let known: Vec<_> = group.iter().map(Configuration::known).collect();
     let fixes = broken.known().fixes(property, &known);
     Some(match fixes.is_empty() {
         true => violated,

@@ -32,8 +32,7 @@ const LEGEND: &str = "\n## Reading the verdicts\n\n\
     | hypothetical | A repair or a defect that no release has |\n\n\
     A system's results by fault summarise its as-shipped and configurable variants. Each line has the worst \
     verdict among the variants with the same faults and kind.\n\n\
-    - *Prevented by* names one setting with which another variant proves the property, within that variant's bounds.\n\
-    - *Depends on speed* means that nothing fences the writes: `stale-overwrite` is proved only at the model's speed.\n";
+    - *Prevented by* names one setting with which another variant proves the property, within that variant's bounds.\n";
 
 /// Renders an index of the models, followed by their expected verdicts.
 #[must_use]
