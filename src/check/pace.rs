@@ -3,15 +3,18 @@
 //! A model in ticks is first searched in lockstep, which has fewer states and decides progress. A second check, of the
 //! [program without lockstep](pace::without_lockstep), then has the last word on each safety property that is left.
 
+use std::sync::Arc;
+
 use fencepost_language::pace;
 use fencepost_loader::Model;
 use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 
 use super::plan::CheckPlan;
 use super::result::{CheckResult, PropertyResult};
-use super::search::Method;
+use super::search::{Method, Search};
 use super::status::Status;
 use super::waivers::Waiver;
 
@@ -20,7 +23,8 @@ const LAST_FORMAT_IN_LOCKSTEP: u16 = 6;
 
 /// The plan of the second check, unless it has nothing to decide.
 pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {
-    let plan = Some(&*first.plan).filter(|it| it.needs_fast_steps())?;
+    let plan =
+        Some(&*first.plan).filter(|it| it.needs_fast_steps() || has_one_sided_time_test(first))?;
     let open = first.rows().filter(|it| is_open(it));
     let properties = Vec::from_iter(open.map(|it| it.id));
     (!properties.is_empty()).then(|| CheckPlan {
@@ -30,6 +34,21 @@ pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {
         properties,
         ..plan.clone()
     })
+}
+
+/// Pauses only make a client slower. If a test of the time always has the same result despite them, a faster client may
+/// get the other.
+fn has_one_sided_time_test(first: &CheckResult) -> bool {
+    let has_one = |search: &Arc<Search>| {
+        let mut never = search.found.coverage.iter().flat_map(|it| &it.never);
+        never.any(|it| {
+            matches!(it.what, UncoveredKind::NeverSo | UncoveredKind::AlwaysSo)
+                && pace::tests_time(&search.query.model.program, it.code, it.pc)
+        })
+    };
+    !first.plan.assumes_lockstep
+        && pace::could_be_faster(&first.plan.model.program)
+        && first.searches.iter().any(has_one)
 }
 
 /// Whether a complete search has found no violation of a safety property, or two holders whose harm depends on the

@@ -12,7 +12,7 @@ use super::output::{emit, painted};
 use super::watch::is_on_disk;
 use super::{CliError, write};
 use crate::LoadError;
-use crate::check::{CheckResult, Conclusion, PropertyResult};
+use crate::check::{CheckResult, Conclusion, PropertyResult, Waiver};
 use crate::expectations::{Change, Recording, Update, recorded_word};
 use crate::report::block::Block;
 use crate::report::{ReportOptions, verdict, warning};
@@ -153,8 +153,10 @@ fn block(checks: &[CheckResult], changes: usize, files: usize, options: &ReportO
             plan.configuration_name()
         ));
     }
-    let is_new_violation =
-        |it: &&PropertyResult| it.status.is_failure() && matches!(it.verdict, Verdict::Violated(_));
+    let is_new_violation = |it: &&PropertyResult| {
+        (it.status.is_failure() || it.waiver == Some(Waiver::Lockstep))
+            && matches!(it.verdict, Verdict::Violated(_))
+    };
     let violation = checks
         .iter()
         .flat_map(CheckResult::rows_by_weight)

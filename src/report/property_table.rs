@@ -1,7 +1,7 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
 use fencepost_language::program::Program;
-use fencepost_search::Verdict;
+use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
 
@@ -167,6 +167,7 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
             )
         }
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
+        Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),
         Verdict::Unknown(_) => annotations::obstacle(row)
             .unwrap_or_else(|| "the search was cut off before a verdict".to_owned()),
     }

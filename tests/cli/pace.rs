@@ -267,3 +267,19 @@ fn no_fault_is_tried_on_a_violation_that_only_warns() {
     let output = check_text(&in_format(6, &with_lease()), &["--try-faults"]);
     shows(&output, 0, &["stale-overwrite is already violated"]);
 }
+
+#[test]
+fn unlimited_pauses_do_not_hide_a_branch_that_only_a_fast_client_takes() {
+    for test in [
+        "if t is running\n  c: s.add",
+        "if t is over\n  stop\nc: s.add",
+    ] {
+        let code = format!("state\n  t: timer\nstart t for 2\na: s.add\nb: s.add\n{test}");
+        let tables = "[adversary]\npauses = 'any'\n[property.p]\nalways = 's.n < 3'";
+        assert_check(
+            &with_code(&code, tables),
+            1,
+            &["FAILED p", "less than a tick"],
+        );
+    }
+}

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use crate::program::clocks::ClockOwner;
 use crate::program::properties::PropertyKind;
-use crate::program::{Expr, Instruction, Literal, Program, ThreadId};
+use crate::program::{CodeId, Expr, Instruction, Literal, Pc, Program, ThreadId};
 
 /// Records the client types with `pace = "lockstep"`.
 pub fn state_lockstep(program: &mut Program, client_types: BTreeSet<String>) {
@@ -69,15 +69,29 @@ pub fn without_lockstep(program: &Program) -> Program {
     fast
 }
 
-/// Whether lockstep leaves out orders of steps, although the model does not ask for that.
+/// Whether some thread takes at most one step per tick, although the model does not ask for that.
+#[must_use]
+pub fn could_be_faster(program: &Program) -> bool {
+    let mut threads = (0..).take(program.threads.len());
+    program.timing.is_none()
+        && !has_fast_steps(program)
+        && !threads.all(|it| states_lockstep(program, it))
+}
+
+/// Whether that leaves out orders of steps, because some thread or handler cannot be overtaken.
 #[must_use]
 pub fn lockstep_hides_orders(program: &Program) -> bool {
-    let (mut threads, mut kinds) = ((0..).take(program.threads.len()), program.kinds.iter());
-    let has_every_order = program.timing.is_some()
-        || has_fast_steps(program)
-        || program.has_unlimited_pauses()
+    let mut kinds = program.kinds.iter();
+    let has_every_order = program.has_unlimited_pauses()
         || kinds.all(|it| it.any_pace && it.handlers.is_empty()) && !measures_time(program);
-    !has_every_order && !threads.all(|it| states_lockstep(program, it))
+    could_be_faster(program) && !has_every_order
+}
+
+/// Whether a line tests a timer or a clock.
+#[must_use]
+pub fn tests_time(program: &Program, code: CodeId, pc: Pc) -> bool {
+    let line = program.codes[usize::from(code)].lines.get(usize::from(pc));
+    line.is_some_and(|it| program.tests_time(pc, it))
 }
 
 /// Whether a thread can be delayed before each step for any time.
