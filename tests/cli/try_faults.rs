@@ -289,3 +289,44 @@ fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
     );
     assert_eq!(text.matches("with one more fault").count(), 2);
 }
+
+#[test]
+fn a_fault_that_makes_a_client_fail_open_breaks_it() {
+    let text = super::format_6::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
+    let rows = [
+        "1 lost request to lock breaks: belief-overlap",
+        "1 restart of bucket survives",
+    ];
+    shows(&check_text(&text, &["--try-faults"]), 0, &rows);
+}
+
+#[test]
+fn a_fault_replaces_the_users_setting_of_its_key() {
+    let output = check_text(
+        PLAIN,
+        &["--set", "adversary.worker.pauses=none", "--try-faults"],
+    );
+    shows(
+        &output,
+        0,
+        &["check model.toml --set 'adversary.worker.pauses=any' --property"],
+    );
+}
+
+#[test]
+fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
+    for rule in ["owner", "cas", "off --set adversary.pauses=none"] {
+        for fault in [
+            "network.store.read.lost-answers=1",
+            "network.store.read.loss=1",
+        ] {
+            let options =
+                format!("--fencing {rule} --set lock.servers=1 --set lock.ttl=4 --set {fault}");
+            shows(
+                &run(&format!("check {options} --property lost-update")),
+                0,
+                &["Ruled out: lost updates"],
+            );
+        }
+    }
+}

@@ -4,11 +4,13 @@ mod kinds;
 
 use std::sync::Arc;
 
+use fencepost_language::pace::measures_time;
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Limit, Limits, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::blind_writes::has_blind_write;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use super::annotations::is_progress;
 use super::budget::{Budget, limited};
@@ -60,7 +62,9 @@ fn why_not_passing(check: &CheckResult) -> Option<String> {
         true => plan.asked_by_name || plan.model.requires(id),
         false => plan.requires(id),
     };
-    let mut required = check.rows_by_weight().filter(|it| is_required(it.id));
+    let mut required = check
+        .rows_by_weight()
+        .filter(|it| is_required(it.id) || it.unfenced().is_some());
     let row = required.find(|it| match assessment(it) {
         Assessment::Undecided => it.waiver.is_none(),
         other => other == Assessment::Violated,
@@ -135,10 +139,18 @@ fn with_fault(
         .iter()
         .copied()
         .filter(|it| plan.requires(*it));
-    let (excused, properties): (_, Vec<_>) =
+    let (excused, mut properties): (_, Vec<_>) =
         required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
     if properties.is_empty() {
         return not_applicable("no design could keep a required property under it");
+    }
+    // Only the search tells whether two holders fail a check with blind writes.
+    let overlap = Property::BeliefOverlap.into();
+    if plan.properties.contains(&overlap)
+        && !plan.requires(overlap)
+        && has_blind_write(&plan.model.program)
+    {
+        properties.push(overlap);
     }
     Ok((CheckPlan { properties, ..plan }, excused))
 }
@@ -160,7 +172,9 @@ fn with_settings(
         None => base.overrides.clone(),
     };
     for setting in settings {
-        overrides.push(Override::parse(setting).map_err(title)?);
+        let setting = Override::parse(setting).map_err(title)?;
+        overrides.retain(|it| it.key() != setting.key());
+        overrides.push(setting);
     }
     let (variant, named) = (base.variant.as_deref(), base.named_properties());
     let model = file
@@ -213,7 +227,8 @@ fn judge(
     excused: &[PropertyId],
 ) -> FaultRow {
     let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
-    for row in check.rows_by_weight() {
+    let counts = |row: &&PropertyResult| check.plan.requires(row.id) || row.unfenced().is_some();
+    for row in check.rows_by_weight().filter(counts) {
         let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
         let reason = match (assessment(row), &row.verdict) {
             (_, Verdict::Unknown(why)) if why.is_limit() => Some(stopped(check, &fault.kind)),
@@ -314,6 +329,12 @@ fn caveats(
         && service.state.iter().all(|it| it.survives)
     {
         notes.push("all its state is durable".to_owned());
+    }
+    if base.with_fast_steps.is_some()
+        && check.with_fast_steps.is_none()
+        && measures_time(&model.program)
+    {
+        notes.push("if a step takes at least one tick".to_owned());
     }
     let known = [base.bounds(), model.bounds()].concat();
     notes.extend(check.bounds().into_iter().filter(|it| !known.contains(it)));

@@ -164,6 +164,7 @@ impl Code<'_> {
         let fencing = self.short.fencing;
         let has_parameter = fencing == Fencing::Off || fencing.compares_tokens();
         match self.client.program[index] {
+            _ if self.short.calls_can_fail => None,
             Step::Read if has_parameter => Some("fencing is reads"),
             Step::Write | Step::Seal if has_parameter => Some("fencing is not off"),
             _ => None,
@@ -185,9 +186,10 @@ impl Code<'_> {
         }
     }
 
-    /// Whether the step can be refused.
+    /// Whether the step can be refused, or can fail.
     fn is_refused(&self, index: usize) -> bool {
         match self.client.program[index] {
+            Step::Read | Step::Seal | Step::Write if self.short.calls_can_fail => true,
             Step::Read | Step::Seal => self.refusal_condition(index).is_some(),
             // With `ask`, the refusal comes in the preceding step.
             Step::Write => self.short.fencing != Fencing::Ask,

@@ -18,6 +18,8 @@ pub(crate) struct Short {
     pub clients: Vec<ClientSetup>,
     pub fencing: Fencing,
     pub pauses: Pauses,
+    /// Whether the file has crashes or a `[network]`, so that a call can fail without a refusal.
+    pub calls_can_fail: bool,
     pub seeded_fault: Option<SeededFault>,
 }
 

@@ -60,6 +60,8 @@ fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
         clients: clients?,
         fencing: fencing?,
         pauses: pauses?,
+        calls_can_fail: root.entry("network").is_some()
+            || super::faults::crashes(root).next().is_some(),
         seeded_fault,
     })
 }
