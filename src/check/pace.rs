@@ -43,7 +43,12 @@ fn has_one_sided_time_test(first: &CheckResult) -> bool {
         let mut never = search.found.coverage.iter().flat_map(|it| &it.never);
         never.any(|it| {
             matches!(it.what, UncoveredKind::NeverSo | UncoveredKind::AlwaysSo)
-                && pace::tests_time(&search.query.model.program, it.code, it.pc)
+                && pace::speed_can_give(
+                    &search.query.model.program,
+                    it.code,
+                    it.pc,
+                    it.what == UncoveredKind::NeverSo,
+                )
         })
     };
     !first.plan.assumes_lockstep

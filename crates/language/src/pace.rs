@@ -87,11 +87,26 @@ pub fn lockstep_hides_orders(program: &Program) -> bool {
     could_be_faster(program) && !has_every_order
 }
 
-/// Whether a line tests a timer or a clock.
+/// Whether a line is a thread's test of the time, and a faster thread might get this result.
 #[must_use]
-pub fn tests_time(program: &Program, code: CodeId, pc: Pc) -> bool {
-    let line = program.codes[usize::from(code)].lines.get(usize::from(pc));
-    line.is_some_and(|it| program.tests_time(pc, it))
+pub fn speed_can_give(program: &Program, code: CodeId, pc: Pc, result: bool) -> bool {
+    let Some(line @ Instruction::Branch(test, _)) =
+        program.codes[usize::from(code)].lines.get(usize::from(pc))
+    else {
+        return false;
+    };
+    program.threads.iter().any(|it| it.code == code)
+        && program.tests_time(pc, line)
+        && !needs_expiry(test, result)
+}
+
+/// Whether a test has this result only if a timer is over.
+fn needs_expiry(test: &Expr, result: bool) -> bool {
+    match test {
+        Expr::Not(inner) => needs_expiry(inner, !result),
+        Expr::IsRunning(_) => !result,
+        _ => false,
+    }
 }
 
 /// Whether a thread can be delayed before each step for any time.
