@@ -505,5 +505,6 @@ fn the_explicit_search_continues_after_a_failed_symbolic_attempt() {
         text.contains("a symbolic proof (lost-update): abandoned"),
         "{text}"
     );
-    assert_eq!(text.matches(" (lost-update): ").count(), 2, "{text}");
+    let in_lockstep = text.replace("without lockstep (", "");
+    assert_eq!(in_lockstep.matches(" (lost-update): ").count(), 2, "{text}");
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use fencepost::catalogue;
+use fencepost::check::{Request, Run};
 use fencepost::search::{Engine, Fast, Outcome, Verdict};
 use fencepost_loader::{Model, ModelFile, Override, SpecError, Variant};
 use fencepost_search::{Limits, Reference};
@@ -69,8 +70,17 @@ fn small_variants_meet_their_expectations() {
             )
             .unwrap();
             if found.cut_off.is_none() {
+                // A run also has the counterexamples that need faster steps.
+                let request = Request::new(&file, &[], &[]);
+                let mut job = request
+                    .configuration(Some(&variant.name))
+                    .unwrap()
+                    .remove(0);
+                job.model.must_not_leak = false;
+                let run = Run::of(job, &Fast::default(), &Limits::default()).unwrap();
+                let verdict = |it| Some((it, run.verdict(it)?.clone()));
                 assert_eq!(
-                    words(&of_outcome(&model, &found)),
+                    words(&found.asked.iter().filter_map(verdict).collect()),
                     expected(&file, &variant.name),
                     "{name}, {}",
                     variant.name

@@ -131,7 +131,9 @@ fn the_tutorial_needs_tokens_on_reads_too() {
 fn every_model_passes_its_check() {
     for text in models() {
         let (code, printed) = run(&text, "check m.toml");
-        let is_broken_on_purpose = name(&text) == "first";
+        let is_broken_on_purpose = ["first", "commit-after-unlock"]
+            .iter()
+            .any(|it| name(&text) == *it);
         assert_eq!(code, i32::from(is_broken_on_purpose), "{printed}");
     }
 }
