@@ -49,7 +49,7 @@ pub struct CheckPlan {
     /// Likewise, those whose proof it expects to be vacuous.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
-    pub(super) accepted: Vec<PropertyId>,
+    pub(crate) accepted: Vec<PropertyId>,
     /// Whether a warning fails the check.
     pub(crate) denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
@@ -137,18 +137,6 @@ impl CheckPlan {
             deciding.retain(|id| !accepted.contains(id));
             self.accepted.extend(accepted);
         }
-    }
-
-    /// The properties that fail the check unless they are [accepted](CheckPlan::accept), and are.
-    pub(crate) fn accepted(&self) -> Vec<PropertyId> {
-        let is_accepted = |id: &PropertyId| {
-            !self.checks_expectations() && self.model.requires(*id) && !self.requires(*id)
-        };
-        self.properties
-            .iter()
-            .copied()
-            .filter(is_accepted)
-            .collect()
     }
 
     /// The properties, if they were selected by name.

@@ -24,8 +24,7 @@ impl Invocation {
 
     /// The command that adds each further fault to the plan.
     pub(super) fn try_faults(&self, plan: &CheckPlan) -> String {
-        let accepted =
-            String::from_iter(plan.accepted().iter().map(|id| format!(" --accept {id}")));
+        let accepted = String::from_iter(plan.accepted.iter().map(|id| format!(" --accept {id}")));
         self.command("check", plan, plan.named_properties()) + &accepted + " --try-faults"
     }
 

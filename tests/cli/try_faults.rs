@@ -298,6 +298,12 @@ fn a_fault_that_makes_a_client_fail_open_breaks_it() {
         "1 restart of bucket survives",
     ];
     shows(&check_text(&text, &["--try-faults"]), 0, &rows);
+    let accepted = check_text(&text, &["--try-faults", "--accept", "belief-overlap"]);
+    shows(
+        &accepted,
+        0,
+        &["1 lost request to lock breaks: leaked-lock"],
+    );
 }
 
 #[test]

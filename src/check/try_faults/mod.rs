@@ -133,7 +133,7 @@ fn with_fault(
         }
         _ => {}
     }
-    plan.accept(&base.plan.accepted());
+    plan.accept(&base.plan.accepted);
     let required = plan
         .properties
         .iter()
