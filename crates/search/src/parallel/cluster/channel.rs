@@ -1,51 +1,52 @@
-//! The exchange of messages among all processes, on timely's communication layer.
+//! The exchange of messages among all processes, during one search.
 
-use std::collections::VecDeque;
-use std::io::Write;
+use std::io;
+use std::net::TcpStream;
 use std::sync::Arc;
-use std::time::Duration;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use timely_bytes::arc::Bytes;
-use timely_communication::{Allocator, Bytesable, Pull, Push};
 
+use super::handshake::error_text;
 use super::heartbeat::Peers;
+use super::link::Link;
+use super::session::ClusterSession;
 use crate::{Cause, Failure};
-
-/// Maximum sleep between checks for lost peers.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The bulk of a message, such as packed states.
 pub(in crate::parallel) type Lists = Vec<Vec<u64>>;
 
 pub(in crate::parallel) struct Channel {
-    senders: Vec<Box<dyn Push<Message>>>,
-    receiver: Box<dyn Pull<Message>>,
-    /// The unread messages of each process. It may be one exchange ahead.
-    inboxes: Vec<VecDeque<(String, Lists)>>,
+    /// One for each other process, in order.
+    links: Vec<Link>,
+    position: usize,
     peers: Arc<Peers>,
-    allocator: Allocator,
 }
 
-/// One line of JSON with the sender, the lengths of the lists and a header, then the words of the lists.
-struct Message(Vec<u8>);
-
 impl Channel {
-    pub(super) fn new(mut allocator: Allocator, peers: &Arc<Peers>) -> Channel {
-        let (senders, receiver) = allocator.allocate(0);
-        Channel {
-            inboxes: vec![VecDeque::new(); senders.len()],
-            senders,
-            receiver,
-            peers: Arc::clone(peers),
-            allocator,
+    pub(super) fn open(
+        session: &ClusterSession,
+        streams: Vec<Option<TcpStream>>,
+    ) -> Result<Channel, Failure> {
+        let open =
+            |(peer, stream): (_, Option<_>)| Some(Link::open(stream?, session.cluster.name(peer)));
+        let links: io::Result<_> = streams.into_iter().enumerate().filter_map(open).collect();
+        Ok(Channel {
+            links: links.map_err(|error| Failure::new(Cause::Start, error_text(&error)))?,
+            position: session.cluster.process,
+            peers: Arc::clone(&session.peers),
+        })
+    }
+
+    pub(super) fn close(self) {
+        for link in self.links {
+            link.close(&self.peers);
         }
     }
 
     /// This process's position, and the number of processes.
     pub(in crate::parallel) fn process(&self) -> (usize, usize) {
-        (self.allocator.index(), self.allocator.peers())
+        (self.position, self.links.len() + 1)
     }
 
     /// Sends the header and its own lists to each process, this one included, and waits for the message of each.
@@ -66,41 +67,25 @@ impl Channel {
         &mut self,
         header: &H,
     ) -> Result<Vec<H>, Failure> {
-        let received = self.exchange(header, vec![Lists::new(); self.senders.len()])?;
+        let received = self.exchange(header, vec![Lists::new(); self.links.len() + 1])?;
         Ok(received.into_iter().map(|it| it.0).collect())
     }
 
     fn exchange_text(
-        &mut self,
+        &self,
         header: &str,
-        lists: Vec<Lists>,
+        mut lists: Vec<Lists>,
     ) -> Result<Vec<(String, Lists)>, Failure> {
-        for (sender, lists) in self.senders.iter_mut().zip(lists) {
-            sender.send(Message::new(self.allocator.index(), header, &lists).ok_or_else(invalid)?);
+        let own = lists.remove(self.position);
+        for (link, lists) in self.links.iter().zip(lists) {
+            link.send(encode(header, &lists).ok_or_else(invalid)?);
         }
-        self.allocator.release();
-        loop {
-            self.allocator.receive();
-            while let Some(message) = self.receiver.recv() {
-                let (from, content) = message.read().ok_or_else(invalid)?;
-                self.inboxes
-                    .get_mut(from)
-                    .ok_or_else(invalid)?
-                    .push_back(content);
-            }
-            if self.inboxes.iter().all(|it| !it.is_empty()) {
-                return Ok(self
-                    .inboxes
-                    .iter_mut()
-                    .filter_map(VecDeque::pop_front)
-                    .collect());
-            }
-            if let Some(message) = self.peers.loss() {
-                return Err(Failure::new(Cause::Lost, message));
-            }
-            self.allocator.events().borrow_mut().clear();
-            self.allocator.await_events(Some(POLL_INTERVAL));
+        let mut received = Vec::new();
+        for link in &self.links {
+            received.push(decode(&link.receive(&self.peers)?).ok_or_else(invalid)?);
         }
+        received.insert(self.position, (header.to_owned(), own));
+        Ok(received)
     }
 }
 
@@ -108,45 +93,26 @@ fn invalid() -> Failure {
     Failure::new(Cause::Lost, "a message between the processes was invalid")
 }
 
-impl Message {
-    fn new(from: usize, header: &str, lists: &Lists) -> Option<Message> {
-        let lengths: Vec<_> = lists.iter().map(Vec::len).collect();
-        let mut bytes = serde_json::to_vec(&(from, &lengths, header)).ok()?;
-        bytes.reserve(1 + size_of::<u64>() * lengths.iter().sum::<usize>());
-        bytes.push(b'\n');
-        for word in lists.iter().flatten() {
-            bytes.extend_from_slice(&word.to_le_bytes());
-        }
-        Some(Message(bytes))
+/// One line of JSON with the lengths of the lists and the header, then the words of the lists.
+fn encode(header: &str, lists: &Lists) -> Option<Vec<u8>> {
+    let lengths: Vec<_> = lists.iter().map(Vec::len).collect();
+    let mut bytes = serde_json::to_vec(&(&lengths, header)).ok()?;
+    bytes.reserve(1 + size_of::<u64>() * lengths.iter().sum::<usize>());
+    bytes.push(b'\n');
+    for word in lists.iter().flatten() {
+        bytes.extend_from_slice(&word.to_le_bytes());
     }
-
-    fn read(&self) -> Option<(usize, (String, Lists))> {
-        let (line, rest) = self
-            .0
-            .split_at(self.0.iter().position(|it| *it == b'\n')? + 1);
-        let (from, lengths, header): (_, Vec<usize>, _) = serde_json::from_slice(line).ok()?;
-        let mut words = rest.as_chunks().0;
-        let list = |len: usize| {
-            let list = words.split_off(..len)?;
-            Some(list.iter().copied().map(u64::from_le_bytes).collect())
-        };
-        let lists = lengths.into_iter().map(list).collect::<Option<_>>()?;
-        Some((from, (header, lists)))
-    }
+    Some(bytes)
 }
 
-impl Bytesable for Message {
-    fn from_bytes(bytes: Bytes) -> Message {
-        Message(bytes.to_vec())
-    }
-
-    fn length_in_bytes(&self) -> usize {
-        self.0.len()
-    }
-
-    fn into_bytes<W: Write>(&self, writer: &mut W) {
-        writer
-            .write_all(&self.0)
-            .expect("timely has reserved the room");
-    }
+fn decode(message: &[u8]) -> Option<(String, Lists)> {
+    let (line, rest) = message.split_at(message.iter().position(|it| *it == b'\n')? + 1);
+    let (lengths, header): (Vec<usize>, _) = serde_json::from_slice(line).ok()?;
+    let mut words = rest.as_chunks().0;
+    let list = |len: usize| {
+        let list = words.split_off(..len)?;
+        Some(list.iter().copied().map(u64::from_le_bytes).collect())
+    };
+    let lists = lengths.into_iter().map(list).collect::<Option<_>>()?;
+    Some((header, lists))
 }

@@ -1,141 +1,88 @@
-//! A TCP stream for timely that does not panic when the peer is lost.
+//! The data connection to one peer: messages of bytes, each after its length.
 //!
-//! Timely ends a stream with an empty message and panics on any other end. This wrapper tracks
-//! message boundaries to tell the two apart. On a loss it records the error and parks the reader
-//! thread; the search then ends and reports it.
+//! One thread reads and one writes, so a peer that hangs cannot keep the search from noticing that it is lost.
 
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::sync::Arc;
-
-use timely_communication::allocator::zero_copy::stream::Stream;
-use timely_communication::networking::MessageHeader;
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
 
 use super::heartbeat::Peers;
+use crate::{Cause, Failure};
+
+/// The longest wait between checks for lost peers.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub(super) struct Link {
-    stream: TcpStream,
-    peers: Arc<Peers>,
-    lost: String,
-    header: Vec<u8>,
-    /// Unread bytes of the current message.
-    rest: usize,
-    is_over: bool,
+    peer_name: String,
+    outbox: Sender<Vec<u8>>,
+    inbox: Receiver<Vec<u8>>,
+    writer: JoinHandle<io::Result<()>>,
 }
 
 impl Link {
-    /// `lost` is the error to report if the connection breaks.
-    pub(super) fn new(stream: TcpStream, peers: Arc<Peers>, lost: String) -> Link {
-        Link {
-            stream,
-            peers,
-            lost,
-            header: Vec::new(),
-            rest: 0,
-            is_over: false,
-        }
+    pub(super) fn open(stream: TcpStream, peer_name: String) -> io::Result<Link> {
+        let ((outbox, unsent), (received, inbox)) = (mpsc::channel(), mpsc::channel());
+        let input = Arc::new(stream);
+        let output = Arc::clone(&input);
+        thread::Builder::new().spawn(move || read_messages(&input, &received))?;
+        let writer = thread::Builder::new().spawn(move || write_messages(&output, &unsent))?;
+        Ok(Link {
+            peer_name,
+            outbox,
+            inbox,
+            writer,
+        })
     }
 
-    /// Tracks message boundaries. An empty message is the last.
-    fn follow(&mut self, mut bytes: &[u8]) {
-        while !bytes.is_empty() {
-            let skipped = self.rest.min(bytes.len());
-            self.rest -= skipped;
-            bytes = &bytes[skipped..];
-            let missing = HEADER - self.header.len();
-            let (more, behind) = bytes.split_at(missing.min(bytes.len()));
-            self.header.extend_from_slice(more);
-            bytes = behind;
-            if self.header.len() == HEADER {
-                self.rest = length(&self.header);
-                self.is_over |= self.rest == 0;
-                self.header.clear();
-            }
-        }
+    pub(super) fn send(&self, message: Vec<u8>) {
+        let _ = self.outbox.send(message); // `receive` reports a broken connection.
     }
 
-    fn lose(&self) {
-        self.peers.lose(self.lost.clone());
-    }
-}
-
-/// Size of timely's message header.
-const HEADER: usize = 6 * size_of::<u64>();
-
-/// The payload length: the header's fifth field.
-fn length(header: &[u8]) -> usize {
-    debug_assert_eq!(
-        HEADER,
-        MessageHeader {
-            channel: 0,
-            source: 0,
-            target_lower: 0,
-            target_upper: 0,
-            length: 0,
-            seqno: 0,
-        }
-        .header_bytes()
-    );
-    let number = header[4 * size_of::<u64>()..].first_chunk::<8>();
-    number.map_or(0, |number| {
-        usize::try_from(u64::from_be_bytes(*number)).unwrap_or(usize::MAX)
-    })
-}
-
-impl Read for Link {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+    /// Waits for the next message, unless any peer is lost.
+    pub(super) fn receive(&self, peers: &Peers) -> Result<Vec<u8>, Failure> {
         loop {
-            match self.stream.read(buffer) {
-                Ok(read) if read > 0 => {
-                    self.follow(&buffer[..read]);
-                    return Ok(read);
-                }
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                _ if self.is_over => return Ok(0),
-                _ => {
-                    self.lose();
-                    loop {
-                        std::thread::park();
-                    }
+            match self.inbox.recv_timeout(POLL_INTERVAL) {
+                Ok(message) => return Ok(message),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => {
+                    peers.lose(format!("{} was lost during the search", self.peer_name));
                 }
             }
-        }
-    }
-}
-
-impl Write for Link {
-    fn write(&mut self, buffer: &[u8]) -> io::Result<usize> {
-        match self.stream.write(buffer) {
-            Ok(written) if written > 0 => Ok(written),
-            Err(error) if error.kind() == ErrorKind::Interrupted => Err(error),
-            _ => {
-                self.lose();
-                Ok(buffer.len())
+            if let Some(message) = peers.loss() {
+                return Err(Failure::new(Cause::Lost, message));
             }
         }
     }
 
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(()) // Nothing is buffered here.
+    /// Waits until all messages are sent, unless any peer is lost.
+    pub(super) fn close(self, peers: &Peers) {
+        drop(self.outbox);
+        while !self.writer.is_finished() && !peers.is_lost() {
+            thread::sleep(Duration::from_millis(1));
+        }
     }
 }
 
-impl Stream for Link {
-    fn try_clone(&self) -> io::Result<Link> {
-        let stream = self.stream.try_clone()?;
-        Ok(Link::new(
-            stream,
-            Arc::clone(&self.peers),
-            self.lost.clone(),
-        ))
+fn read_messages(mut stream: &TcpStream, received: &Sender<Vec<u8>>) -> io::Result<()> {
+    loop {
+        let (mut length, mut message) = ([0; 8], Vec::new());
+        stream.read_exact(&mut length)?;
+        let mut body = stream.take(u64::from_le_bytes(length));
+        body.read_to_end(&mut message)?;
+        let is_cut_short = body.limit() > 0;
+        if is_cut_short || received.send(message).is_err() {
+            return Ok(());
+        }
     }
+}
 
-    fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
-        self.stream.set_nonblocking(nonblocking)
+fn write_messages(mut stream: &TcpStream, unsent: &Receiver<Vec<u8>>) -> io::Result<()> {
+    for message in unsent {
+        stream.write_all(&(message.len() as u64).to_le_bytes())?;
+        stream.write_all(&message)?;
     }
-
-    fn shutdown(&self, how: Shutdown) -> io::Result<()> {
-        let _ = self.stream.shutdown(how); // If it cannot be shut down, it is lost already.
-        Ok(())
-    }
+    stream.shutdown(Shutdown::Write)
 }

@@ -1,10 +1,8 @@
 //! Distributed search: one process per machine, all started with the same command and host list.
 //!
 //! The processes `connect` once and monitor each other (`heartbeat`) for a whole `session`. Each
-//! search opens a `link` per pair for timely's `channel`. Process 0 computes the result, from the states that `fetch` gets.
-//!
-//! Timely's own networking waits for ever for a missing peer and panics on a lost one. Here both
-//! end in an error on every process.
+//! search opens a `link` per pair for its `channel`. Process 0 computes the result, from the states that `fetch` gets.
+//! A missing or lost peer ends in an error on every process.
 
 mod channel;
 mod connect;

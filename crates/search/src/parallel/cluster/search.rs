@@ -1,25 +1,19 @@
 //! Runs one search on all processes of a cluster.
 
 use std::hash::{BuildHasher, Hasher};
-use std::net::TcpStream;
-use std::sync::{Arc, mpsc};
-use std::time::Duration;
+use std::sync::Arc;
 
 use fencepost_semantics::next_state::NextState;
 use foldhash::fast::FixedState;
-use timely_communication::allocator::ProcessBuilder;
-use timely_communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
-use timely_communication::{Allocator, Hooks};
 
 use super::channel::Channel;
 use super::handshake::Subject;
-use super::heartbeat::Peers;
 use super::session::ClusterSession;
-use super::{fetch, handshake, link};
+use super::{fetch, handshake};
 use crate::parallel::explore::{Explored, Summary, explore};
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch, word};
 use crate::result::SearchResult;
-use crate::{Cause, Failure, Findings, Limits, threads};
+use crate::{Failure, Findings, Limits, threads};
 
 impl ParallelSearch {
     /// Searches on a cluster, with the session's thread count. Process 0 gets the result, the
@@ -78,8 +72,11 @@ impl ParallelSearch {
             digest: digest(&job),
             reductions: handshake::word(self.reductions),
         };
-        let streams = session.connect(&subject)?;
-        let explored = with_channel(session, streams, |channel| explore_all(&job, channel))?;
+        let mut channel = Channel::open(session, session.connect(&subject)?)?;
+        // After a failure, the others must not wait for this process.
+        let explored = explore_all(&job, &mut channel)
+            .inspect_err(|failure| session.peers.lose(failure.message.clone()))?;
+        channel.close();
         if !session.reports() {
             return Ok(None);
         }
@@ -139,46 +136,4 @@ fn digest(job: &Job) -> u64 {
     hasher.write(text.as_bytes());
     hasher.write_u64(word::hash(job.initial.canonical.iter().copied())); // The layout too.
     hasher.finish()
-}
-
-/// Runs `work` with a channel on the streams of one search.
-fn with_channel<T>(
-    session: &ClusterSession,
-    streams: Vec<Option<TcpStream>>,
-    work: impl FnOnce(&mut Channel) -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let ClusterSession { cluster, peers, .. } = session;
-    let streams = streams.into_iter().enumerate();
-    let links = streams.map(|(peer, stream)| {
-        let lost = format!("{} was lost during the search", cluster.name(peer));
-        stream.map(|stream| link::Link::new(stream, Arc::clone(peers), lost))
-    });
-    let hooks = Hooks::default();
-    let local = ProcessBuilder::new_typed_vector(1, hooks.refill.clone(), None);
-    let (mut builders, guard) =
-        initialize_networking_from_sockets(local, links.collect(), cluster.process, 1, hooks)
-            .map_err(|error| Failure::new(Cause::Start, handshake::error_text(&error)))?;
-    let mut channel = Channel::new(Allocator::Tcp(builders.remove(0).build()), peers);
-    let result = work(&mut channel);
-    if let Err(failure) = &result {
-        // The others would wait for this process, and it for them.
-        peers.lose(failure.message.clone());
-    }
-    drop(channel);
-    wait_until_sent(guard, peers);
-    result
-}
-
-/// Waits for timely's network threads to flush, abandoning them if a peer is lost.
-fn wait_until_sent(guard: impl Send + 'static, peers: &Peers) {
-    let (done, is_done) = mpsc::channel();
-    std::thread::spawn(move || {
-        drop(guard);
-        let _ = done.send(());
-    });
-    while is_done.recv_timeout(Duration::from_millis(20)) == Err(mpsc::RecvTimeoutError::Timeout) {
-        if peers.is_lost() {
-            return;
-        }
-    }
 }
