@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 
+use fencepost_document::collections::IntoTree;
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
@@ -316,7 +317,7 @@ impl History {
             *first = moved(*first);
         }
         let extents = std::mem::take(&mut self.extents).into_iter();
-        self.extents = extents.map(|(first, it)| (moved(first), it)).collect();
+        self.extents = extents.map(|(first, it)| (moved(first), it)).into_map();
         let (mut removed, mut all) = (indexes.into_iter().peekable(), 0..);
         self.records
             .retain(|_| all.next().and_then(|it| removed.next_if_eq(&it)).is_none());

@@ -1,6 +1,6 @@
 //! What a history was understood to contain, so that a wrong field or unit shows.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 
 use crate::error::Error;
 use crate::event::{Op, Outcome};
@@ -130,6 +130,6 @@ fn median(values: impl Iterator<Item = Nanos>) -> Option<Nanos> {
 
 fn distinct(names: impl Iterator<Item = Name>) -> usize {
     // Collecting would first store every repetition.
-    let mut seen = BTreeSet::new();
+    let mut seen = HashSet::new();
     names.filter(|it| seen.insert(*it)).count()
 }

@@ -1,6 +1,7 @@
 //! Error accumulation, so that one run reports all errors of a file.
 
 use crate::SpecError;
+use crate::collections::OrderBy;
 use crate::fields::Fields;
 use crate::keys::Key;
 use crate::node::Node;
@@ -67,7 +68,7 @@ impl Errors {
                 errors.push(error);
             }
         }
-        errors.sort_by_key(|error| {
+        errors.order_by(|error| {
             let origin = error.origin().map(ToString::to_string);
             (origin != first, origin, error.span().map(|span| span.start))
         });

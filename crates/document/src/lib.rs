@@ -4,6 +4,7 @@
 //! Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
 pub mod characters;
+pub mod collections;
 pub mod duration;
 pub mod encoding;
 mod error;

@@ -1,6 +1,7 @@
 //! The TOML document tree. Every key and value keeps its own source location, so errors point to
 //! the right text even after overrides are merged in.
 
+use crate::collections::OrderBy;
 use crate::fraction::Fraction;
 use crate::text::Location;
 use crate::wording::quoted;
@@ -103,7 +104,7 @@ impl Table {
     /// The entries in the order of their keys.
     pub fn sorted(&self) -> Vec<&Entry> {
         let mut entries = Vec::from_iter(&self.entries);
-        entries.sort_by_key(|entry| &entry.key);
+        entries.order_by(|entry| &entry.key);
         entries
     }
 

@@ -6,6 +6,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue, Error};
 
 use crate::SpecError;
+use crate::collections::OrderBy;
 use crate::node::{Entry, Node, Table, Value};
 use crate::text::{Location, SourceText};
 use crate::toml_tokens::{Invalid, normalised, without_lone_keys};
@@ -58,7 +59,7 @@ pub fn parse_recovering(text: &Arc<SourceText>) -> Recovered {
     let reported = found.iter().take(if is_reliable { found.len() } else { 1 });
     let mut errors: Vec<_> = reported.map(|it| syntax(text, 0, &content, it)).collect();
     let line = |error: &SpecError| error.line_and_column().map(|(line, _)| line);
-    errors.sort_by_key(line);
+    errors.order_by(line);
     errors.dedup_by_key(|error| line(error));
     Recovered {
         root,
@@ -148,7 +149,7 @@ impl Converter<'_> {
             .into_iter()
             .map(|(key, value)| self.entry(key, value))
             .collect();
-        entries.sort_by_key(|entry| entry.key_place.span().start);
+        entries.order_by(|entry| entry.key_place.span().start);
         Table { entries }
     }
 

@@ -51,10 +51,14 @@ pub fn for_a_shell(argument: &str) -> String {
 
 /// "`a`, `b` or `c`", with this conjunction.
 pub fn listed<S: AsRef<str>>(words: impl IntoIterator<Item = S>, conjunction: &str) -> String {
-    let mut words: Vec<_> = words
-        .into_iter()
-        .map(|word| quoted(word.as_ref()))
-        .collect();
+    let mut all = Vec::new();
+    for word in words {
+        all.push(quoted(word.as_ref()));
+    }
+    joined(all, conjunction)
+}
+
+fn joined(mut words: Vec<String>, conjunction: &str) -> String {
     match words.pop() {
         None => String::new(),
         Some(only) if words.is_empty() => only,
@@ -64,6 +68,11 @@ pub fn listed<S: AsRef<str>>(words: impl IntoIterator<Item = S>, conjunction: &s
 
 /// The candidate that was probably meant, if one is near enough.
 pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S>) -> Option<S> {
+    nearest_of(word, &mut candidates.into_iter())
+}
+
+/// Compiled once for all types of iterators.
+fn nearest_of<S: AsRef<str>>(word: &str, candidates: &mut dyn Iterator<Item = S>) -> Option<S> {
     let length = word.chars().count();
     if length > MAX_QUOTE_LEN {
         return None;
@@ -72,7 +81,6 @@ pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S
     // A third of the word may be wrong, but not all of a short one.
     let max = (length / 3).max(1).min(length.saturating_sub(1));
     candidates
-        .into_iter()
         .map(|candidate| {
             (
                 strsim::damerau_levenshtein(&word, &candidate.as_ref().to_lowercase()),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use clap::ValueEnum;
+use fencepost_document::collections::IntoTree;
 use fencepost_document::fields::{Field, must_be};
 use fencepost_document::keys::key;
 use fencepost_document::node::{Node, Value};
@@ -62,7 +63,7 @@ pub(crate) fn parse(
         Some((property, (errors.take(expected(&value))?, line(&value))))
     });
     let expectations = Expectations {
-        properties: properties.collect(),
+        properties: properties.into_map(),
         defects: fields
             .optional("defects")
             .and_then(|it| Some((errors.take(defects(&it, policy))?, line(&it)))),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use fencepost_audit::{Event, Property as Audited};
+use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
 use crate::application::Baseline;
@@ -61,7 +62,7 @@ pub(crate) struct Violation {
 
 impl Violation {
     pub(crate) fn defects(&self) -> BTreeSet<Defect> {
-        self.evidence.iter().filter_map(Evidence::defect).collect()
+        self.evidence.iter().filter_map(Evidence::defect).into_set()
     }
 
     pub(crate) fn class(&self) -> Class {

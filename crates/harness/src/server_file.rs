@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use fencepost_document::collections::OrderBy;
 use fencepost_document::fields::{Field, must_be};
 use fencepost_document::keys::{Key, key, names};
 use fencepost_document::node::Value;
@@ -150,7 +151,7 @@ impl ServerFile {
             ..ServerFile::default()
         };
         let mut values = Vec::from_iter(names(KEYS).filter_map(|key| fields.optional(key)));
-        values.sort_by_key(|it| it.node.place.span().start);
+        values.order_by(|it| it.node.place.span().start);
         for value in values {
             errors.take(file.set(&value));
         }

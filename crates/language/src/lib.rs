@@ -12,6 +12,7 @@ pub mod resolve;
 pub mod syntax;
 pub mod transform;
 
+pub use fencepost_document::collections;
 pub use resolve::resolve;
 pub use syntax::format::format;
 pub use syntax::parse::formula::{parse_binder, parse_condition};

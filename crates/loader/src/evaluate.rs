@@ -1,7 +1,6 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
-use std::collections::BTreeSet;
-
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::amount::Amount;
 use fencepost_language::document::characters::with_plain_spaces;
@@ -108,7 +107,10 @@ impl<'a> Relation<'a> {
     /// The names in it, each once.
     pub(super) fn parameters(&self) -> impl Iterator<Item = &str> {
         let tokens = self.sides.iter().flatten().map(String::as_str);
-        BTreeSet::from_iter(tokens.filter(|it| it.starts_with(char::is_alphabetic))).into_iter()
+        tokens
+            .filter(|it| it.starts_with(char::is_alphabetic))
+            .into_set()
+            .into_iter()
     }
 
     pub(super) fn has_duration(&self) -> bool {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SpecError};
@@ -70,7 +71,7 @@ pub(super) fn read(
         }
         Some((id, errors.take(expectation(id, entry, model, bounds))?))
     };
-    table.entries.iter().filter_map(read).collect()
+    table.entries.iter().filter_map(read).into_map()
 }
 
 fn expectation(

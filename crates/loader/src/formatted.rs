@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read, toml};
@@ -167,7 +168,7 @@ fn formatted(source: &Source) -> Result<String, Vec<SpecError>> {
 }
 
 fn changed(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
-    changes.sort_by_key(|(span, _)| span.start);
+    changes.order_by(|(span, _)| span.start);
     let mut changed = String::new();
     let mut from = 0;
     for (span, code) in changes {

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::annotations::Annotations;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};
@@ -21,7 +22,7 @@ use super::model::Model;
 pub(super) fn assume_wants(program: &mut Program) {
     let assumed = clients(program)
         .flat_map(|it| requests(program, it))
-        .collect();
+        .into_set();
     program.properties.annotations.assumed_wants = assumed;
 }
 
@@ -49,8 +50,8 @@ fn requests(program: &Program, client: ClientId) -> Vec<Site> {
                 .zip(later)
                 .filter(|it| it.1)
                 .filter_map(|it| held(it.0))
-                .collect();
-            let constant = constant_entry(program, call).map(|it| BTreeSet::from([it]));
+                .into_set();
+            let constant = constant_entry(program, call).map(|it| [it].into_set());
             let locks = constant.as_ref().unwrap_or(if held_next.is_empty() {
                 &granted
             } else {

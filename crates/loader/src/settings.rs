@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::Override;
 use fencepost_language::document::node::{Node, Value};
 
@@ -71,7 +72,7 @@ pub fn is_configurable(settings: &Settings, key: &str) -> bool {
 impl Settings {
     pub(super) fn of(root: &Node) -> Settings {
         let written = |(key, node): (String, &Node)| (key, node.value.written());
-        Settings(leaves(root).into_iter().map(written).collect())
+        Settings(leaves(root).into_iter().map(written).into_map())
     }
 
     /// Overrides that each make the model smaller: half of a number, one client or server less, or no pauses. The

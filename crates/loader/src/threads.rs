@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::SpecError;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::program::{CodeId, Program};
@@ -71,7 +72,7 @@ pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
         .filter_map(|it| Declaration::of(model, *it))
         .collect();
     // Copies with their own parameters have the same text.
-    threads.sort_by_key(|it| (it.source, it.span.start));
+    threads.order_by(|it| (it.source, it.span.start));
     threads.dedup_by_key(|it| (it.source, it.span.start));
     let errors = threads.iter().map(|it| {
         SpecError::at(

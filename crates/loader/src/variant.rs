@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::wording::quoted;
@@ -139,7 +140,7 @@ fn read<'a>(
             .expectations
             .iter()
             .filter_map(|(id, it)| id.built_in().zip(it.expected))
-            .collect();
+            .into_map();
     }
     if let Some(model) = &mut found {
         model.expected = variant.expect.keys().copied().collect();

@@ -1,6 +1,6 @@
 //! The properties that relate writes to grants, and `duplicate-effect`.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use fencepost_language::program::{ClientId, DataId, LockId};
 use fencepost_semantics::interpreter::signal::Signal;
@@ -89,7 +89,7 @@ pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Opt
 
 /// An effect happens twice for the same job.
 pub(super) fn duplicate_effect(history: &History<'_>) -> Option<Witness> {
-    let mut done = BTreeMap::new();
+    let mut done = HashMap::new();
     (1..)
         .zip(history.records.windows(2))
         .find_map(|(at, pair)| {

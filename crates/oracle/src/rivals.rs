@@ -1,5 +1,6 @@
 //! The threads of one client that compete for a lock: which of them act as holder, and whose a promise is.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -134,7 +135,7 @@ impl History<'_> {
                     .clients()
                     .flat_map(|it| self.holders(it, lock, at + 1))
                     .collect();
-                others.sort_by_key(|it| it.step);
+                others.order_by(|it| it.step);
                 if others.len() > sharing.permits(lock) {
                     return Some(Conflict {
                         new: others.pop()?,

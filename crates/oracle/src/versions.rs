@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
 use fencepost_semantics::interpreter::{Observation, Provenance};
@@ -433,8 +434,8 @@ impl<'a> Versions<'a> {
     fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
         let mut basis = self.basis(Holder::Replica(replica));
         if !is_current {
-            basis.inherited = Rc::new(self.acknowledged.iter().map(|it| it.0).collect());
-            basis.versions = Rc::new(self.applied.iter().flatten().map(|it| it.0).collect());
+            basis.inherited = Rc::new(self.acknowledged.iter().map(|it| it.0).into_set());
+            basis.versions = Rc::new(self.applied.iter().flatten().map(|it| it.0).into_set());
             if let Some((current, _)) = self.applied[replica].last() {
                 Rc::make_mut(&mut basis.versions).remove(current);
             }

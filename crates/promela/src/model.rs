@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::System;
+use fencepost_language::collections::IntoTree;
 
 use crate::expression::Expressions;
 use crate::monitors::Monitors;
@@ -138,7 +139,7 @@ fn declare_slots(system: &System, variables: &mut Variables) -> BTreeMap<u16, St
                 ),
             )
         })
-        .collect()
+        .into_map()
 }
 
 /// The choice among the commands and the tick.

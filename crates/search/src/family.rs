@@ -1,5 +1,6 @@
 //! [`Family`]: acceptance conditions whose union can be checked under client symmetry.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::CheckId;
 
@@ -22,7 +23,7 @@ impl<'a> Family<'a> {
                 None => families.push(Family(vec![condition])),
             }
         }
-        families.sort_by_key(|family| family.0[0].needs_facts());
+        families.order_by(|family| family.0[0].needs_facts());
         families
     }
 

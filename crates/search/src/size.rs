@@ -1,10 +1,11 @@
 //! Estimates what makes a state space large, and which smaller configurations would shrink it most.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Instant;
 
 use fencepost_compiler::{Compiled, Options};
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::CheckSet;
@@ -37,7 +38,7 @@ impl Size {
             .filter(|(slot, (_, values))| *values > 1 && Some(*slot) != violated)
             .map(|(_, (slot, values))| (slot.name.clone(), values))
             .collect();
-        variables.sort_by_key(|(_, values)| std::cmp::Reverse(*values));
+        variables.order_by(|(_, values)| std::cmp::Reverse(*values));
         Some(Size {
             variables,
             asked: system.checks().asked,
@@ -52,7 +53,7 @@ impl Size {
     pub fn saving(&self, smaller: &Arc<Program>, limits: &Limits) -> Option<f64> {
         let compiled = compile(smaller, self.asked, limits)?;
         let slots = compiled.slots().iter();
-        let ranges: BTreeMap<_, _> = slots
+        let ranges: HashMap<_, _> = slots
             .map(|it| (&it.name, usize::from(it.most) + 1))
             .collect();
         let saved = self.variables.iter().map(|(name, values)| {

@@ -132,15 +132,20 @@ pub(crate) fn map<T: Send, R: Send>(
             *done.lock().unwrap_or_else(PoisonError::into_inner) = result;
         }
     };
-    thread::scope(|scope| {
-        let start = |_| thread::Builder::new().spawn_scoped(scope, help).ok();
-        let _helpers: Vec<_> = (1..places.len().min(threads)).map_while(start).collect();
-        help();
-    });
+    run_on(places.len().min(threads), &help);
     let done = places.into_iter().map(|(_, done)| done.into_inner());
     done.filter_map(|result| result.unwrap_or_else(PoisonError::into_inner))
         .map(|result| result.unwrap_or_else(|panic| resume_unwind(panic)))
         .collect()
+}
+
+/// Runs `work` on this many threads, of which the caller is one.
+fn run_on(threads: usize, work: &(dyn Fn() + Sync)) {
+    thread::scope(|scope| {
+        let start = |_| thread::Builder::new().spawn_scoped(scope, work).ok();
+        let _helpers: Vec<_> = (1..threads).map_while(start).collect();
+        work();
+    });
 }
 
 #[cfg(test)]

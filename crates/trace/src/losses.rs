@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::calls::{self, Call, Stage};
@@ -51,9 +52,9 @@ impl LossRuns {
             runs: BTreeMap::new(),
             covered: BTreeSet::new(),
         };
-        let lost: BTreeMap<_, _> = (0..trace.steps.len())
+        let lost = (0..trace.steps.len())
             .filter_map(|it| Some((it, lost_request(trace, it)?)))
-            .collect();
+            .into_map();
         for (_, class) in grouped(lost.keys().map(|it| (kind(trace, *it), *it))) {
             let continues = |one: &usize, next: &usize| {
                 !trace

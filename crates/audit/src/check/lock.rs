@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_document::collections::IntoTree;
+
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence, Unmatched};
 use super::cursor::Cursor;
@@ -151,7 +153,7 @@ impl Lock {
             .take_while(|it| it.grant >= first_grant);
         let of_leases =
             leases.map(|it| (timeline.record(it.event).token(), it.grant - first_grant));
-        let by_token: BTreeMap<Option<u64>, usize> = of_grants.chain(of_leases).collect();
+        let by_token: BTreeMap<Option<u64>, usize> = of_grants.chain(of_leases).into_map();
         let cursor = Cursor::default();
         for write in events.iter().filter_map(|id| versions.write(*id)) {
             let start = timeline.start(write.event);

@@ -2,8 +2,7 @@
 //!
 //! A budget that is unlimited or 0 has no slot.
 
-use std::collections::BTreeSet;
-
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{Bound, Machine};
@@ -40,7 +39,7 @@ impl Allocator<'_> {
                     sides.clone(),
                 ),
                 budget: self.budget("partitions left", rule.count),
-                sides: rule.of.iter().copied().zip(sides).collect(),
+                sides: rule.of.iter().copied().zip(sides).into_map(),
             }
         });
         self.layout.pause_budgets = adversary
@@ -97,7 +96,7 @@ impl Allocator<'_> {
     fn pauses(&mut self) {
         let all = &self.program.adversary.pauses;
         let active = || (0..all.len()).filter(|it| all[*it].count != Some(0));
-        for &target in active().flat_map(|it| &all[it].of).collect::<BTreeSet<_>>() {
+        for &target in active().flat_map(|it| &all[it].of).into_set() {
             let rules: Vec<usize> = active()
                 .filter(|it| all[*it].of.contains(&target))
                 .collect();

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Link, Machine, Program, ThreadId};
 use fencepost_semantics::next_state::Owner;
@@ -146,10 +147,10 @@ fn requested_operations(program: &Program, link: &Link) -> BTreeSet<u8> {
         return operations
             .flat_map(|it| &program.codes[usize::from(it.code)].lines)
             .filter_map(requested)
-            .collect();
+            .into_set();
     }
     program
         .lines_of(link.from.thread)
         .filter_map(requested)
-        .collect()
+        .into_set()
 }

@@ -3,7 +3,7 @@
 //! Branches on constants are resolved here, so code for absent features is never generated. An [`Expr`] is
 //! evaluated where it is used: one that must survive a write has to go through [`Builder::save`].
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, Pc, Program, ThreadId};
 use fencepost_semantics::cancel;
@@ -441,7 +441,7 @@ impl Frame {
     fn link(mut self) -> Procedure {
         self.blocks.push((EXIT, self.block));
         let order: Vec<usize> = self.blocks.iter().map(|(label, _)| *label).collect();
-        let mut unplaced: BTreeMap<usize, Block> = self.blocks.into_iter().collect();
+        let mut unplaced: HashMap<usize, Block> = self.blocks.into_iter().collect();
         let (mut blocks, mut indices) = (Vec::new(), BTreeMap::new());
         for label in order {
             let Some(mut block) = unplaced.remove(&label) else {

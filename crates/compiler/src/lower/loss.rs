@@ -4,6 +4,7 @@
 
 use std::cmp::Reverse;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{LossKind, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 
@@ -82,7 +83,7 @@ impl Builder<'_> {
 fn spared_subsets(count: usize) -> Vec<i32> {
     let bits = count.min((MAX_CHOICES + 1).ilog2() as usize + 1);
     let mut subsets: Vec<i32> = (i32::from(count > 1)..1 << bits).collect();
-    subsets.sort_by_key(|it| Reverse(it.count_ones()));
+    subsets.order_by(|it| Reverse(it.count_ones()));
     subsets
 }
 

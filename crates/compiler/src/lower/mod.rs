@@ -34,6 +34,7 @@ mod work;
 
 use std::sync::Arc;
 
+use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
@@ -87,7 +88,7 @@ pub fn lower(
         key_strides: program
             .keyed_classes()
             .map(|it| (it, layout.shapes(&program).key_stride(it)))
-            .collect(),
+            .into_map(),
         scratch: builder.out.scratch.len(),
         procedures: builder.out.procedures,
         commands: builder.out.commands,
@@ -147,7 +148,7 @@ impl Builder<'_> {
         self.initial_command();
         self.jump_commands();
         // The search tests these in order, and it is usually a thread that blocks the tick.
-        self.out.urgent.sort_by_key(|it| it.recurs);
+        self.out.urgent.order_by(|it| it.recurs);
     }
 
     fn client_commands(&mut self, client: ClientId) {

@@ -3,6 +3,7 @@
 //! A worklist turns each reachable line into a block. Every block ends in a goto or a failure.
 
 use fencepost_language::analysis::steps::Progress;
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };
@@ -79,7 +80,7 @@ impl<'a> Builder<'a> {
         }
         // The analysis converges fastest when most jumps go forward.
         self.frame.blocks[1..]
-            .sort_by_key(|(label, _)| (label / STAGES.len() <= start.pc.into(), *label));
+            .order_by(|(label, _)| (label / STAGES.len() <= start.pc.into(), *label));
     }
 
     /// Lowers a line that does not wait, with the jump to its successor.

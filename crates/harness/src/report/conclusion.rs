@@ -1,6 +1,6 @@
 //! The first lines of the report for people.
 
-use std::collections::BTreeSet;
+use fencepost_document::collections::IntoTree;
 
 use super::rules::Standing;
 use super::wording::{FENCE, count, joined, paragraph, wrapped};
@@ -60,7 +60,7 @@ impl Report {
             addresses => format!(" Connections to {addresses} were refused."),
         };
         let warned = rules.unenforced_recoveries().into_iter();
-        let warned = BTreeSet::from_iter(warned.flat_map(|it| it.violation.defects()));
+        let warned = warned.flat_map(|it| it.violation.defects()).into_set();
         let mut notes = rules.defects_with(Standing::Note);
         notes.retain(|it| !warned.contains(it));
         format!(
@@ -184,7 +184,7 @@ impl Report {
             };
             Some(paragraph(&format!("If you intend {design}, use {option}.")))
         });
-        joined(BTreeSet::from_iter(sentences), "")
+        joined(sentences.into_set(), "")
     }
 
     fn advice(&self, is_brief: bool) -> String {

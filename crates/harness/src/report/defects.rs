@@ -1,6 +1,8 @@
 //! Groups the findings by defect.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
+
+use fencepost_document::collections::OrderBy;
 
 use super::Report;
 use super::rules::Standing;
@@ -30,7 +32,7 @@ impl Report {
                 .collect();
             properties.dedup();
             // The best example fails, and has no other defect.
-            examples.sort_by_cached_key(|it| {
+            examples.order_by(|it| {
                 (
                     !rules.fails(it),
                     it.violation.evidence.len(),
@@ -38,7 +40,7 @@ impl Report {
                     it.steps.len(),
                 )
             });
-            let mut seen = BTreeSet::new();
+            let mut seen = HashSet::new();
             let kinds = examples.iter().map(|it| it.schedule.kinds());
             let kinds = kinds.filter(|it| seen.insert(it.clone())).collect();
             let schedule = &examples[0].schedule;

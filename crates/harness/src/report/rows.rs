@@ -1,5 +1,7 @@
 //! The timelines of a report as rows, for drawing them.
 
+use fencepost_document::collections::OrderBy;
+
 use super::Report;
 use super::text::heading;
 use super::timeline::{Line, annotated, lines, seconds};
@@ -37,10 +39,10 @@ impl Report {
             .collect();
         let mut others = rules.examples(|it| it.defects.is_empty());
         others.dedup_by_key(|it| it.violation.class());
-        others.sort_by_key(|it| (&it.schedule, it.violation.steps));
+        others.order_by(|it| (&it.schedule, it.violation.steps));
         let others = others.chunk_by(|a, b| a.schedule == b.schedule);
         runs.extend(others.map(|it| (heading(it), it.to_vec())));
-        runs.sort_by_key(|run| {
+        runs.order_by(|run| {
             run.1
                 .iter()
                 .map(|it| (!rules.fails(it), it.violation.cause))

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_audit::Property as Audited;
+use fencepost_document::collections::{IntoTree, OrderBy};
 
 use crate::defect::Defect;
 use crate::expectations::Expected;
@@ -46,7 +47,7 @@ impl<'a> Rules<'a> {
     pub(super) fn examples(self, is_wanted: impl Fn(&Class) -> bool) -> Vec<&'a Example> {
         let classes = self.findings.examples.iter().filter(|it| is_wanted(it.0));
         let mut examples: Vec<_> = classes.flat_map(|it| it.1.values()).collect();
-        examples.sort_by_key(|it| {
+        examples.order_by(|it| {
             (
                 it.violation.property,
                 it.violation.cause,
@@ -115,7 +116,7 @@ impl<'a> Rules<'a> {
                 && !self.is_accepted(it)
                 && !self.is_expected(it.property)
         });
-        classes.map(|it| it.property).collect()
+        classes.map(|it| it.property).into_set()
     }
 
     fn is_accepted(self, class: &Class) -> bool {
@@ -132,13 +133,13 @@ impl<'a> Rules<'a> {
             .examples
             .keys()
             .flat_map(|it| it.defects.clone())
-            .collect()
+            .into_set()
     }
 
     /// The defects that fail a test that does not expect them.
     pub(super) fn deciding_defects(self) -> BTreeSet<Defect> {
         let classes = self.findings.examples.keys().filter(|it| self.decides(it));
-        classes.flat_map(|it| self.unaccepted(it)).collect()
+        classes.flat_map(|it| self.unaccepted(it)).into_set()
     }
 
     /// Those that the expectations file lacks, if it lists defects.
@@ -168,7 +169,7 @@ impl<'a> Rules<'a> {
     /// The defects because of which an example fails: the new ones, or else those that are not accepted, or else all.
     fn failing_defects(self, example: &Example) -> BTreeSet<Defect> {
         let class = example.violation.class();
-        let unaccepted: BTreeSet<_> = self.unaccepted(&class).collect();
+        let unaccepted = self.unaccepted(&class).into_set();
         let choices = [&unaccepted & &self.new_defects(), unaccepted, class.defects];
         let first = choices.into_iter().find(|it| !it.is_empty());
         first.filter(|_| self.fails(example)).unwrap_or_default()

@@ -1,6 +1,6 @@
 //! What a test has covered, and what it has not.
 
-use std::collections::BTreeSet;
+use fencepost_document::collections::IntoTree;
 
 use super::wording::{count, joined};
 use super::{Report, Status};
@@ -56,7 +56,7 @@ impl Report {
                     .to_owned(),
             })
         });
-        joined(BTreeSet::from_iter(sentences), "")
+        joined(sentences.into_set(), "")
     }
 
     /// What the runs without faults have shown about the lock.

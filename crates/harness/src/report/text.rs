@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_document::collections::OrderBy;
+
 use super::defects::Found;
 use super::omitted::Omitted;
 use super::rules::Standing;
@@ -197,7 +199,7 @@ impl Report {
             failures.retain(|it| it.violation.cause != Cause::Lease);
         }
         failures.dedup_by_key(|it| it.violation.property);
-        failures.sort_by_key(|it| (it.violation.cause, &it.schedule, it.violation.steps));
+        failures.order_by(|it| (it.violation.cause, &it.schedule, it.violation.steps));
         failures
     }
 

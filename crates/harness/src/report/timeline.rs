@@ -1,5 +1,7 @@
 //! Prints the steps of a run.
 
+use fencepost_document::collections::OrderBy;
+
 use super::wording::count;
 use crate::findings::{Example, Step};
 use crate::schedule::{Millis, worker_name};
@@ -65,7 +67,7 @@ pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String
             *example,
         )
     }));
-    remarks.sort_by_key(|it| it.0);
+    remarks.order_by(|it| it.0);
     let mut shown = 0;
     let part = |(end, text, example): (usize, String, &'a Example)| {
         let steps = example.steps.get(std::mem::replace(&mut shown, end)..end);

@@ -7,6 +7,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+
 use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::expectations::Expected;
@@ -33,7 +35,7 @@ impl Verdict {
 }
 
 pub(super) fn kinds(examples: &[&Example]) -> BTreeSet<String> {
-    examples.iter().map(|it| it.schedule.kinds()).collect()
+    examples.iter().map(|it| it.schedule.kinds()).into_set()
 }
 
 impl Report {
@@ -97,10 +99,10 @@ impl Report {
     pub(super) fn unexpected(&self, property: Property) -> Option<String> {
         let mut examples = self.examples_of(property);
         examples.retain(|it| self.rules().fails(it));
-        let defects: BTreeSet<_> = examples
+        let defects = examples
             .iter()
             .flat_map(|it| it.violation.defects())
-            .collect();
+            .into_set();
         let kinds = joined(kinds(&examples), ", ");
         (!examples.is_empty()).then(|| match defects.is_empty() {
             true => kinds,

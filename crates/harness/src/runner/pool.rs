@@ -1,10 +1,13 @@
 //! Threads that each own a lane. Results come back in the order of their jobs, whichever lane ran them.
 
+use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
+
+use fencepost_document::collections::OrderBy;
 
 use super::lane::Lane;
 use super::settings::Settings;
@@ -16,6 +19,10 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Returns whether it has failed.
 type Job = Box<dyn FnOnce(Result<&mut Lane>) -> bool + Send>;
+
+/// Hides the type of its output, so that the channel is compiled once.
+type Task = Box<dyn FnOnce(&mut Lane) -> Result<Output> + Send>;
+type Output = Box<dyn Any + Send>;
 
 pub(crate) struct Pool<'a> {
     pub(super) settings: &'a Settings,
@@ -114,16 +121,29 @@ impl Pool<'_> {
         weight: usize,
         job: impl Fn(&mut Lane, &I) -> Result<T> + Send + Sync + 'static,
     ) -> (Vec<T>, Result<()>) {
+        let (job, mut tasks) = (Arc::new(job), Vec::<Task>::new());
+        for item in items {
+            let job = Arc::clone(&job);
+            tasks.push(Box::new(move |lane| Ok(Box::new(job(lane, &item)?))));
+        }
+        let (outputs, end) = self.run_tasks(tasks, weight);
+        let mut results = Vec::new();
+        for output in outputs {
+            results.push(*output.downcast().expect("the job returns this type"));
+        }
+        (results, end)
+    }
+
+    fn run_tasks(&mut self, tasks: Vec<Task>, weight: usize) -> (Vec<Output>, Result<()>) {
         let (sender, receiver) = mpsc::channel();
-        let (count, shared) = (items.len(), Arc::new((job, AtomicBool::new(false))));
-        for (index, item) in items.into_iter().enumerate() {
-            let (sender, shared) = (sender.clone(), Arc::clone(&shared));
+        let (count, has_failed) = (tasks.len(), Arc::new(AtomicBool::new(false)));
+        for (index, task) in tasks.into_iter().enumerate() {
+            let (sender, has_failed) = (sender.clone(), Arc::clone(&has_failed));
             let job: Job = Box::new(move |lane| {
-                let (job, has_failed) = &*shared;
                 if has_failed.load(Ordering::Relaxed) {
                     return false;
                 }
-                let result = lane.and_then(|lane| job(lane, &item));
+                let result = lane.and_then(task);
                 let is_error = result.is_err();
                 has_failed.fetch_or(is_error, Ordering::Relaxed);
                 let _ = sender.send((index, result)); // The receiver waits for all senders.
@@ -147,7 +167,7 @@ impl Pool<'_> {
             }
             (self.show)(Update::Progress(self.progress));
         }
-        results.sort_by_key(|it| it.0);
+        results.order_by(|it| it.0);
         let end = match results.iter().find_map(|it| it.1.as_ref().err()) {
             _ if check_stop(self.stop).is_err() => Ok(()),
             Some(error) => Err(error.clone()),

@@ -3,10 +3,12 @@
 //! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
 //! length also shows the events that could end that fault early; the schedules for other events would be the same run.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+use fencepost_document::collections::{IntoTree, OrderBy};
 
 use super::confirmation::{attempt, confirm};
 use super::lane::Lane;
@@ -84,7 +86,7 @@ impl<S: Subject> Search<'_, '_, S> {
     /// Runs these trials. If the search may end at a new violation, those after it are left out, whichever have started.
     fn run_batch(&mut self, trials: &[Trial]) -> (Vec<Outcome>, Result<()>) {
         let (subject, can_end) = (self.subject.clone(), self.ends_at_failure);
-        let known = BTreeSet::from_iter(self.findings.examples.keys().cloned());
+        let known = self.findings.examples.keys().cloned().into_set();
         let count = Arc::new(AtomicUsize::new(trials.len()));
         let shared_count = Arc::clone(&count);
         let job = move |lane: &mut Lane, (index, trial): &(usize, Trial)| {
@@ -206,7 +208,7 @@ impl<S: Subject> Search<'_, '_, S> {
     pub(crate) fn explore(&mut self) -> Result<()> {
         let roots = self.subject.plan_roots(self.pool, self.findings)?;
         let mut pairs = self.try_with_variations(roots, usize::MAX)?;
-        pairs.sort_by_cached_key(|it| digest(&it.schedule));
+        pairs.order_by(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.pool.settings.budget)
             .map(drop)
     }
@@ -305,7 +307,7 @@ impl<S: Subject> Search<'_, '_, S> {
         let items = Vec::from_iter(wanted.clone());
         let (confirmed, end) = self.pool.map_until_stopped(items, 0, job);
         self.pool.check_stop()?;
-        let mut confirmed = BTreeMap::from_iter(confirmed);
+        let mut confirmed = confirmed.into_map();
         for (schedule, classes) in wanted {
             let examples = confirmed.remove(&schedule).unwrap_or_default();
             for class in classes.into_iter().filter(|it| !examples.contains_key(it)) {

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use fencepost_document::collections::IntoTree;
+
 use super::record::{FaultPoint, Record};
 use crate::findings::{Class, Example, Observations, Violation};
 use crate::policy::Policy;
@@ -89,7 +91,7 @@ impl Outcome {
         self.violations
             .iter()
             .map(|it| (it.class(), example(it)))
-            .collect()
+            .into_map()
     }
 
     /// The same schedule, with each of these faults added.

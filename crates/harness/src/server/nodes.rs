@@ -1,10 +1,11 @@
 //! The named servers of a lane, by the index of a worker's port: the data store, then the others.
 
-use std::collections::BTreeSet;
 use std::ops::{Index, IndexMut, Range};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+
+use fencepost_document::collections::IntoTree;
 
 use super::node::{Node, PRIMARY, STORE};
 use super::service::Environment;
@@ -79,9 +80,9 @@ impl Nodes {
             .iter()
             .flat_map(|it| &it.keys)
             .filter(|it| has_majority(it.0));
-        let keys: BTreeSet<_> = keys
+        let keys = keys
             .map(|(name, key)| (key.expires.is_none(), key.is_collection, name))
-            .collect();
+            .into_set();
         keys.into_iter().map(|it| it.2.clone()).collect()
     }
 

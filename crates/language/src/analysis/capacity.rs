@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::IntoTree;
 use crate::program::clocks::ClockOwner;
 use crate::program::control_flow::successors;
 use crate::program::{
@@ -72,7 +73,7 @@ fn unit_weights(program: &Program, service: ServiceId) -> Weights {
     let operations = (0..).zip(operations);
     operations
         .map(|(operation, _)| ((service, operation), 1))
-        .collect()
+        .into_map()
 }
 
 /// The operations of `service` that service `by` sends to, each with weight 1.
@@ -86,7 +87,7 @@ fn forwarded_operations(program: &Program, by: ServiceId, service: ServiceId) ->
         Instruction::Send(call) if call.service == service => Some((service, call.operation)),
         _ => None,
     });
-    sent.map(|operation| (operation, 1)).collect()
+    sent.map(|operation| (operation, 1)).into_map()
 }
 
 /// Weights the operations of `by` by the messages they send.
@@ -96,7 +97,7 @@ fn forwarding_weights(program: &Program, by: ServiceId, weights: &Weights) -> We
         let sent = sent_by(program, operation.code, weights);
         ((by, number), capped(sent))
     });
-    sends.filter(|(_, sent)| *sent > 0).collect()
+    sends.filter(|(_, sent)| *sent > 0).into_map()
 }
 
 /// The total weight that one server can execute on behalf of a thread within `ticks`. Cyclic
@@ -267,7 +268,7 @@ fn max_sent(
     let code = &program.codes[usize::from(code)];
     let pcs: Vec<Pc> = code.rests.iter().map(|point| point.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
-    let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
+    let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).into_map();
     let start = code.first_wait().map_or(code.rests_first(), |it| it.pc);
     // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
     let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new(); usize::from(ticks) + 1];
@@ -305,7 +306,7 @@ fn max_sent(
 fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc, u8> {
     // (instruction, whether resuming from it, whether the step has acted or passed a label)
     type Place = (usize, bool, bool);
-    let mut max: BTreeMap<Place, u8> = BTreeMap::from([((usize::from(from), true, false), 0)]);
+    let mut max: BTreeMap<Place, u8> = [((usize::from(from), true, false), 0)].into_map();
     let mut todo: Vec<Place> = max.keys().copied().collect();
     if from == code.rests_first() {
         // Nothing has been called yet.

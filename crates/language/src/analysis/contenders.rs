@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::collections::IntoTree;
 use crate::program::annotations::{Contender, Mode};
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::site::Site;
@@ -41,7 +42,7 @@ impl Code {
         if !after_drop.any(|it| it == (&drop, true)) {
             return BTreeSet::new();
         }
-        let (mut inner, mut visited) = (BTreeSet::from_iter(0..lines.len()), BTreeSet::new());
+        let (mut inner, mut visited) = ((0..lines.len()).into_set(), BTreeSet::new());
         let mut todo: Vec<(usize, i32, bool)> = vec![(0, 0, false)];
         while let Some((at, depth, nests)) = todo.pop() {
             let (depth, nests) = match &lines[at] {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::reach_from;
 use crate::program::{
     Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,
@@ -76,7 +77,7 @@ impl Program {
         assignments
             .filter(|it| counts(it.1))
             .flat_map(|it| self.locks_of(it.0))
-            .collect()
+            .into_set()
     }
 
     /// The locks that a routine, with its calls, can grant to any client.
@@ -103,7 +104,7 @@ impl Program {
         });
         written
             .filter_map(|it| self.data[usize::from(it)].guard)
-            .collect()
+            .into_set()
     }
 
     /// Whether a lock can be granted to a client other than by its own call.

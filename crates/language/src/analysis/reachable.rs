@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use crate::collections::IntoTree;
 use crate::program::{CodeId, Instruction, Program};
 
 impl Program {
     /// The code of clients, internal actions and allowed faults, and of their transitive callees.
     pub fn reachable_codes(&self) -> BTreeSet<CodeId> {
-        let mut roots: BTreeSet<CodeId> = self.threads.iter().map(|thread| thread.code).collect();
+        let mut roots: BTreeSet<CodeId> = self.threads.iter().map(|thread| thread.code).into_set();
         for client in &self.clients {
             roots.extend(self.kinds[usize::from(client.kind)].other_codes());
         }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::{
     Base, Basis, Call, ClientId, CodeId, DataId, Expr, Instruction, Pc, Program, ServiceId,
@@ -118,7 +119,7 @@ pub fn continued_writes(program: &Program, thread: ThreadId, data: DataId) -> BT
                 .all(|it| matches!(it, Basis::Copy(_)));
         is_continued.then_some(number)
     });
-    continued.collect()
+    continued.into_set()
 }
 
 fn is_same(line: &Instruction, call: &Call) -> bool {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::operands::{Access, Operand};
 use crate::program::site::Site;
@@ -17,7 +18,7 @@ impl Code {
         let lines = &self.lines;
         let starts = (0..lines.len()).filter(|at| *at == 0 || closes(&lines[*at]));
         let is_outside = reach_from(lines, starts.collect(), opens);
-        (0..lines.len()).filter(|at| !is_outside[*at]).collect()
+        (0..lines.len()).filter(|at| !is_outside[*at]).into_set()
     }
 
     /// Whether it starts or stops a thread, or sets a variable that other threads can test.

@@ -1,7 +1,8 @@
 //! Finds the code whose [work](super::work) the monitors cannot follow, although it may do some.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::reach_from;
 use crate::program::site::Site;
 use crate::program::work::{Change, Unclear};
@@ -42,7 +43,7 @@ impl Program {
     fn unstated_locks(&self, kind: &ClientKind) -> Vec<(CodeId, LockId)> {
         let locks = Vec::from_iter((0..).take(self.locks.len()));
         let jobs = locks.chunks(1).chain([&locks[..]]);
-        let jobs = BTreeSet::from_iter(jobs.flat_map(|it| self.jobs(kind, it)));
+        let jobs = HashSet::<_>::from_iter(jobs.flat_map(|it| self.jobs(kind, it)));
         let undeclared = self.undeclared_threads(kind);
         let mut found = Vec::new();
         for (number, id) in (0..).zip(kind.threads.iter().map(|it| it.code)) {
@@ -107,7 +108,7 @@ impl Program {
             .into_values()
             .filter(is_unstated)
             .map(|it| it[0])
-            .collect()
+            .into_set()
     }
 
     /// The routines that start a thread, directly or through other threads.

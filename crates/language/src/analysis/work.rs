@@ -4,8 +4,9 @@
 //! `drop` or next `want`, the end of its own `while` timer, or its end. After an inner section, the outer work goes on.
 //! A `background` thread is never at work. A handler is at work from its `under` to its end.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashMap};
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach, reach_from};
 use crate::program::work::Change;
 use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program, ThreadId};
@@ -162,7 +163,7 @@ impl Program {
             .iter()
             .filter(|it| it.stopped)
             .map(|it| it.code);
-        let mut jobs: BTreeSet<CodeId> = stopped.filter(has_one_section).collect();
+        let mut jobs: BTreeSet<CodeId> = stopped.filter(has_one_section).into_set();
         loop {
             let before = jobs.len();
             for id in kind.codes() {
@@ -204,7 +205,7 @@ impl Program {
             self.code(id)
                 .inner_lines(lock, &|it| self.is_under(id, it, lock))
         };
-        let inner = BTreeMap::from_iter(locks.iter().map(|it| (it, inner_lines(*it))));
+        let inner = HashMap::<_, _>::from_iter(locks.iter().map(|it| (it, inner_lines(*it))));
         let ends = |at: &usize| match &lines[*at] {
             Instruction::Drop(lock) | Instruction::Want(lock) => inner
                 .get(lock)
@@ -235,7 +236,10 @@ pub fn workers(program: &Program) -> impl Iterator<Item = Worker> {
         .zip(&program.clients)
         .flat_map(move |(client, known)| {
             let codes = program.kinds[usize::from(known.kind)].other_codes();
-            BTreeSet::from_iter(codes.flat_map(locks).map(|lock| (client, None, lock)))
+            codes
+                .flat_map(locks)
+                .map(|lock| (client, None, lock))
+                .into_set()
         });
     threads
         .chain(handlers)

@@ -8,6 +8,7 @@ use super::node::{Entry, Node, Table, Value};
 use super::text::{Location, SourceText};
 use super::wording::quoted;
 use super::{SpecError, toml};
+use crate::collections::OrderBy;
 
 /// An override of one value: `--set KEY=VALUE`.
 ///
@@ -155,7 +156,7 @@ pub fn settings(field: &Field<'_>) -> Result<Vec<Entry>, SpecError> {
     let table = table.ok_or_else(|| field.must_be("a table of keys and values"))?;
     let mut entries = Vec::new();
     flatten(table, "", &mut entries);
-    entries.sort_by_key(|entry| entry.key_place.span().start);
+    entries.order_by(|entry| entry.key_place.span().start);
     let mut places = HashMap::new();
     for entry in &entries {
         if let Some(first) = places.insert(&entry.key, &entry.key_place) {

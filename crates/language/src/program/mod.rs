@@ -22,8 +22,9 @@ pub mod stamps;
 pub mod timing;
 pub mod work;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
+use crate::collections::IntoTree;
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
 use properties::Properties;
@@ -725,7 +726,7 @@ impl DataPlace {
     /// The protected values that it may refer to.
     pub(crate) fn values(&self, data: &[DataField]) -> Vec<DataId> {
         let service = data.get(usize::from(self.first)).map(|field| field.service);
-        let servers: BTreeSet<_> = data
+        let servers: HashSet<_> = data
             .iter()
             .filter(|field| Some(field.service) == service)
             .filter_map(|field| field.server)
@@ -1043,7 +1044,7 @@ impl Adversary {
     #[must_use]
     pub fn machines(&self) -> Vec<Machine> {
         let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
-        let all: BTreeSet<Machine> = rules.flat_map(|rule| rule.of.iter().copied()).collect();
+        let all: BTreeSet<Machine> = rules.flat_map(|rule| rule.of.iter().copied()).into_set();
         all.into_iter().collect()
     }
 

@@ -1,5 +1,6 @@
 //! Network partitions: the possible two-way splits, and which machines they can separate.
 
+use crate::collections::OrderBy;
 use crate::program::{Adversary, CodeId, Machine, PartitionRule, Program, ServiceId, ThreadId};
 
 /// The maximum number of separable machines, since every split is explored.
@@ -23,7 +24,7 @@ impl PartitionRule {
             .map(side)
             .filter(|side| side.len() * 2 <= self.of.len())
             .collect();
-        splits.sort_by_key(Vec::len);
+        splits.order_by(Vec::len);
         splits
     }
 }

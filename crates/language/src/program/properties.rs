@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collections::IntoTree;
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
     Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
@@ -151,7 +152,7 @@ impl NamedProperty {
                 Probe::Ghost(ghost) => Some(ghost),
                 _ => None,
             })
-            .collect()
+            .into_set()
     }
 }
 
@@ -362,7 +363,7 @@ pub fn threads_reset_late(program: &Program) -> BTreeSet<ThreadId> {
         Probe::Local(thread, _) => Some(*thread),
         _ => None,
     });
-    threads.collect()
+    threads.into_set()
 }
 
 impl Code {

@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use crate::collections::OrderBy;
 use crate::document::wording::did_you_mean;
 use crate::resolve::declaration::LocatedDiagnostic;
 use crate::syntax::ast::Span;
@@ -151,7 +152,7 @@ impl Diagnostics {
             return vec![exceeded];
         }
         self.found
-            .sort_by_key(|one| (one.source, one.diagnostic.span.start));
+            .order_by(|one| (one.source, one.diagnostic.span.start));
         let mut seen = HashSet::new();
         self.found.retain(|one| {
             let Diagnostic { span, title, .. } = &one.diagnostic;

@@ -4,11 +4,12 @@
 //! with the durations that the previous attempt lacked.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::{can_be_none, is_duration};
+use crate::collections::IntoTree;
 use crate::document::fraction::Fraction;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
@@ -104,8 +105,8 @@ pub fn resolve_timed(
     properties: &[PropertyDecl],
     declared: &Timing,
 ) -> Result<(Program, BTreeSet<Remark>), Vec<LocatedDiagnostic>> {
-    let mut known: BTreeSet<Nanos> = declared.durations.iter().copied().collect();
-    let mut storable = BTreeSet::from([0]);
+    let mut known: BTreeSet<Nanos> = declared.durations.iter().copied().into_set();
+    let mut storable = [0].into_set();
     while known.len() <= usize::from(MAX_DURATIONS) + 1 {
         let table = DurationTable {
             timing: Timing {
@@ -210,7 +211,7 @@ fn with_numeric_durations(mut program: Program) -> Program {
 
 /// Reports a parameter that lacks a unit only at its first use.
 fn once_per_parameter(mut errors: Vec<LocatedDiagnostic>) -> Vec<LocatedDiagnostic> {
-    let mut seen = BTreeSet::new();
+    let mut seen = HashSet::new();
     errors.retain(|it| {
         it.source
             .and(it.parameter)

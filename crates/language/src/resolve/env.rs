@@ -1,6 +1,6 @@
 //! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::annotation_sites::Sites;
 use super::constant::Parameters;
@@ -458,7 +458,7 @@ impl Counters {
     /// Renumbers the classes densely. Returns the mapping and each class's member names.
     pub(super) fn close(&mut self) -> (Vec<ClassId>, Vec<Vec<String>>) {
         let mut members: Vec<Vec<String>> = Vec::new();
-        let mut numbers: BTreeMap<ClassId, ClassId> = BTreeMap::new();
+        let mut numbers: HashMap<ClassId, ClassId> = HashMap::new();
         let mut map = Vec::new();
         for (position, name) in self.names.iter().enumerate() {
             let root = self.find(ClassId::try_from(position).unwrap_or(ClassId::MAX));

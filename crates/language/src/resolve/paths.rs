@@ -1,6 +1,6 @@
 //! Control-flow graph checks: every unbounded loop ends a step, and no step has two blocking calls.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use super::diagnostics::Diagnostics;
 use crate::program::control_flow::successors;
@@ -89,12 +89,12 @@ fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> 
 
 /// Reports a second blocking call in one step.
 fn calls(code: &Code, services: &[Service], report: &mut Diagnostics) {
-    let mut reported: BTreeSet<usize> = BTreeSet::new();
+    let mut reported: HashSet<usize> = HashSet::new();
     for (first, line) in code.lines.iter().enumerate() {
         let Instruction::Call(call) = line else {
             continue;
         };
-        let mut seen = BTreeSet::new();
+        let mut seen = HashSet::new();
         let mut open = successors(&code.lines, first);
         while let Some(at) = open.pop() {
             if !seen.insert(at) || code.lines[at].ends_step() {

@@ -1,10 +1,11 @@
 //! Finds the thresholds of the comparisons of instants and of `left of` in a timed program.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use crate::analysis::instant_flow::{Facts, Flow};
+use crate::collections::IntoTree;
 use crate::program::clocks::ClockOwner;
 use crate::program::stamps::{Setting, Stamps};
 use crate::program::timing::Nanos;
@@ -54,7 +55,7 @@ impl Facts for Origins {
                 ..*it
             })
         });
-        Origins::new(sums.collect(), self.is_endless)
+        Origins::new(sums.into_set(), self.is_endless)
     }
 
     fn stored(self, lasts: bool, _: u64) -> Origins {
@@ -62,7 +63,7 @@ impl Facts for Origins {
             is_old: it.is_old || lasts,
             ..*it
         });
-        Origins::new(all.collect(), self.is_endless)
+        Origins::new(all.into_set(), self.is_endless)
     }
 
     fn join(self, other: Origins) -> Origins {
@@ -104,7 +105,7 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
     if let Some(code) = endless {
         return report_endless(program, &flow, code, report);
     }
-    let thresholds: BTreeSet<Nanos> = sources.values().flatten().copied().collect();
+    let thresholds: BTreeSet<Nanos> = sources.values().flatten().copied().into_set();
     stamps.thresholds = thresholds.into_iter().collect();
     stamps.settings = settings(program, &|code| sources.contains_key(&code));
     if let Some((problem, help)) = excess(&stamps) {
@@ -116,7 +117,7 @@ pub(super) fn fill(program: &mut Program, report: &mut Diagnostics) {
         let indexes = all.filter(|it| own.contains(it.1)).map(|it| it.0);
         stamps.sources.insert(code, indexes.collect());
     }
-    let compared: BTreeSet<_> = stamps.settings.iter().map(|it| it.clock).collect();
+    let compared: HashSet<_> = stamps.settings.iter().map(|it| it.clock).collect();
     for (id, clock) in (0..=u8::MAX).zip(&mut program.adversary.clocks.all) {
         clock.is_read = compared.contains(&Some(id));
         if !clock.is_read || compared.len() == 1 {

@@ -12,6 +12,7 @@
 use std::collections::BTreeMap;
 
 use crate::analysis::instant_flow::{Facts, Flow, is_instant, largest};
+use crate::collections::IntoTree;
 use crate::program::operands::Operand;
 use crate::program::{CodeId, Expr, Instruction, Literal, Program, Ticks, Type};
 use crate::transform::rewrite::Part;
@@ -172,7 +173,7 @@ impl Program {
 
 /// For each past instant, its value once every gap towards now that is wider than the horizon has shrunk to it.
 pub fn shrink_gaps(instants: impl Iterator<Item = i32>, horizon: i32) -> BTreeMap<i32, i32> {
-    let mut shrunk: BTreeMap<i32, i32> = instants.map(|at| (at, at)).collect();
+    let mut shrunk: BTreeMap<i32, i32> = instants.map(|at| (at, at)).into_map();
     let (mut old, mut new) = (0, 0);
     for (at, to) in shrunk.range_mut(..0).rev() {
         new -= horizon.min(old - at);

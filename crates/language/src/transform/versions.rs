@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::collections::IntoTree;
 use crate::program::{
     Base, ClassId, CounterClass, DataId, DataPlace, Domain, Expr, Instruction, Literal, PathStep,
     Place, Program, Type, Variable,
@@ -41,7 +42,7 @@ impl Program {
             .versioned_data()
             .iter()
             .map(|(first, data)| (*first, Counters::declare(self, data)))
-            .collect();
+            .into_map();
         self.rewrite(&mut |part| match part {
             Part::Type(ty) => {
                 if let Type::Version(first) = ty

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::amount::Amount;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Node;
@@ -34,7 +35,7 @@ impl<'a> Configuration<'a> {
         let model = file.model(variant, overrides)?;
         let document = file.changed(variant, overrides).map_err(|it| vec![it])?;
         let leaves = settings::leaves(&document).into_iter();
-        let nodes = leaves.map(|(key, node)| (key, node.clone())).collect();
+        let nodes = leaves.map(|(key, node)| (key, node.clone())).into_map();
         Ok(Configuration {
             file,
             variant,

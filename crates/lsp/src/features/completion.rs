@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::harmless;
 use fencepost_semantics::property::PropertyId;
 use gen_lsp_types::{CompletionItem, CompletionItemKind, CompletionItemTextEdit, Documentation};
@@ -42,7 +43,7 @@ fn in_code(
     let is_being_typed = |it: &Symbol| analysis.span(&it.place).is_some_and(|it| it.end == offset);
     symbols
         .retain(|it| !is_being_typed(it) && (it.kind != Kind::Variable || cursor.takes_variable()));
-    symbols.sort_by_key(|it| it.kind);
+    symbols.order_by(|it| it.kind);
     let keywords = cursor.keywords().map(|word| CompletionItem {
         label: word.to_owned(),
         kind: Some(CompletionItemKind::Keyword),

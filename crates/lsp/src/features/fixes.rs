@@ -4,6 +4,7 @@
 
 use std::ops::Range;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::SpecError;
 use fencepost_language::syntax::tokens;
 
@@ -116,7 +117,7 @@ impl Site<'_> {
         spans.extend(words(self.text, self.span.clone()));
         spans.extend(self.statement());
         spans.retain(|it| self.text.get(it.clone()).is_some_and(|it| it != code));
-        spans.sort_by_key(|it| strsim::damerau_levenshtein(&self.text[it.clone()], code));
+        spans.order_by(|it| strsim::damerau_levenshtein(&self.text[it.clone()], code));
         spans.dedup();
         let edit = |span: Range<usize>| {
             let gap = |neighbour: Option<char>| {

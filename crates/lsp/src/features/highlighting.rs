@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::syntax::function::Function;
 use gen_lsp_types::{Position, SemanticToken, SemanticTokens};
 
@@ -37,7 +38,7 @@ pub(crate) fn tokens(analysis: &Analysis) -> SemanticTokens {
         let all = tokens.chain(comments(block.source.code()).map(|it| (it, "comment")));
         spans.extend(all.map(|(span, name)| (block.source.place(&span).span(), name)));
     }
-    spans.sort_by_key(|(span, _)| span.start);
+    spans.order_by(|(span, _)| span.start);
     let (lines, mut last) = (analysis.lines(), Position::default());
     let ranges = spans.iter().map(|(span, name)| (lines.range(span), name));
     // Only a backslash at the end of a line can split a token.

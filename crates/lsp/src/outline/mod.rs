@@ -7,6 +7,7 @@ mod tables;
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::{Location, SourceText};
 use fencepost_loader::Source;
 
@@ -102,7 +103,7 @@ impl Outline {
     pub(crate) fn blocks_in(&self, origin: &str) -> Vec<(usize, &Block)> {
         let blocks = self.blocks.iter().enumerate();
         let mut blocks: Vec<_> = blocks.filter(|it| it.1.source.origin() == origin).collect();
-        blocks.sort_by_key(|(_, block)| block.span().start);
+        blocks.order_by(|(_, block)| block.span().start);
         blocks.dedup_by_key(|(_, block)| block.span().start);
         blocks
     }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -45,7 +46,7 @@ impl Attempts {
         });
         Attempts {
             lock,
-            wants: flags.collect(),
+            wants: flags.into_map(),
         }
     }
 

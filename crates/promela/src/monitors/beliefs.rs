@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::property::reads_beliefs;
@@ -26,7 +27,7 @@ impl Beliefs {
             .map(|(id, client)| (id, variables.number(&format!("{client} holds {name}"), 1)));
         Beliefs {
             lock,
-            holds: flags.collect(),
+            holds: flags.into_map(),
         }
     }
 

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, Instruction, LockId};
 use fencepost_semantics::next_state::SlotType;
 use fencepost_semantics::property::Property;
@@ -52,7 +53,7 @@ impl Tokens {
         });
         Tokens {
             highest,
-            intervals: intervals.collect(),
+            intervals: intervals.into_map(),
         }
     }
 

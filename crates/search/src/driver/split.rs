@@ -9,6 +9,7 @@
 
 use std::cmp::Reverse;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::property::{CheckSet, Monitors};
 
 use super::Driver;
@@ -113,7 +114,7 @@ fn groups(pass: &Pass) -> Vec<CheckSet> {
     let slots = |asked: CheckSet| Monitors::new(&pass.program, asked.into()).slots().len();
     let alone = pass.safety().iter().map(|it| [it].into_iter().collect());
     let mut alone: Vec<CheckSet> = alone.collect();
-    alone.sort_by_cached_key(|it| Reverse(slots(*it)));
+    alone.order_by(|it| Reverse(slots(*it)));
     let mut groups: Vec<CheckSet> = Vec::new();
     for own in alone {
         let covers = |it: &&mut CheckSet| slots(it.union(own)) == slots(**it);

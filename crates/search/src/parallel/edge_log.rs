@@ -3,6 +3,7 @@
 //!
 //! States have no numbers yet, so the log holds roots. It is given up if it would take too much of the memory.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Job;
@@ -51,7 +52,7 @@ impl EdgeLog {
             blocks.extend(log.blocks);
             claims.extend(log.claims);
         }
-        blocks.sort_by_key(|block| block.cost);
+        blocks.order_by(|block| block.cost);
         Some(EdgeLog { blocks, claims })
     }
 }

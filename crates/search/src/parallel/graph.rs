@@ -9,6 +9,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use fencepost_language::collections::OrderBy;
+
 use super::budget::{Budget, Claim};
 use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph, narrow};
 use super::edge_log::{Block, EdgeLog, Repeatable};
@@ -40,7 +42,7 @@ pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Gr
     drop(claims);
     let layers = sizes.iter().map(|it| batches.by_ref().take(*it).collect());
     let mut layers: Vec<Vec<Batch>> = layers.collect::<Result<_, _>>()?;
-    layers.sort_by_key(|it| Reverse(it.len()));
+    layers.order_by(|it| Reverse(it.len()));
     let nodes = NodeTable::new(space, &[])?;
     let recurrent = threads::map(threads, layers, |mut layer| {
         trim(&mut layer, space.end(), &space.job.budget)?;

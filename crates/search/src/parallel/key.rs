@@ -1,5 +1,7 @@
 //! Keys of the transition cache: the bits of a read set, rotated so that they fill few words.
 
+use fencepost_language::collections::OrderBy;
+
 use super::columns::{Column, Columns};
 
 #[derive(Clone, Debug)]
@@ -25,7 +27,7 @@ impl Key {
         let (mut pieces, mut used) = (Vec::new(), vec![0]);
         let mut words: Vec<_> = mask.iter().copied().enumerate().collect();
         words.retain(|(_, mask)| *mask != 0);
-        words.sort_by_key(|(_, mask)| mask.count_zeros());
+        words.order_by(|(_, mask)| mask.count_zeros());
         for (from, mask) in words {
             let place = |(to, used): (usize, &u64)| {
                 let free = (0..u64::BITS).filter(|it| mask.rotate_left(*it) & used == 0);

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
 /// The position of a slot in a packed state.
@@ -84,7 +85,7 @@ impl Packing {
         let bits_of = |slot: u16| u16::BITS - slots[usize::from(slot)].most.leading_zeros();
         let (zeros, mut numbers): (Vec<u16>, Vec<u16>) =
             stored.into_iter().partition(|slot| bits_of(*slot) == 0);
-        numbers.sort_by_key(|slot| place(slots[usize::from(*slot)].owner));
+        numbers.order_by(|slot| place(slots[usize::from(*slot)].owner));
         let numbers: Vec<_> = numbers
             .into_iter()
             .map(|slot| (slot, bits_of(slot)))
@@ -238,7 +239,7 @@ fn laid_out(system: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>,
         .iter()
         .flat_map(|part| &part.slots)
         .copied()
-        .collect();
+        .into_set();
     let is_long = |(slot, bits): &&(u16, u32)| in_time.contains(slot) && *bits >= LONG_TIMER_BITS;
     let (in_time, at_rest): (Vec<_>, Vec<_>) = match numbers.iter().filter(is_long).count() {
         0 | 1 => numbers.iter().partition(|(slot, _)| in_time.contains(slot)),

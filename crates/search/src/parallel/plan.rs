@@ -3,10 +3,10 @@
 //! Consecutive groups with equal guards and similar read sets form a *bundle*, served by one cache lookup. Group order
 //! is preserved, because it determines counterexamples.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
 use super::columns::Columns;
@@ -189,7 +189,7 @@ impl Builder<'_> {
 
     fn bundles(&mut self, ranked: &RankedFields, comparisons: &Comparisons) -> Vec<Bundle> {
         let all = self.system.groups();
-        let conjuncts = |group: &Group| group.needs.iter().copied().collect::<BTreeSet<_>>();
+        let conjuncts = |group: &Group| group.needs.iter().copied().into_set();
         // The groups, their mask, and the bits of the widest.
         let mut merged: Vec<(Range<usize>, Vec<u64>, u32)> = Vec::new();
         for (number, group) in all.iter().enumerate() {

@@ -3,7 +3,7 @@
 //! There is one block per client, one per server of a replicated service, and one for the rest.
 //! Block contents are interned. Servers with the same layout share one domain, called a *sort*.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Range;
 
 use fencepost_semantics::next_state::{NextState, Owner, SlotType, Slots};
@@ -47,7 +47,7 @@ type Key = (Option<u8>, u8);
 impl Blocks {
     pub(super) fn new(system: &dyn NextState) -> Blocks {
         let slots = system.slots();
-        let several: BTreeSet<u8> = slots
+        let several: HashSet<u8> = slots
             .iter()
             .filter_map(|slot| match slot.owner {
                 Owner::Server(service, server) | Owner::ServerOfClient(service, server, _) => {
@@ -80,7 +80,7 @@ impl Blocks {
             changes: Vec::new(),
             numbers: HashMap::default(),
         };
-        let mut sorts: BTreeMap<(Key, Vec<SlotType>), usize> = BTreeMap::new();
+        let mut sorts: HashMap<(Key, Vec<SlotType>), usize> = HashMap::new();
         for ((service, number), slots_here) in members {
             let meaning: Vec<SlotType> = slots_here
                 .iter()

@@ -4,8 +4,7 @@
 //! time spent so far, and then lasts as long as it finds states faster than the explicit search would. The budget
 //! counts operations, so it is deterministic.
 
-use std::collections::BTreeSet;
-
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Owner};
 
 /// With messages to several servers, a state of the explicit search takes about as long as this much work.
@@ -34,7 +33,7 @@ impl Budget {
                 }
                 Owner::World | Owner::Client(_) | Owner::Clients(..) => None,
             });
-            owners.collect::<BTreeSet<_>>().len()
+            owners.into_set().len()
         });
         let classes = system.like_clients().iter().map(Vec::len).chain(servers);
         let factors = classes.flat_map(|size| 1..=size as u64);

@@ -19,6 +19,7 @@ mod tick;
 use std::collections::HashMap;
 use std::time::Instant;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel};
 
@@ -101,7 +102,7 @@ impl<'a> SymbolicSearch<'a> {
         }
         // Fewest guards first, so that deliveries precede the steps they enable.
         let mut groups: Vec<usize> = (0..system.groups().len()).collect();
-        groups.sort_by_key(|group| system.groups()[*group].needs.len());
+        groups.order_by(|group| system.groups()[*group].needs.len());
         let relation = |group: &usize| {
             let Group {
                 reads,

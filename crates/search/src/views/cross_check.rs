@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::NextState;
 
@@ -89,7 +90,7 @@ impl CrossCheck<'_> {
         let mut singles: Vec<_> = (0..self.clients)
             .map(|it| (it, views.single(&values, it)))
             .collect();
-        singles.sort_by_key(|it| it.1);
+        singles.order_by(|it| it.1);
         let (order, mut key): (Vec<_>, _) = (singles.iter().map(|it| it.0).collect(), Vec::new());
         real.codec.shape.project(&values, &order, &mut key);
         self.normaliser.normalise(&mut key);

@@ -1,5 +1,6 @@
 //! The parts of an accelerated path that a thread spends in a busy loop, and times that keep them short.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
@@ -89,7 +90,7 @@ pub(super) fn shortest_times(
     let mut times = constraints.solve_with(1)?;
     let mut waits = BusyWait::all(automaton, path, loops);
     for _ in 0..MAX_SHORTENED {
-        waits.sort_by_key(|it| it.cost(&times));
+        waits.order_by(|it| it.cost(&times));
         let Some(wait) = waits.pop_if(|it| it.cost(&times) > (0, 0)) else {
             break;
         };

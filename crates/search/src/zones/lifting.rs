@@ -4,7 +4,7 @@
 //! then runs on their edges alone. This only finds counterexamples, so it gives up early.
 
 use std::cell::Cell;
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 use fencepost_semantics::property::CheckId;
@@ -127,7 +127,7 @@ fn lasso_along(
         }
         None => Outline::of(reduced, path),
     };
-    let edges = BTreeSet::from_iter(outline.path(&mut full, LOOPS)?);
+    let edges = HashSet::<_>::from_iter(outline.path(&mut full, LOOPS)?);
     let allows = |id, _: &_| edges.contains(&id);
     let reach = Reach::complete(&mut full, Abstraction::new(LOOPS), Join::Hull, &allows);
     let facts = Facts::of(&mut full, &reach);

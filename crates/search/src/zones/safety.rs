@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckId;
 
@@ -138,7 +139,7 @@ impl Goal<'_> {
         let clocks = rates::drifting(automaton.program());
         let reached = (0..automaton.locations()).filter(|it| in_true_time.has_reached(*it));
         let goals = Vec::from_iter(reached.filter(|it| (self.contains)(automaton, *it)));
-        let mut edges = BTreeSet::from_iter(in_true_time.taken());
+        let mut edges = in_true_time.taken().into_set();
         let mut joins = joins.iter().peekable();
         while let Some(join) = joins.peek() {
             let distances = Distances::to(automaton, edges.iter().copied(), &goals);

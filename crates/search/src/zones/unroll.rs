@@ -4,8 +4,9 @@
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
@@ -111,10 +112,11 @@ impl Accelerated<'_> {
         // The extra clock is absolute time.
         let absolute = Window::until(earliest[self.path.len()]);
         let (mut paths, mut positions) = (Paths::default(), vec![0]);
-        let mut waiting = BTreeMap::from([(
+        let mut waiting = [(
             (0, 0, Reverse(paths.add(None))),
             (INITIAL, exact.initial(automaton, 1)),
-        )]);
+        )]
+        .into_map();
         let mut stored: HashMap<(usize, LocationId), Vec<Zone>> = HashMap::new();
         let (mut furthest, mut backtracked) = ((0, 0), 0);
         while let Some(((position, time, Reverse(node)), (at, zone))) = waiting.pop_last() {

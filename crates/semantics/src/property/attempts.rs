@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
 };
@@ -108,7 +109,7 @@ impl Attempts {
                     .any(|it| it.2 == lock && program.codes_of(client).any(|code| code == it.0));
                 let parties = attempts.of(client, lock).map(|it| it.party);
                 let parties: BTreeSet<Party> =
-                    parties.chain(is_assumed.then(|| client.into())).collect();
+                    parties.chain(is_assumed.then(|| client.into())).into_set();
                 attempts
                     .askers
                     .extend(parties.into_iter().map(|party| Asker {
@@ -152,7 +153,7 @@ impl Attempts {
 
     /// The clients and the locks that they can ask for.
     pub(crate) fn askers(&self) -> BTreeSet<(Party, LockId)> {
-        self.askers.iter().map(|it| (it.party, it.lock)).collect()
+        self.askers.iter().map(|it| (it.party, it.lock)).into_set()
     }
 
     pub(crate) fn of(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = &Attempt> {

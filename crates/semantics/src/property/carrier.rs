@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::Program;
 
 use super::acceptance::AcceptanceCondition;
@@ -41,7 +42,7 @@ pub fn table<V: Clone>(table: &BTreeMap<CheckId, V>) -> BTreeMap<Property, V> {
     let entries = table.iter();
     entries
         .filter_map(|(key, it)| Some((of(*key)?, it.clone())))
-        .collect()
+        .into_map()
 }
 
 /// The released form of acceptance conditions.

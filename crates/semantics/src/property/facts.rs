@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, DataId, Instruction, LockId, Pc, Program, ServiceId, ThreadId,
 };
@@ -93,14 +94,14 @@ impl ThreadCode {
                 .iter()
                 .filter(|it| it.0 == known.code)
                 .map(|it| (it.1, program.marked_locks(it.0, it.1)))
-                .collect(),
+                .into_map(),
             assumed_wants: annotations
                 .assumed_wants
                 .iter()
                 .filter(|it| it.0 == known.code)
                 .map(|it| (it.1, it.2))
-                .collect(),
-            can_get: (0..).take(program.locks.len()).filter(can_get).collect(),
+                .into_set(),
+            can_get: (0..).take(program.locks.len()).filter(can_get).into_set(),
             has_handlers: !program.kind_of_thread(thread).handlers.is_empty(),
         }
     }
@@ -153,7 +154,7 @@ pub(super) fn work(program: &Program) -> Work {
             .filter(|it| it.1)
             .map(move |((service, operation), _)| (service, operation, lock))
     };
-    (0..).take(program.locks.len()).flat_map(of_lock).collect()
+    (0..).take(program.locks.len()).flat_map(of_lock).into_set()
 }
 
 /// One state, as facts see it.

@@ -7,6 +7,7 @@ mod conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
@@ -45,7 +46,7 @@ fn assign_bits<T: Copy + Ord, B: Copy>(
     mut free: impl Iterator<Item = B>,
 ) -> Option<BTreeMap<T, B>> {
     let (mut classes, mut bits) = (BTreeMap::new(), BTreeMap::new());
-    for member in sets.iter().copied().flatten().collect::<BTreeSet<_>>() {
+    for member in sets.iter().copied().flatten().into_set() {
         let class: Vec<bool> = sets.iter().map(|it| it.contains(member)).collect();
         let bit = classes.get(&class).copied().or_else(|| free.next())?;
         classes.insert(class, bit);
@@ -125,9 +126,9 @@ impl Liveness {
         let free_marks = (0..u32::BITS)
             .map(|it| 1 << it)
             .filter(|it| reserved & it == 0);
-        let marks = assign_bits(sets().map(|it| &it.events).collect(), free_marks)?;
+        let marks = assign_bits(sets().map(|it| &it.events).into_set(), free_marks)?;
         self.facts = assign_bits(
-            sets().map(|it| &it.facts).chain(&always).collect(),
+            sets().map(|it| &it.facts).chain(&always).into_set(),
             (0..MOST_FACTS).map(|it| 1 << it),
         )?;
         self.marks = marks;
@@ -339,7 +340,7 @@ impl Liveness {
     }
 
     pub(super) fn facts_used(&self) -> usize {
-        self.facts.values().collect::<BTreeSet<_>>().len()
+        self.facts.values().into_set().len()
     }
 
     pub(super) fn add_fact_reads(&self, ghost: &GhostState, footprint: &mut Footprint) {

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ServerId, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
@@ -126,7 +127,7 @@ impl Rivals {
                     client,
                     node: program.node_of(thread),
                     lock,
-                    messages: messages.flat_map(Link::letters).collect(),
+                    messages: messages.flat_map(Link::letters).into_set(),
                     claims: claims.collect(),
                     acts: allocate(format!("{name} acts as holder{of}"), 1, owner),
                     shares: allocate(format!("{name} shares the hold{of}"), 1, owner),

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId, Place,
     Program, ServiceId, Ticks, Type,
@@ -165,9 +166,9 @@ impl<'a> Uses<'a> {
         let clearing = self.clearing(lock).into_iter();
         let clearing: BTreeSet<CodeId> = clearing
             .map(|operation| known[usize::from(operation)].code)
-            .collect();
+            .into_set();
         let clears = |code: CodeId| {
-            let codes = self.program.with_callees(BTreeSet::from([code]));
+            let codes = self.program.with_callees([code].into_set());
             !codes.is_disjoint(&clearing)
         };
         let operations = &self.program.services[usize::from(service)].operations;
@@ -210,7 +211,7 @@ impl<'a> Uses<'a> {
         let known = &self.program.data[usize::from(data)];
         let service = &self.program.services[usize::from(link.service)];
         let codes = service.operations.iter().map(|operation| operation.code);
-        let codes = self.program.with_callees(codes.collect());
+        let codes = self.program.with_callees(codes.into_set());
         let lines = || codes.iter().flat_map(|code| &self.code(*code).lines);
         let is_elsewhere =
             known.service == link.service && known.server.is_some_and(|of| of != link.server);
@@ -283,7 +284,7 @@ fn client_codes(program: &Program, client: ClientId) -> BTreeSet<CodeId> {
     threads
         .map(|thread| thread.code)
         .chain(kind.other_codes())
-        .collect()
+        .into_set()
 }
 
 /// An upper bound of an expression, from its types.

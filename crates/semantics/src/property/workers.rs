@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use fencepost_language::analysis::work::{
     self, begins_by_asking, can_release_beside, inherits_hold, workers,
 };
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ThreadId};
 
@@ -79,7 +80,7 @@ impl Worker {
         let requests = |thread| {
             let links = program.network.links.iter();
             let own = links.filter(|it| it.from.thread == thread);
-            own.flat_map(Link::letters).chain([thread]).collect()
+            own.flat_map(Link::letters).chain([thread]).into_set()
         };
         let has_releasing_handler = worker
             .thread

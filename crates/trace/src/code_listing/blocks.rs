@@ -1,5 +1,6 @@
 //! The text of a listing, without marks.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;
@@ -38,7 +39,7 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
         }
     }
     let files: Vec<_> = blocks.iter().map(|it| it.1.file.clone()).collect();
-    blocks.sort_by_key(|(_, block)| {
+    blocks.order_by(|(_, block)| {
         let file = files.iter().position(|it| *it == block.file);
         (file, block.lines.first().map(|it| it.number))
     });

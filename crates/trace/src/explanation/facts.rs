@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::ServiceId;
 
 /// How much a fact explains, the most first.
@@ -65,7 +66,7 @@ impl Fact {
 /// The best of all always fits.
 pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> String {
     let mut by_rank: Vec<_> = facts.iter().enumerate().collect();
-    by_rank.sort_by_key(|(_, it)| it.rank);
+    by_rank.order_by(|(_, it)| it.rank);
     let (mut chosen, mut named) = (BTreeMap::new(), Vec::new());
     for (index, fact) in by_rank {
         let sentence = format!("{}. ", fact.text);

@@ -1,5 +1,6 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue, Reply};
@@ -108,7 +109,7 @@ impl Narrator<'_> {
                 actions.extend(self.local_action(out, at).map(|it| (at, it)));
             }
         }
-        actions.sort_by_key(|it| it.0);
+        actions.order_by(|it| it.0);
         actions.into_iter().map(|it| it.1).collect()
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::properties::{Ghost, NamedProperty, Probe};
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_oracle::{Claim, Witness};
@@ -44,7 +45,7 @@ impl Criteria {
         Criteria {
             length,
             witness,
-            context: faults.collect(),
+            context: faults.into_set(),
             variables: Vec::new(),
         }
     }
@@ -116,7 +117,7 @@ impl Criteria {
         let deciding = [Some(length), evidence.since]
             .into_iter()
             .filter_map(|it| it?.checked_sub(1));
-        let mut criteria = Criteria::new(trace, length, deciding.collect());
+        let mut criteria = Criteria::new(trace, length, deciding.into_set());
         criteria
             .context
             .extend(evidence.since.unwrap_or(length)..length);
@@ -171,7 +172,7 @@ fn grants(step: &Step, claim: &Claim) -> bool {
 }
 
 fn clients(witness: &Witness) -> BTreeSet<ClientId> {
-    let mut clients: BTreeSet<_> = witness.claims().iter().map(|it| it.client).collect();
+    let mut clients = witness.claims().iter().map(|it| it.client).into_set();
     clients.extend(witness.actions().iter().map(|it| it.client));
     match witness {
         Witness::StuckLock(it) | Witness::NoWorkDone(it) => clients.extend(&it.waiters),

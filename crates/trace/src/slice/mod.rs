@@ -10,6 +10,7 @@ mod races;
 
 use std::collections::{BTreeSet, VecDeque};
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::interpreter::journal::Location;
 use fencepost_semantics::property::CheckId;
 
@@ -74,7 +75,7 @@ impl Slice {
         let late = races.iter().map(|it| it.write).collect();
         stores.extend(follow(&dependences, late, &mut steps));
         stores.extend(races.iter().map(|it| (it.write, it.location.clone())));
-        stores.sort_by_key(|it| it.0);
+        stores.order_by(|it| it.0);
 
         // A wait can be too short or too long.
         let waits = steps.iter().filter_map(|it| dependences.waits.get(it));

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{ClientId, Machine, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
@@ -151,7 +152,7 @@ impl Figures {
     /// Draws each message of the last state from the latest call that can have sent it.
     fn add_in_flight(&mut self, rows: &Rows<'_>, calls: &[Tracked]) {
         let (trace, program) = (rows.trace, rows.trace.program());
-        let latest: BTreeMap<_, _> = calls.iter().map(|it| (it.id, it)).collect();
+        let latest = calls.iter().map(|it| (it.id, it)).into_map();
         let mut open: Vec<_> = latest.into_values().collect();
         for message in state_messages::in_flight(program, trace.before(trace.steps.len())) {
             let is_origin = |it: &&Tracked| {

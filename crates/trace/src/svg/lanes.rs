@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_language::program::{ClientId, Program, ServerId};
 
 use super::elements::{Actor, Track};
@@ -64,7 +65,7 @@ impl Lane {
         self.spans
             .iter()
             .filter_map(|it| it.condition.track())
-            .collect()
+            .into_set()
     }
 
     /// Each span with its x. The tracks are to the right of the lifeline.
@@ -304,7 +305,7 @@ fn server_lanes(
         ..Lane::new(group, spans)
     };
     let mut lanes: Vec<_> = groups.into_iter().map(lane).collect();
-    lanes.sort_by_key(|it| it.actors[0]);
+    lanes.order_by(|it| it.actors[0]);
     lanes
 }
 

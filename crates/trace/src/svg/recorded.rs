@@ -1,5 +1,6 @@
 //! Draws the steps of a real system, from a log or a test, like those of a model.
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::wording::counted;
 
 use super::Diagram;
@@ -96,7 +97,7 @@ pub fn diagram(steps: &[Step]) -> Diagram {
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> Vec<&'a String> {
-    Vec::from_iter(std::collections::BTreeSet::from_iter(names))
+    Vec::from_iter(names.into_set())
 }
 
 impl<'a> Scene<'a> {

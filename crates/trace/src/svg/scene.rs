@@ -1,7 +1,8 @@
 //! Lays out and paints a diagram: times on the left, then the lanes, then the text of each row.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::wording::counted;
 use fencepost_semantics::property::CheckId;
 
@@ -49,7 +50,7 @@ impl<'a> Scene<'a> {
         let columns = fitting.last().unwrap_or(MIN_COLUMNS);
         let width = needed(columns).max(width).ceil();
         let spans = lanes.all.iter().flat_map(|it| &it.spans);
-        let labels: BTreeSet<_> = spans.flat_map(|it| &it.labels).collect();
+        let labels = spans.flat_map(|it| &it.labels).into_set();
         let labels: Vec<_> = labels.into_iter().cloned().collect();
         let additions = Additions {
             tokens: &figures.tokens,

@@ -1,6 +1,6 @@
 //! The token under which each read and write of a protected value is made.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use fencepost_language::program::DataId;
 use fencepost_semantics::interpreter::{Observation, Response, Value};
@@ -33,7 +33,7 @@ impl Access {
 
 /// For each call, its access, if it has one.
 pub(super) fn accesses(trace: &Trace, calls: &[Tracked]) -> Vec<Option<Access>> {
-    let mut last_writes = BTreeMap::new();
+    let mut last_writes = HashMap::new();
     let access = |tracked: &Tracked| {
         let (is_write, is_accepted, data) = accessed(trace, tracked)?;
         let (token, position) = (token(trace, tracked), tracked.position);

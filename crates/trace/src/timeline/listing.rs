@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;
 
@@ -84,7 +85,7 @@ fn files(trace: &Trace, view: &View<'_>) -> BTreeSet<String> {
         _ => None,
     };
     let notes = code_sources(trace, view).filter_map(note);
-    notes.map(|it| plain(&it)).collect()
+    notes.map(|it| plain(&it)).into_set()
 }
 
 /// "line 12" in the main text, and otherwise "lock.lock:12".

@@ -13,6 +13,7 @@ mod timed;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 
@@ -148,7 +149,7 @@ impl View<'_> {
             let is_in_file = self.sources[usize::from(line.source)].origin() == self.file;
             (row.is_step && is_in_file).then_some((row.position, line.line))
         };
-        lines.iter().filter_map(of_row).collect()
+        lines.iter().filter_map(of_row).into_map()
     }
 }
 

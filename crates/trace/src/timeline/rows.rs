@@ -1,6 +1,6 @@
 //! Arranges the rows of a trace's steps: folds idle time, merges identical deliveries, and marks the cycle.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, HashSet};
 
 use fencepost_language::program::{LockId, Program};
 use fencepost_semantics::interpreter::Event;
@@ -22,7 +22,7 @@ pub(super) const LOOP_START: &str = "what follows repeats for ever";
 pub(super) fn tick_rows(selection: &Selection<'_>) -> Vec<Line> {
     let trace = selection.trace;
     let rows: Vec<Row> = (0..trace.steps.len()).map(|it| selection.row(it)).collect();
-    let active_ticks: BTreeSet<u64> = rows
+    let active_ticks: HashSet<u64> = rows
         .iter()
         .filter(|it| !it.is_empty() && !it.is_poll)
         .map(|it| it.tick)

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_language::program::Instruction;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
@@ -78,7 +79,7 @@ impl<'a> Selection<'a> {
             trace,
             marked: vec![(trace, [property].into_iter().collect())],
             other_slices: Vec::new(),
-            shown: shown.map(|it| it.shown(trace).into_iter().chain(later).collect()),
+            shown: shown.map(|it| it.shown(trace).into_iter().chain(later).into_set()),
             slice,
             losses: LossRuns::of(trace),
         }
@@ -152,7 +153,7 @@ impl<'a> Selection<'a> {
             .into_iter()
             .map(|(gist, counts)| (gist, counts.iter().sum()))
             .collect();
-        kinds.sort_by_key(|it| Reverse(it.1));
+        kinds.order_by(|it| Reverse(it.1));
         let text = |(gist, count): &(String, u64)| match count {
             1 => gist.clone(),
             _ => format!("{gist}{NBSP}×{count}"),

@@ -5,6 +5,7 @@ mod values;
 
 use std::collections::{BTreeSet, HashMap};
 
+use fencepost_document::collections::IntoTree;
 use serde_json::Value;
 
 use super::BadLine;
@@ -86,7 +87,7 @@ impl<'a> Import<'a> {
     pub(super) fn new(unit: Unit, dialect: &'a Dialect) -> Import<'a> {
         Import {
             dialect,
-            unseen: dialect.renamed().collect(),
+            unseen: dialect.renamed().into_set(),
             unit,
             calls: Vec::new(),
             pending: HashMap::new(),

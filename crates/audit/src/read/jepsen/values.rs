@@ -1,7 +1,8 @@
 //! The meaning of `:value`, which each Jepsen test chooses for itself. What is inferred or ignored is reported.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap};
 
+use fencepost_document::collections::IntoTree;
 use serde_json::Value;
 
 use super::{Call, text};
@@ -50,7 +51,7 @@ fn second_holder(calls: &[Call]) -> Option<u32> {
         _ => None,
     });
     let mut holders = BTreeSet::new();
-    BTreeMap::from_iter(changes).into_values().find_map(|call| {
+    changes.into_map().into_values().find_map(|call| {
         match call.op {
             Op::Acquire => holders.insert(call.process),
             _ => holders.remove(&call.process),
@@ -66,7 +67,7 @@ pub(super) fn find_refusals(calls: &mut [Call], dialect: &Dialect, history: &mut
             .as_ref()
             .is_some_and(|it| !it.is_null() && it != "")
     };
-    let answered: BTreeSet<Op> = calls.iter().filter(has_content).map(|it| it.op).collect();
+    let answered: BTreeSet<Op> = calls.iter().filter(has_content).map(|it| it.op).into_set();
     let (mut refusals, mut unexplained) = (0, None);
     // A function that never returns anything cannot refuse in this way.
     for call in calls.iter_mut().filter(|it| answered.contains(&it.op)) {

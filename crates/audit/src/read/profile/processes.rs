@@ -1,9 +1,10 @@
 //! Works out which process wrote each log, and whose line each is.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::sync::LazyLock;
 
+use fencepost_document::collections::IntoTree;
 use regex::Regex;
 
 use super::log::{Log, Mark};
@@ -41,7 +42,7 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
         None => Some(processes[log]),
     };
 
-    let mut latest = BTreeMap::new();
+    let mut latest = HashMap::new();
     let backwards = marks.iter().rev().map(|it| (it, false));
     for (mark, is_forwards) in backwards.chain(marks.iter().map(|it| (it, true))) {
         let (record, process) = (&mut history.records[mark.record], processes[mark.log]);
@@ -58,7 +59,7 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
     }
 
     // A file can also have the lines of a sidecar, or of the other services of a host.
-    let writers = BTreeSet::from_iter(matching(logs).map(|it| (processes[it], sources[it])));
+    let writers = HashSet::<_>::from_iter(matching(logs).map(|it| (processes[it], sources[it])));
     let is_writer = |log: usize| {
         [sources[log], None]
             .iter()
@@ -82,7 +83,7 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
         }
     }
     if by_pid.is_empty() {
-        let clients = BTreeSet::from_iter(matching(logs).map(only_client));
+        let clients = HashSet::<_>::from_iter(matching(logs).map(only_client));
         history.has_one_client = clients.len() == 1 && !clients.contains(&None);
         if !uses_sources && named.is_empty() {
             history.assume("each file is from one process");
@@ -94,7 +95,7 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind
     Clients {
         of_logs,
         by_pid,
-        unnamed: unnamed.filter(|it| !named.contains_key(it)).collect(),
+        unnamed: unnamed.filter(|it| !named.contains_key(it)).into_set(),
     }
 }
 
@@ -134,7 +135,10 @@ fn separate_pids(
             history.records[mark.record].client = *name;
         }
     }
-    BTreeMap::from_iter(names.into_iter().map(|((client, _), name)| (name, client)))
+    names
+        .into_iter()
+        .map(|((client, _), name)| (name, client))
+        .into_map()
 }
 
 /// The first line that needs a client and names none, in a log that names several.
@@ -231,7 +235,7 @@ fn are_concurrent<'a, K: Copy + Ord>(logs: impl Iterator<Item = (&'a Log, K)>) -
 /// The keys whose periods overlap one with another key.
 fn concurrent<K: Copy + Ord>(periods: impl Iterator<Item = ((Nanos, Nanos), K)>) -> BTreeSet<K> {
     let (mut longest, mut keys) = (None, BTreeSet::new());
-    for ((start, end), key) in BTreeSet::from_iter(periods) {
+    for ((start, end), key) in periods.into_set() {
         if let Some((_, other)) = longest.filter(|&(until, other)| start < until && key != other) {
             keys.extend([key, other]);
         }

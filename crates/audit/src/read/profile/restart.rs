@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::str::FromStr;
 
+use fencepost_document::collections::IntoTree;
 use regex::Regex;
 
 use super::Line;
@@ -107,7 +108,7 @@ pub(super) fn is_start(line: &Activity, holder: Option<u32>) -> bool {
 pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSet<u32> {
     let pids = earlier.iter().filter_map(|(line, _)| line.pid);
     pids.filter(|pid| new.pid.map_or(changes_on_restart(*pid), |it| it != *pid))
-        .collect()
+        .into_set()
 }
 
 /// The longest run of plain words after a line's header, by which a repetition of the line is recognised.

@@ -1,5 +1,7 @@
 //! Waits for a worker or a server after a step, and records what it has done.
 
+use fencepost_document::collections::OrderBy;
+
 use super::{Driver, Run};
 use crate::error::Result;
 use crate::findings::Action;
@@ -20,8 +22,7 @@ impl<D: Driver> Run<'_, D> {
             }
         }
         // Threads may have connected in any order.
-        self.connections
-            .sort_by_key(|it| (it.worker, it.node, it.id));
+        self.connections.order_by(|it| (it.worker, it.node, it.id));
         for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
             self.counter += 1;
             connection.receive_request(

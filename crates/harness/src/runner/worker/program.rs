@@ -1,6 +1,6 @@
 //! The command line and the environment of a worker's process.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -58,7 +58,7 @@ impl Program {
             command.current_dir(directory);
         }
         set_variables(&mut command, &self.environment);
-        let mut options = BTreeMap::new();
+        let mut options = HashMap::new();
         for setting in runtime::settings() {
             match setting {
                 Setting::Set(variable, value) => command.env(variable, value),

@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use fencepost_document::collections::OrderBy;
+
 use super::text::{excerpt, list, without_identifiers, word};
 use super::{Codec, Effect, Fields, Message, Reply, Session};
 
@@ -153,7 +155,7 @@ pub(crate) fn children(mut fields: Fields<'_>) -> Option<Vec<&[u8]>> {
     let mut names = (0..fields.i32()?)
         .map(|_| fields.sized())
         .collect::<Option<Vec<_>>>()?;
-    names.sort_by_key(|it| (sequence_number(it), *it));
+    names.order_by(|it| (sequence_number(it), *it));
     Some(names)
 }
 

@@ -5,6 +5,8 @@ use std::collections::hash_map::Entry;
 use std::path::Path;
 use std::process::Command;
 
+use fencepost_document::collections::OrderBy;
+
 use super::etcd_mirror::{Items, Mirror};
 use super::{
     Environment, Key, Keys, Profile, Service, Start, connected, logged, replace_variables,
@@ -91,7 +93,7 @@ impl Service for Etcd {
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         let (mirror, mut keys) = (connected(&mut self.mirror)?, Keys::new());
         let mut items: Vec<_> = mirror.items()?.values().cloned().collect();
-        items.sort_by_key(|it| it.created);
+        items.order_by(|it| it.created);
         self.has_asked = false;
         for item in items {
             let mut key = Key {

@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::process::Command;
 
+use fencepost_document::collections::IntoTree;
 use serde_json::{Value, json};
 
 use super::etcd_mirror::{Items, Mirror};
@@ -130,7 +131,7 @@ impl Service for Kubernetes {
         let items = connected(&mut self.mirror)?.items()?.values();
         Ok(items
             .filter_map(|it| Some((it.key.strip_prefix(LEASES)?.into(), lease(&it.value)?)))
-            .collect())
+            .into_map())
     }
 
     fn client_settings(&self, port: u16, directory: &Path) -> Result<Environment> {

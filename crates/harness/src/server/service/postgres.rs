@@ -5,6 +5,7 @@ use std::net::TcpStream;
 use std::process::Command;
 
 use bytes::BytesMut;
+use fencepost_document::collections::IntoTree;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
@@ -425,6 +426,6 @@ impl Service for Postgres {
                 },
             )
         };
-        Ok(self.query("EXECUTE locks")?.into_iter().map(key).collect())
+        Ok(self.query("EXECUTE locks")?.into_iter().map(key).into_map())
     }
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use fencepost_document::collections::IntoTree;
+
 use super::{Answer, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::Result;
 use crate::schedule::Millis;
@@ -273,14 +275,14 @@ impl Service for Redis {
             let key = Key {
                 is_collection: kind != b"string",
                 value: value.clone(),
-                entries: entries.chunks(SHA1_DIGITS).map(Vec::from).collect(),
+                entries: entries.chunks(SHA1_DIGITS).map(Vec::from).into_set(),
                 expires: expiry(key_time),
                 entry_expires: expiry(field_time),
                 ..Key::default()
             };
             (name.clone(), key)
         };
-        Ok(rows.iter().map(key).collect())
+        Ok(rows.iter().map(key).into_map())
     }
 
     fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {

@@ -6,6 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use fencepost_document::collections::IntoTree;
 use percent_encoding::percent_decode_str;
 
 use super::s3_client::{BUCKET, CREDENTIAL, REGION, create_bucket, on_object};
@@ -237,7 +238,7 @@ impl Service for S3 {
                 },
             ))
         };
-        Ok(self.objects.iter().filter_map(key).collect())
+        Ok(self.objects.iter().filter_map(key).into_map())
     }
 
     fn was_asked(&self) -> bool {

@@ -1,6 +1,8 @@
 //! The runs without faults that make a pass mean something: no copy, one copy, and all of them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+
+use fencepost_document::collections::IntoTree;
 
 use super::checks::{self, CheckResult, refusals};
 use super::comparison::PassingRuns;
@@ -138,7 +140,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
     })?;
     let exchanges = records[1].exchanges.iter();
     let idle = exchanges.filter(|it| it.point.at.time >= work);
-    baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
+    baseline.idle_patterns = idle.map(|it| it.pattern.clone()).into_set();
     baseline.lone_requests = second_copy::lone_requests(test, lane, &records)?;
 
     let together = test.run_copies(lane, &all, test.timing(None), None)?;
@@ -146,7 +148,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         .exchanges
         .iter()
         .filter(|it| it.is_write && it.point.at.time < work);
-    baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
+    baseline.has_several_writers = writes.map(|it| it.point.worker).into_set().len() > 1;
     let mut checked = Targets::default();
     first
         .results
@@ -182,7 +184,7 @@ fn failing_after_setup(
     Ok(results
         .filter(|it| !it.has_passed)
         .map(|it| (it.check, it.seen))
-        .collect())
+        .into_map())
 }
 
 /// The run ends just before the next period begins.

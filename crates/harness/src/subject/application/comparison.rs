@@ -4,6 +4,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+
 use super::difference::Runs;
 use super::excerpt::excerpt;
 use super::origin::Origin;
@@ -29,7 +31,7 @@ impl PassingRuns {
         let mut runs = Vec::from_iter(records.iter().map(writes));
         let kinds_from = |time: Millis| {
             let writes = runs.iter().flatten().filter(|it| it.point.at.time >= time);
-            writes.map(|it| it.kind.clone()).collect()
+            writes.map(|it| it.kind.clone()).into_set()
         };
         PassingRuns {
             kinds: kinds_from(0),

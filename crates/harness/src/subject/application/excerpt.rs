@@ -1,8 +1,9 @@
 //! Chooses the steps of a failing run that a short report shows.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{HashMap, HashSet};
 
+use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
 use super::writes::Targets;
@@ -66,11 +67,12 @@ pub(super) fn excerpt(
     result: Option<usize>,
 ) -> Excerpt {
     let steps = &record.steps;
-    let exchanges = BTreeMap::from_iter(record.exchanges.iter().map(|it| (it.point.at.step, it)));
+    let exchanges =
+        HashMap::<_, _>::from_iter(record.exchanges.iter().map(|it| (it.point.at.step, it)));
     let faults = (0..end).filter(|it| steps[*it].action == Action::Fault);
     let writes = remarks.iter().filter_map(|it| it.0.checked_sub(1));
-    let marked = BTreeSet::from_iter(faults.chain(writes).chain(result));
-    let context = BTreeSet::from_iter(marked.iter().flat_map(|&mark| {
+    let marked = faults.chain(writes).chain(result).into_set();
+    let context = HashSet::<_>::from_iter(marked.iter().flat_map(|&mark| {
         let own = (0..mark)
             .rev()
             .filter(move |it| steps[*it].worker == steps[mark].worker);
@@ -103,7 +105,10 @@ pub(super) fn excerpt(
         ranked.sort();
         ranked.truncate(room);
     }
-    let shown = BTreeSet::from_iter(ranked.into_iter().map(|(_, Reverse(index))| index));
+    let shown = ranked
+        .into_iter()
+        .map(|(_, Reverse(index))| index)
+        .into_set();
     Excerpt {
         steps: shown
             .iter()

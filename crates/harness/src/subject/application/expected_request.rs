@@ -5,19 +5,21 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+
 use super::driver::split_words;
 use crate::application::{ExpectedRequest, Variation};
 use crate::runner::record::{Exchange, Record, Words};
 use crate::schedule::Millis;
 
 pub(super) fn patterns(record: &Record) -> BTreeSet<&str> {
-    record.exchanges.iter().map(|it| &it.pattern[..]).collect()
+    record.exchanges.iter().map(|it| &it.pattern[..]).into_set()
 }
 
 /// Two ids can have a few digits of hexadecimal in common by chance, so short words of those do not count.
 fn pattern_words(pattern: &str) -> Words {
     let is_name = |it: &String| it.len() > 4 || !it.bytes().all(|it| it.is_ascii_hexdigit());
-    split_words(pattern).filter(is_name).collect()
+    split_words(pattern).filter(is_name).into_set()
 }
 
 /// Two runs of one copy, alone.
@@ -79,7 +81,7 @@ impl<'a> LoneRuns<'a> {
                 .filter(|it| pattern_words(it).is_superset(&words));
             let mut variation = Variation {
                 node: request.point.node,
-                others: others.map(|it| (*it).to_owned()).collect(),
+                others: others.map(|it| (*it).to_owned()).into_set(),
                 words,
                 count: 0,
             };

@@ -29,6 +29,8 @@ mod writes;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
+use fencepost_document::collections::IntoTree;
+
 use self::comparison::PassingRuns;
 use self::setup::Inputs;
 use self::usual::{Deviation, Usual};
@@ -153,7 +155,7 @@ impl Subject for ApplicationTest {
         findings.can_replay_setup = self.setup_inputs.is_some();
         let servers = self.application.servers.iter();
         let files = servers.filter_map(|it| it.kind.file());
-        let ignored = BTreeSet::from_iter(files.flat_map(|it| it.ignored.names()));
+        let ignored = files.flat_map(|it| it.ignored.names()).into_set();
         findings.ignored_requests = Vec::from_iter(ignored);
         // A second copy that cannot even start would spoil the search. The other requests can wait for a pass.
         let requests = &mut self.baseline.lone_requests;

@@ -1,6 +1,8 @@
 //! Finds the earlier request at which the harm of a differing write began.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
+
+use fencepost_document::collections::OrderBy;
 
 use super::writes::{Targets, Write, WriteKind, place};
 use crate::runner::record::{Exchange, FaultPoint, Record};
@@ -69,7 +71,7 @@ impl Origin {
             })
         };
         let mut claims = [claim(steps[0])?, claim(steps[1])?];
-        claims.sort_by_key(|it| it.point.at);
+        claims.order_by(|it| it.point.at);
         let patterns =
             |it: &Exchange| Vec::from_iter(it.accesses.iter().map(|it| it.pattern.clone()));
         let [first, second] = claims;
@@ -92,7 +94,7 @@ impl Origin {
     ) -> Option<Origin> {
         let fault = record.applied.first().map(|it| it.from).unwrap_or_default();
         let (before, after) = all.split_at(all.partition_point(|it| it.point.at < fault));
-        let known = BTreeSet::from_iter(before.iter().map(|it| &it.kind));
+        let known = HashSet::<_>::from_iter(before.iter().map(|it| &it.kind));
         let unusual = after
             .iter()
             .filter(|it| !usual.contains(&it.kind) && !known.contains(&it.kind));

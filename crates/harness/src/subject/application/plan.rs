@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use fencepost_document::collections::IntoTree;
+
 use super::ApplicationTest;
 use crate::runner::record::{Exchange, FaultPoint, Moment, Record};
 use crate::runner::trial::{Extension, Priority};
@@ -76,7 +78,7 @@ pub(super) fn early_ends(record: &Record) -> BTreeSet<Trigger> {
     positions
         .filter_map(|it| u32::try_from(it + 1).ok())
         .map(Trigger::Request)
-        .collect()
+        .into_set()
 }
 
 impl ApplicationTest {

@@ -1,6 +1,8 @@
 //! What a copy keeps doing when it runs alone and its work is done, and how a copy deviates from that.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use fencepost_document::collections::IntoTree;
 
 use crate::runner::record::{Exchange, Exit, Operation, Record};
 use crate::schedule::Millis;
@@ -100,7 +102,7 @@ impl Usual {
         let exits = records.iter().flat_map(|it| &it.exits);
         Usual {
             requests: shared.unwrap_or_default(),
-            exit_codes: exits.map(|it| it.status.code()).chain([Some(0)]).collect(),
+            exit_codes: exits.map(|it| it.status.code()).chain([Some(0)]).into_set(),
         }
     }
 
@@ -117,7 +119,7 @@ impl Usual {
 
     /// The usual requests that a copy has neither sent lately nor left open.
     pub(super) fn overdue(&self, record: &Record, copy: usize) -> BTreeSet<Operation> {
-        let mut last_sent = BTreeMap::new();
+        let mut last_sent = HashMap::new();
         for exchange in record.exchanges.iter().filter(|it| it.point.worker == copy) {
             last_sent.extend(
                 exchange
@@ -126,11 +128,12 @@ impl Usual {
                     .map(|it| (it, exchange.point.at.time)),
             );
         }
-        let open = BTreeSet::from_iter(open_exchanges(record, copy).flat_map(|it| &it.operations));
+        let open =
+            HashSet::<_>::from_iter(open_exchanges(record, copy).flat_map(|it| &it.operations));
         let overdue = self.requests.iter().filter(|(operation, request)| {
             let silence = record.now - last_sent.get(operation).unwrap_or(&0);
             !open.contains(operation) && request.interval.is_none_or(|it| silence > with_jitter(it))
         });
-        overdue.map(|it| it.0.clone()).collect()
+        overdue.map(|it| it.0.clone()).into_set()
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
 use crate::findings::Action;
@@ -113,7 +114,7 @@ impl Targets {
         Targets(
             [(
                 write.point.node,
-                write.access.targets.iter().cloned().collect(),
+                write.access.targets.iter().cloned().into_set(),
             )]
             .into(),
         )

@@ -3,7 +3,7 @@
 //! A worker may be written for one round, so whatever only the second shows is a finding of its own, which can be
 //! accepted, and which is a warning under an older contract.
 
-use std::collections::BTreeSet;
+use fencepost_document::collections::IntoTree;
 
 use super::Workers;
 use crate::defect::{Defect, Evidence, Reason};
@@ -93,7 +93,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     });
     let first = new.chain(undeclared).min_by_key(|it| it.steps);
     let first = first.or(restless).filter(|_| was_begun(record));
-    let classes = BTreeSet::from_iter(once.violations.iter().map(Violation::class));
+    let classes = once.violations.iter().map(Violation::class).into_set();
     outcome
         .violations
         .retain(|it| classes.contains(&it.class()));
@@ -104,7 +104,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
 /// A lock that is broken in one round can violate further properties in two, so a new failure needs a new defect.
 fn is_new_failure(violation: &Violation, known: &[Violation]) -> bool {
     let known = Vec::from_iter(known.iter().filter(|it| is_failure(it)));
-    let defects = BTreeSet::from_iter(known.iter().flat_map(|it| it.defects()));
+    let defects = known.iter().flat_map(|it| it.defects()).into_set();
     is_failure(violation) && (known.is_empty() || !violation.defects().is_subset(&defects))
 }
 

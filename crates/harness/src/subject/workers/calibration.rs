@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::collections::IntoTree;
+
 use super::contract::{self, FLUSH};
 use super::file_checks::check_reset;
 use super::judge::is_lock_request;
@@ -106,8 +108,8 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         usual_exchanges: solos
             .iter()
             .flat_map(|it| it.usual_exchanges.clone())
-            .collect(),
-        heartbeats: solos.iter().flat_map(|it| it.heartbeats.clone()).collect(),
+            .into_set(),
+        heartbeats: solos.iter().flat_map(|it| it.heartbeats.clone()).into_set(),
         setup_requests: solos[0].setup_requests,
         drops_late: best.is_some_and(|it| it.0.drops_late),
         other_keys: candidates
@@ -119,8 +121,8 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
         lingers: solos.iter().all(|it| it.lingers),
         has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
-        commands: solos.iter().flat_map(|it| it.commands.clone()).collect(),
-        writers: all.filter(|it| solos[*it].writes).collect(),
+        commands: solos.iter().flat_map(|it| it.commands.clone()).into_set(),
+        writers: all.filter(|it| solos[*it].writes).into_set(),
     };
     Ok((traits, solos[0].server.clone()))
 }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+
 use super::{Workers, added_round};
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
@@ -45,7 +47,7 @@ impl Workers {
             .filter(|_| traits.has_threads);
         workloads
             .flat_map(|it| Schedule::with_threads(&it, it.0[0].min(longest)))
-            .collect()
+            .into_set()
     }
 
     pub(super) fn yields(&self, Outcome { trial, record, .. }: &Outcome) -> Vec<Extension> {

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::dataflow::Live;
+use crate::collections::IntoTree;
 use crate::program::control_flow::successors;
 use crate::program::{Base, Code, Instruction, LockId, Pc};
 
@@ -74,7 +75,7 @@ pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
             Base::Client(variable) => Some(variable),
             _ => None,
         })
-        .collect()
+        .into_set()
 }
 
 /// The timers of beliefs that can outlive the thread because it stops or is stopped while holding.

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::successors;
 use crate::program::{Basis, DataId, Instruction, LockId, Program};
 
@@ -86,7 +87,7 @@ fn own_effect(lines: &[Instruction], program: &Program) -> Effect {
                 };
                 at_end = Some(match at_end {
                     None => here,
-                    Some(known) => known.intersection(&here).copied().collect(),
+                    Some(known) => known.intersection(&here).copied().into_set(),
                 });
             }
             _ => {}
@@ -114,7 +115,7 @@ fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<
         for next in successors(lines, at) {
             let merged = match &known[next] {
                 None => here.clone(),
-                Some(before) => before.intersection(&here).copied().collect(),
+                Some(before) => before.intersection(&here).copied().into_set(),
             };
             if known[next].as_ref() != Some(&merged) {
                 known[next] = Some(merged);

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
 use crate::program::site::Site;
@@ -205,7 +206,7 @@ impl Program {
         };
         let mut section: BTreeSet<usize> = (0..lines.len())
             .filter(|&at| is_entered[at] && can_yield(&lines[at]) && !closes(at) && can_drop(at))
-            .collect();
+            .into_set();
         // At the label of its `drop`, a thread has finished its work.
         if section.iter().any(|at| lines[*at].can_wait()) {
             section.retain(|&at| lines[at] != Instruction::Step || lines[at + 1] != drop);

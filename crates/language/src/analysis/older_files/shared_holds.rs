@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::analysis::work::has_timer;
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::site::Site;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
@@ -47,7 +48,7 @@ impl Program {
         };
         let work = shared.difference(&asking).copied();
         work.filter(|at| lines[*at].ends_step() && can_drop(*at))
-            .collect()
+            .into_set()
     }
 
     fn work_of_helper(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::collections::IntoTree;
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::{
     Base, Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, LossKind, PathStep,
@@ -186,7 +187,7 @@ impl Program {
         }
         // An operation that grants either mode of a read-write lock asks for the one that `want` names. For
         // `starvation` the same goes for unrelated locks, since a client may keep getting only one of them.
-        let all: BTreeSet<LockId> = found.iter().flatten().copied().collect();
+        let all: BTreeSet<LockId> = found.iter().flatten().copied().into_set();
         let has_modes = all
             .iter()
             .any(|lock| self.sharing.conflicts(*lock).any(|it| all.contains(&it)));
@@ -227,10 +228,10 @@ impl Program {
                     .collect();
             }
         }
-        let locks: BTreeSet<_> = offsets
+        let locks = offsets
             .into_iter()
             .map(|it| self.lock_at(first, it))
-            .collect();
+            .into_set();
         locks.into_iter().collect()
     }
 

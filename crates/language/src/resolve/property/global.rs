@@ -1,10 +1,9 @@
 //! Resolves a property's references to the global state. Each becomes a [`Probe`]: a local of the
 //! condition that aliases a variable, so that the rest of the expression language applies unchanged.
 
-use std::collections::BTreeSet;
-
 use super::formula::any;
 use crate::analysis::types::contains;
+use crate::collections::IntoTree;
 use crate::document::wording::{listed, quoted};
 use crate::program::initial_state::VariableOwner;
 use crate::program::properties::{Ghost, Probe};
@@ -145,10 +144,10 @@ impl<'a> Lower<'a, '_> {
         }
         let env = &*self.env;
         let services = env.services.iter().map(|it| it.name);
-        let names: BTreeSet<_> = services
+        let names = services
             .chain(env.clients.iter().map(|it| &*it.name))
             .chain(env.nodes.iter().map(|it| &*it.name))
-            .collect();
+            .into_set();
         let error = self
             .report
             .error(
@@ -448,9 +447,9 @@ impl<'a> Lower<'a, '_> {
             }
             _ => 0..to_id(program.threads.len()),
         };
-        let labels: BTreeSet<_> = threads
+        let labels = threads
             .flat_map(|it| self.thread_names(it).labels.clone())
-            .collect();
+            .into_set();
         if !labels.contains(&label.node) {
             let error = self
                 .report

@@ -22,6 +22,7 @@ use self::cursor::{Cursor, ParseResult};
 use self::expr::at;
 use self::stmt::Parser;
 use self::token::{Line, Token};
+use crate::collections::OrderBy;
 use crate::syntax::ast::{
     Binder, Code, Declaration, Domain, Formula, Item, Name, Spanned, StateKind,
 };
@@ -37,7 +38,7 @@ pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let mut all = errors;
     all.extend(parser.errors);
     all.extend(parser.increments.into_iter().map(|it| it.error(&code)));
-    all.sort_by_key(|error| (error.span.start, error.span.end));
+    all.order_by(|error| (error.span.start, error.span.end));
     all.dedup();
     (code, all)
 }

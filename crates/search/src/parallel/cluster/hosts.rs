@@ -1,6 +1,6 @@
 //! Cluster configuration and the parser for host lists.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 use std::time::Duration;
 
 use fencepost_language::document::wording::counted;
@@ -27,7 +27,7 @@ impl Cluster {
     pub fn from_list(text: &str, process: usize) -> Result<Cluster, Failure> {
         let invalid = |message: String| Err(Failure::new(Cause::Hosts, message));
         let mut hosts: Vec<String> = Vec::new();
-        let mut known = BTreeSet::new();
+        let mut known = HashSet::new();
         for (number, line) in (1..).zip(text.lines()) {
             let host = line.split('#').next().unwrap_or("").trim();
             if host.is_empty() {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Slots, TransitionLabel};
 
 use super::moves::trailer;
@@ -155,7 +156,7 @@ impl Learner {
             let inside = self.names.named.iter().filter(keeps_inside);
             inside
                 .filter_map(|it| it.coding.number(state[usize::from(it.slot)]))
-                .collect()
+                .into_set()
         };
         let has_changed =
             |it: &&RankedSlot| before[usize::from(it.slot)] != after[usize::from(it.slot)];

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 use foldhash::fast::FixedState;
 
@@ -229,7 +230,7 @@ fn spans(
         slots.map(|slot| packing.field(slot)).collect()
     };
     let mut fields: Vec<_> = (0..cells[0].len()).filter_map(across).collect();
-    fields.sort_by_key(|across| (across[0].word, across[0].shift));
+    fields.order_by(|across| (across[0].word, across[0].shift));
     let mut spans: Vec<Vec<Span>> = vec![Vec::new(); cells.len()];
     for across in fields {
         let is_adjacent = spans.iter().zip(&across).all(|(spans, field)| {

@@ -1,7 +1,6 @@
 //! A [`Candidate`]: an accelerated path to the goal, with the estimated cost of its execution.
 
-use std::collections::BTreeSet;
-
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::{Event, Product};
@@ -65,7 +64,7 @@ impl Candidate {
             ),
             steps: path.len() as u64,
         };
-        let mut reliable = BTreeSet::from_iter((0..).take(automaton.program().threads.len()));
+        let mut reliable = (0..).take(automaton.program().threads.len()).into_set();
         for wait in BusyWait::all(automaton, path, loops) {
             let (faults, steps) = wait.cost(&times);
             cost.faults += faults;

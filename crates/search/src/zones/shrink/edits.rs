@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::clocks::Rate;
 use fencepost_semantics::exact_rates::can_be_exact;
@@ -87,7 +88,7 @@ impl Edit {
             } => {
                 let mut end = entries.len();
                 for start in long_delays(candidate).rev().filter(|_| *expires_first) {
-                    entries[start..end].sort_by_key(|it| {
+                    entries[start..end].order_by(|it| {
                         it.thread.is_some() || !matches!(it.action, ActionKey::Expiry(_))
                     });
                     end = start;
@@ -164,7 +165,7 @@ fn rounds(_: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
         });
         ranges.extend(counts.map(|it| (thread, start..later[it - 1])));
     }
-    ranges.sort_by_key(|it| Reverse(it.1.len()));
+    ranges.order_by(|it| Reverse(it.1.len()));
     let edits = ranges.into_iter().flat_map(|(thread, range)| {
         [Scope::All, Scope::ClientOf(thread), Scope::Thread(thread)]
             .map(|it| Edit::Remove(it, range.clone()))

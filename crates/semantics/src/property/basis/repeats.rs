@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{DataId, Machine, Program, ThreadId};
 
 use super::rows::{get, put_number};
@@ -62,7 +63,7 @@ impl Repeats {
             link.letters()
                 .map(|it| (it, message_name(program, link, it)))
         });
-        let parties: BTreeMap<_, _> = messages.chain([(thread, name)]).collect();
+        let parties = messages.chain([(thread, name)]).into_map();
         let (mut same, mut stored) = (BTreeMap::new(), BTreeMap::new());
         for (id, name) in &parties {
             for (other, its_name) in parties.range(..id) {

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
 };
@@ -263,7 +264,7 @@ impl Table {
         let clients: BTreeSet<ClientId> = (0..)
             .take(program.clients.len())
             .filter(|it| needs_rows(&Usage::of(uses, uses.lines_for(*it), data)))
-            .collect();
+            .into_set();
         let usage = Usage::of(uses, uses.lines(), data);
         let takes_snapshots = checks_writes && usage.writes_from_snapshot;
         if replicas[0] != data || clients.is_empty() && !takes_snapshots {
@@ -290,7 +291,7 @@ impl Table {
                 .operations_with(data)
                 .into_keys()
                 .filter(computes)
-                .collect(),
+                .into_set(),
             uses_bases: usage.writes_from_basis || usage.serves_basis,
             can_block: program.has_blocking_write(data),
             replicas,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, CodeId, DataId, Instruction, LockId, Program, ServiceId, ThreadId,
 };
@@ -195,5 +196,5 @@ fn operations(program: &Program, is_kind: impl Fn(CodeId) -> bool) -> BTreeSet<(
     });
     all.filter(|it| is_kind(it.2))
         .map(|it| (it.0, it.1))
-        .collect()
+        .into_set()
 }

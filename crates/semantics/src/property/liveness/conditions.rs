@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program};
 
@@ -101,14 +102,14 @@ type Pairs = Vec<(Party, LockId)>;
 
 fn events(event: fn(Party, LockId) -> Event, pairs: &[(Party, LockId)]) -> Any {
     Any {
-        events: pairs.iter().map(|it| event(it.0, it.1)).collect(),
+        events: pairs.iter().map(|it| event(it.0, it.1)).into_set(),
         ..Any::default()
     }
 }
 
 fn facts(fact: Fact, pairs: &[(Party, LockId)]) -> Any {
     Any {
-        facts: pairs.iter().map(|it| (fact, it.0, it.1)).collect(),
+        facts: pairs.iter().map(|it| (fact, it.0, it.1)).into_set(),
         ..Any::default()
     }
 }
@@ -232,7 +233,7 @@ impl<'a> Builder<'a> {
             }
         }
         let wanted = self.askers.iter().map(|it| it.1);
-        for lock in wanted.collect::<BTreeSet<_>>() {
+        for lock in wanted.into_set() {
             if asked.contains(Property::StuckLock) {
                 let gets = events(Event::Gets, &self.in_family(&self.askers, lock));
                 self.add_unexcused(
@@ -265,7 +266,7 @@ impl<'a> Builder<'a> {
     /// The writes of the data that a lock guards, or of any data if it guards none.
     fn writes(&self, lock: LockId) -> Any {
         Any {
-            events: work_data(self.program, lock).map(Event::Wrote).collect(),
+            events: work_data(self.program, lock).map(Event::Wrote).into_set(),
             ..Any::default()
         }
     }
@@ -355,7 +356,7 @@ impl<'a> Builder<'a> {
     /// Adds a variant of a condition for each way in which none of the `marked` holders is healthy.
     fn add_unhealthy(&self, all: &mut Conditions, base: Condition, marked: &Pairs) -> Option<()> {
         let mut conditions = vec![base];
-        for party in marked.iter().map(|it| it.0).collect::<BTreeSet<_>>() {
+        for party in marked.iter().map(|it| it.0).into_set() {
             conditions = conditions
                 .iter()
                 .flat_map(|it| self.unhealthy(it, party, marked))

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use fencepost_language::analysis::older_files::callbacks::announces_grant;
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::guesses::Callback;
 use fencepost_language::program::site::Site;
 use fencepost_language::program::{ClientId, LockId, Machine, Program, ThreadId};
@@ -71,7 +72,9 @@ impl Callbacks {
         let pairs =
             clients.flat_map(|it| (0..).take(program.locks.len()).map(move |lock| (it, lock)));
         let all = pairs.filter_map(|it| Some((it, Releases::new(program, uses, it, allocate)?)));
-        Callbacks { all: all.collect() }
+        Callbacks {
+            all: all.into_map(),
+        }
     }
 
     /// Whether an observation is a suspect release that clears its own client's grant.
@@ -192,11 +195,15 @@ impl Releases {
             return None;
         }
         let known = &program.clients[usize::from(client)];
-        let notices: BTreeSet<u8> = sites.values().flat_map(|it| &it.notices).copied().collect();
+        let notices: BTreeSet<u8> = sites
+            .values()
+            .flat_map(|it| &it.notices)
+            .copied()
+            .into_set();
         let queues = notices
             .into_iter()
             .filter_map(|it| Some((it, Queue::new(program, (client, lock), it, allocate)?)))
-            .collect();
+            .into_map();
         Some(Releases {
             node: known.node,
             threads: known.threads.clone(),

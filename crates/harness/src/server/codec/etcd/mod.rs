@@ -5,6 +5,8 @@ pub(crate) mod messages;
 
 use std::collections::HashMap;
 
+use fencepost_document::collections::OrderBy;
+
 use self::messages::{
     Change, Changes, Comparison, Count, Found, KeyValue, Lease, Number, Operation, Put, Range,
     Transaction, Watch,
@@ -204,7 +206,7 @@ impl Codec for Etcd {
         self.has_skipped |= decoded.is_none();
         let (mut events, length) = decoded.unwrap_or((Vec::new(), self.incomplete.len()));
         self.incomplete.drain(..length);
-        events.sort_by_key(|it| self.methods.get(&it.0));
+        events.order_by(|it| self.methods.get(&it.0));
         let texts = events.iter().filter_map(|(stream, event)| match event {
             Event::Message(bytes) => reply(self.methods.get(stream)?, bytes),
             Event::Failure(text) => Some(format!("error {text}")),

@@ -17,6 +17,9 @@ mod work;
 
 pub(super) use self::commands::is_lock_request;
 pub(super) use self::settings::Settings;
+
+use fencepost_document::collections::OrderBy;
+
 use super::setup::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
@@ -84,7 +87,7 @@ impl Violation {
 
 /// Keeps the first violation of each class, so that one that is excused or accepted hides no later one.
 fn keep_first(violations: &mut Vec<Violation>) {
-    violations.sort_by_cached_key(|it| (it.class(), it.steps));
+    violations.order_by(|it| (it.class(), it.steps));
     violations.dedup_by_key(|it| it.class());
 }
 
