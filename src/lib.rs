@@ -56,33 +56,9 @@
 mod api;
 mod atomic_file;
 mod cli;
-mod compare;
 mod compat;
-mod expectations;
 mod explain;
 mod resolve;
-
-// Public only for programs written against earlier releases. New items in them are `pub(crate)`.
-#[doc(hidden)]
-pub mod audit;
-#[doc(hidden)]
-pub mod catalogue;
-#[doc(hidden)]
-pub mod check;
-#[doc(hidden)]
-pub mod explore;
-#[doc(hidden)]
-pub mod margin;
-#[doc(hidden)]
-pub mod report;
-#[doc(hidden)]
-pub mod schedule;
-#[doc(hidden)]
-pub mod search;
-#[doc(hidden)]
-pub mod study;
-#[doc(hidden)]
-pub mod sweep;
 
 pub use api::checker::Checker;
 pub use api::clients::Clients;
@@ -94,12 +70,14 @@ pub use api::verdict::Verdict;
 pub use cli::run_command_line;
 #[doc(hidden)]
 pub use compat::*;
+#[doc(hidden)]
+pub use fencepost_check::LoadError;
+#[doc(inline)]
+pub use fencepost_report::TraceFormat;
 #[doc(inline)]
 pub use fencepost_semantics::property::{Level, Property, PropertyId};
-#[doc(inline)]
-pub use report::TraceFormat;
 #[doc(hidden)]
-pub use resolve::{LoadError, model_paths, resolve, resolve_each};
+pub use resolve::{model_paths, resolve, resolve_each};
 
 /// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]

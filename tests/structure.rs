@@ -34,7 +34,7 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         "crates/replay",
         "profile/builtin.rs",
         "property/fixtures.rs",
-        "src/catalogue.rs",
+        "crates/catalogue",
     ];
     if exempt.iter().any(|name| path.ends_with(name)) {
         return;
@@ -61,12 +61,12 @@ fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
 
 /// The users of `report::formats::test_suite`.
 const JUNIT_WRITERS: [&str; 6] = [
-    "src/audit",
-    "src/report/block.rs",
-    "src/report/real_code.rs",
+    "crates/audit-report",
+    "crates/harness-report",
+    "crates/report/src/block.rs",
+    "crates/report/src/formats/junit.rs",
+    "crates/report/src/formats/test_suite.rs",
     "src/cli/test.rs",
-    "src/report/formats/junit.rs",
-    "src/report/formats/test_suite.rs",
 ];
 
 #[test]
@@ -76,19 +76,31 @@ fn only_adapters_use_the_released_result_types() {
         let is_adapter = path
             .iter()
             .any(|it| it == "released" || it == "released.rs")
-            || is_in(&["src/search", "src/compat.rs", "src/lib.rs"]);
+            || is_in(&["src/compat", "src/lib.rs"]);
         let is_released = match word {
             "Job" | "PassCriterion" | "check_of" | "checks_of" | "compat" => true,
-            "carrier" => !is_in(&["src/schedule/execution.rs"]),
+            "carrier" => !is_in(&["crates/schedule/src/execution.rs"]),
             // These have types of their own with the same names.
             "Run" => !is_in(&["src/cli/mod.rs", "src/cli/run.rs"]),
             "Case" => !is_in(&JUNIT_WRITERS),
-            "Outcome" => !is_in(&["src/study"]) && !is_in(&JUNIT_WRITERS),
+            "Outcome" => !is_in(&["crates/analyses/src/study"]) && !is_in(&JUNIT_WRITERS),
             _ => false,
         };
         is_released && !is_adapter
     };
     assert_never_mentions(Path::new("src"), &is_forbidden);
+    for name in [
+        "schedule",
+        "check",
+        "report",
+        "pipeline",
+        "explore",
+        "analyses",
+        "audit-report",
+        "harness-report",
+    ] {
+        assert_never_mentions(&Path::new("crates").join(name), &is_forbidden);
+    }
 }
 
 #[test]
@@ -147,13 +159,14 @@ fn the_runner_and_the_servers_know_no_subject_and_no_command_line() {
 /// These targets have `test = false`, which saves compiling them twice.
 #[test]
 fn no_unit_test_is_in_a_target_that_runs_none() {
-    let sources = [
-        "src/main.rs",
-        "crates/audit/src",
-        "crates/lsp/src",
-        "crates/promela/src",
-    ];
-    let mut paths = Vec::from(sources.map(PathBuf::from));
+    let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
+    let runs_none = |it: &PathBuf| {
+        fs::read_to_string(it.join("Cargo.toml"))
+            .unwrap()
+            .contains("[lib]\ntest = false")
+    };
+    let mut paths = Vec::from_iter(crates.filter(runs_none).map(|it| it.join("src")));
+    paths.push("src/main.rs".into());
     while let Some(path) = paths.pop() {
         if path.is_dir() {
             paths.extend(fs::read_dir(path).unwrap().map(|it| it.unwrap().path()));
@@ -161,5 +174,21 @@ fn no_unit_test_is_in_a_target_that_runs_none() {
             let has_test = fs::read_to_string(&path).unwrap().contains("#[test]");
             assert!(!has_test, "move the tests of {path:?} to `tests/`");
         }
+    }
+}
+
+/// A browser has none of these.
+#[test]
+fn the_pipeline_needs_no_command_line_server_allocator_or_harness() {
+    let arguments = "tree --frozen --edges normal --prefix none --package fencepost-pipeline";
+    let output = std::process::Command::new(env!("CARGO"))
+        .args(arguments.split(' '))
+        .output()
+        .unwrap();
+    let tree = String::from_utf8_lossy(&output.stdout);
+    let uses = |name| tree.lines().any(|it| it.split(' ').next() == Some(name));
+    assert!(uses("fencepost-search"), "{output:?}");
+    for name in ["clap", "tokio", "mimalloc", "fencepost-harness"] {
+        assert!(!uses(name), "the pipeline depends on {name}");
     }
 }

@@ -9,8 +9,9 @@ use std::time::Duration;
 use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, SpecError};
 use fencepost_search::{Fast, Limits};
 
-use crate::check::{Budget, CheckPlan, Query, Request};
-use crate::{Clients, Error, PropertyId, Report, catalogue};
+use crate::{Clients, Error, PropertyId, Report};
+use fencepost_catalogue as catalogue;
+use fencepost_check::{Backend, Mode, Options, Session};
 
 const MAX_THREADS: usize = 128;
 
@@ -139,11 +140,7 @@ impl Checker {
     /// # Errors
     /// If an option is wrong or the search fails; see [`ErrorKind`](crate::ErrorKind).
     pub fn run(&self) -> Result<Report, Error> {
-        let overrides = self.overrides.iter().map(|it| Override::parse(it));
-        let overrides: Vec<_> = overrides.collect::<Result<_, _>>().map_err(Error::input)?;
-        let request = Request::new(&self.file, &overrides, &self.properties);
-        let plan = request.plan(self.variant.as_deref());
-        self.check(request.with_any_clients(plan.map_err(Error::input)?))
+        Ok(self.check(Mode::Configuration)?.remove(0))
     }
 
     /// Checks each variant against its `expect` table, like `fencepost check MODEL`.
@@ -159,23 +156,33 @@ impl Checker {
                 "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
             ));
         }
-        let plans = Request::new(&self.file, &[], &self.properties)
-            .plans(None)
-            .map_err(Error::input)?;
-        plans.into_iter().map(|plan| self.check(plan)).collect()
+        self.check(Mode::Automatic)
     }
 
-    fn check(&self, plan: CheckPlan) -> Result<Report, Error> {
+    fn check(&self, mode: Mode) -> Result<Vec<Report>, Error> {
+        let overrides = self.overrides.iter().map(|it| Override::parse(it));
+        let options = Options {
+            mode,
+            variant: self.variant.clone(),
+            set: overrides.collect::<Result<_, _>>().map_err(Error::input)?,
+            property: self.properties.clone(),
+            ..Options::default()
+        };
+        let (reports, _) =
+            fencepost_pipeline::check(&[&self.file], &options, |_| self.session(), |_| Ok(()))
+                .map_err(Error::pipeline)?;
+        reports.checks.into_iter().map(Report::new).collect()
+    }
+
+    fn session(&self) -> Result<Session, Error> {
         if !(1..=MAX_THREADS).contains(&self.engine.threads) {
             return Err(Error::option(format!(
                 "`threads` must be between 1 and {MAX_THREADS}"
             )));
         }
-        let search = |query: &Query, limits: &Limits| match query.search(&self.engine, limits) {
-            Ok(search) => Ok(Ok(search)),
-            Err(failure) => Err(Error::search(&failure, &query.model)),
-        };
-        let mut budget = Budget::new(&self.limits).with_states_per_search();
-        budget.run_one(plan, search).map(Report::new)
+        Ok(Session {
+            limits_per_check: Some(self.limits.clone()),
+            ..Session::new(Backend::Fast(self.engine), &self.limits)
+        })
     }
 }

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use fencepost_loader::{Model, SpecError};
-use fencepost_search::{Cause, Failure};
+use fencepost_loader::SpecError;
+use fencepost_pipeline::Error as PipelineError;
 
-use crate::check::{PlanError, RequestError};
-use crate::report::formats::text;
-use crate::report::sanitise::Sanitised;
+use fencepost_check::{PlanError, RequestError};
+use fencepost_report::formats::text;
+use fencepost_report::sanitise::Sanitised;
 
 /// Why a check produced no verdicts. A violated property is not an error.
 ///
@@ -40,7 +40,7 @@ impl Error {
         self.kind
     }
 
-    fn new(kind: ErrorKind, message: &str) -> Error {
+    pub(super) fn new(kind: ErrorKind, message: &str) -> Error {
         let message = Sanitised::plain(message).as_str().to_owned();
         Error { kind, message }
     }
@@ -48,8 +48,8 @@ impl Error {
     pub(super) fn input(error: impl Into<RequestError>) -> Error {
         let error = error.into();
         let kind = match error {
-            RequestError::Spec(_) => ErrorKind::Input,
             RequestError::NotApplicable(..) => ErrorKind::NotApplicable,
+            _ => ErrorKind::Input,
         };
         Error::new(kind, &PlanError::from(error).to_string())
     }
@@ -58,12 +58,15 @@ impl Error {
         Error::input(SpecError::new(message))
     }
 
-    pub(super) fn search(failure: &Failure, model: &Model) -> Error {
-        let kind = match failure.cause {
-            Cause::Model => ErrorKind::Runtime,
-            _ => ErrorKind::Internal,
-        };
-        Error::new(kind, &text::failure(failure, model))
+    pub(super) fn pipeline(error: PipelineError<Error>) -> Error {
+        match error {
+            PipelineError::Plan((_, error)) => Error::input(error),
+            PipelineError::Search(error) => {
+                let (failure, model) = *error;
+                Error::new(ErrorKind::Internal, &text::failure(&failure, &model))
+            }
+            PipelineError::Caller(error) => error,
+        }
     }
 
     pub(super) fn serialisation(error: impl fmt::Display) -> Error {

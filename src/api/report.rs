@@ -2,13 +2,14 @@
 
 use std::fmt;
 
+use fencepost_check::prelude::*;
 use fencepost_search::Verdict as SearchVerdict;
 
-use crate::check::{CheckResult, ClientScope, Conclusion};
-use crate::report::formats::{json, junit, text};
-use crate::report::sanitise::Sanitised;
-use crate::report::{Invocation, Replayed, ReportOptions, clients, html};
-use crate::{Clients, Counterexample, Error, PropertyId, Verdict};
+use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
+use fencepost_check::{CheckResult, ClientScope, Conclusion};
+use fencepost_report::formats::{json, junit, text};
+use fencepost_report::sanitise::Sanitised;
+use fencepost_report::{Invocation, Replayed, ReportOptions, clients, html};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///
@@ -23,12 +24,15 @@ pub struct Report {
 }
 
 impl Report {
-    pub(super) fn new(check: CheckResult) -> Report {
+    pub(super) fn new(check: CheckResult) -> Result<Report, Error> {
+        if let Some(error) = check.model_error() {
+            return Err(Error::new(ErrorKind::Runtime, &error.render(false)));
+        }
         let invocation = Invocation {
             program: "fencepost".to_owned(),
             explorer: ([127, 0, 0, 1], 3000).into(),
         };
-        Report { check, invocation }
+        Ok(Report { check, invocation })
     }
 
     /// Panics unless the verdict is [`Verdict::Proved`].
@@ -79,8 +83,8 @@ impl Report {
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
         let id = property.into();
-        let Some(row) = self.check.properties.get(&id) else {
-            let reason = self.check.plan.model.why_inapplicable(id);
+        let Some(row) = self.check.properties().get(&id) else {
+            let reason = self.check.plan().model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
         if let Some(reason) = row.vacuity() {
@@ -104,7 +108,7 @@ impl Report {
     /// The number of clients that the verdict on a property is about, if it was checked.
     #[must_use]
     pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
-        let row = self.check.properties.get(&property.into())?;
+        let row = self.check.properties().get(&property.into())?;
         Some(match row.clients {
             Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
             _ => Clients::Exactly(row.model().program.clients.len()),
@@ -113,14 +117,14 @@ impl Report {
 
     /// Every property that was checked, with its verdict.
     pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
-        let ids = self.check.properties.keys();
+        let ids = self.check.properties().keys();
         ids.map(|id| (*id, self.verdict(*id)))
     }
 
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let case = Replayed::of(&self.check, self.check.properties.get(&property.into())?)?;
+        let case = Replayed::of(&self.check, self.check.properties().get(&property.into())?)?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -130,7 +134,7 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.check.plan.variant.as_deref()
+        self.check.plan().variant.as_deref()
     }
 
     /// The number of distinct states explored, summed over the searches.

@@ -17,10 +17,10 @@ use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::search_args::time_limit;
 use super::{CliError, CliResult};
-use crate::audit::{Request, ci, html, json, text};
-use crate::check::Conclusion;
-use crate::report::block::Block;
-use crate::report::sanitise::Sanitised;
+use fencepost_audit_report::{Request, ci, html, json, text};
+use fencepost_check::Conclusion;
+use fencepost_report::block::Block;
+use fencepost_report::sanitise::Sanitised;
 
 /// Check the logs of a real lock, or a Jepsen history
 ///
@@ -156,7 +156,7 @@ impl Audit {
                 format!("error: {}\n", printable(&error.to_string())),
             )
         })?;
-        audit.accepted.clone_from(&self.accept);
+        fencepost_audit_report::accept(&mut audit, &self.accept);
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {

@@ -5,27 +5,29 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
-use super::errors::{plan_failure, spec_error};
+use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
 use super::output::{emit, emit_stderr, painted, wants_color};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
-use super::session::Session;
 use super::trace_args::TraceArgs;
 use super::watch::{self, Revision};
-use super::{CliError, CliResult, named_properties, save_expect};
+use super::{CliError, CliResult, save_expect};
 use crate::LoadError;
-use crate::check::{CheckPlan, CheckResult, Conclusion, Request, RequestError};
-use crate::report::ReportOptions;
-use crate::report::formats::files::place;
-use crate::report::formats::text;
 use crate::resolve::{self, Input, Skipped};
+use fencepost_check::{
+    Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
+};
+use fencepost_pipeline::Error;
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::files::place;
+use fencepost_report::formats::text;
 
 /// Check a model's properties over all schedules
 ///
@@ -135,62 +137,42 @@ impl Check {
 
     fn check(&self, revision: Option<&Revision>) -> CliResult {
         let begin = Instant::now();
-        let overrides = self.model_args.overrides_with_any_clients()?;
+        let set = self.model_args.overrides_with_any_clients()?;
         let (files, skipped) = self.load(Input::load, |it| it)?;
-        let (plans, notes) = self.plans(&Vec::from_iter(&files), &overrides, &skipped)?;
-        let mut compared = self.compared(&files, &plans)?;
-        let is_one = plans.len() == 1 && self.property.len() == 1;
-        let destinations = self.trace.destinations(is_one)?;
+        let files = Vec::from_iter(&files);
+        let destinations = self.trace.destinations()?;
         let outputs = match destinations.take_standard_output() {
             true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
-        outputs.check_files(files.iter().map(|it| &it.origin))?;
-        let mut session = self.session(&plans, begin, revision)?;
-        let options = report_options();
-        let stream = |model: &[CheckResult], is_first: bool| {
-            if !outputs.streams_text() {
+        let fixes = outputs.wanted_fixes(destinations.has_page());
+        let options = self.options(Mode::Automatic, set, fixes);
+
+        let start = |plans: &[_]| {
+            destinations.check_files()?;
+            outputs.check_files(origins(&files))?;
+            self.session(plans, begin, revision)
+        };
+        let (style, mut gap) = (report_options(), "");
+        let is_outdated = || revision.is_some_and(Revision::is_outdated);
+        let show = |model: &[CheckResult]| {
+            if !outputs.streams_text() || is_outdated() {
                 return Ok(());
             }
-            let gap = if is_first { "" } else { "\n" };
-            emit(painted(&options, |options| {
-                gap.to_owned() + &text::models(model, options, self.verbose)
+            let gap = std::mem::replace(&mut gap, "\n");
+            emit(painted(&style, |style| {
+                gap.to_owned() + &text::models(model, style, self.verbose)
             }))
         };
-        let mut checks = Vec::new();
-        for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
-            let start = checks.len();
-            checks.extend(session.check(model)?);
-            let wanted = outputs.wanted_fixes(model.len() == plans.len(), destinations.has_page());
-            session.advise(&mut checks[start..], wanted);
-            if let Some(other) = compared.take() {
-                session.compare(&mut checks[start], other)?;
-            }
-            if revision.is_some_and(Revision::is_outdated) {
-                return Ok(Conclusion::Unknown.exit_code());
-            }
-            if !self.try_faults && !session.is_worker() {
-                stream(&checks[start..], start == 0)?;
-            }
+        let (reports, session) = fencepost_pipeline::check(&files, &options, start, show)
+            .map_err(|error| self.failure(error, &files))?;
+        if is_outdated() || session.is_worker() {
+            return finish(session, Conclusion::Unknown);
         }
-        if session.is_worker() {
-            return session.wait_for_report();
-        }
-        // After all checks, so that it takes nothing of the limits that a verdict needs.
-        if self.try_faults {
-            let models = checks.chunk_by_mut(|one, next| one.plan.origin == next.plan.origin);
-            for (index, model) in models.enumerate() {
-                session.try_faults(model);
-                if revision.is_some_and(Revision::is_outdated) {
-                    return Ok(Conclusion::Unknown.exit_code());
-                }
-                stream(model, index == 0)?;
-            }
-        }
-        let conclusions = checks.iter().map(CheckResult::conclusion);
-        let conclusion = conclusions.max().unwrap_or(Conclusion::Holds);
-        outputs.write(&checks, conclusion, &options, self.verbose)?;
-        destinations.write(&checks, conclusion, &options.invocation)?;
+
+        let (checks, conclusion) = (&reports.checks, reports.conclusion());
+        outputs.write(&reports, &style, self.verbose)?;
+        destinations.write(checks, conclusion, &style.invocation)?;
         // The first search that was cut off had the largest share of the limits.
         let stopped = checks
             .iter()
@@ -201,8 +183,8 @@ impl Check {
         {
             emit_stderr(&note);
         }
-        emit_notes(&notes);
-        session.finish(conclusion.exit_code())
+        emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
+        finish(session, conclusion)
     }
 
     fn save(&self) -> CliResult {
@@ -211,15 +193,16 @@ impl Check {
         let mut seen = HashSet::new();
         recordings.retain(|it| seen.insert(place(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
-        let (plans, notes) = self.plans(&files, &[], &skipped)?;
-        let mut session = self.session(&plans, begin, None)?;
-        let checks = session.check(&plans)?;
+        let options = self.options(Mode::Expectations, Vec::new(), WantedFixes::None);
+        let start = |plans: &[_]| self.session(plans, begin, None);
+        let (reports, session) = fencepost_pipeline::check(&files, &options, start, |_| Ok(()))
+            .map_err(|error| self.failure(error, &files))?;
         if session.is_worker() {
-            return session.wait_for_report();
+            return finish(session, Conclusion::Unknown);
         }
-        let conclusion = save_expect::save(&recordings, &checks, &report_options())?;
-        emit_notes(&notes);
-        session.finish(conclusion.exit_code())
+        let conclusion = save_expect::save(&recordings, &reports.checks, &report_options())?;
+        emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
+        finish(session, conclusion)
     }
 
     fn session(
@@ -232,9 +215,7 @@ impl Check {
         if plans.iter().all(|it| it.model.program.timing.is_some()) {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
-        let mut session = self.search.session(begin, revision)?;
-        session.reserve_for(plans);
-        Ok(session)
+        self.search.session(begin, revision)
     }
 
     /// Opens every model, or reports all that do not load.
@@ -266,84 +247,48 @@ impl Check {
         Ok((files, skipped))
     }
 
-    /// The plans, and notes on all that they leave out.
-    fn plans(
-        &self,
-        files: &[&ModelFile],
-        overrides: &[Override],
-        skipped: &Skipped,
-    ) -> Result<(Vec<Arc<CheckPlan>>, Vec<String>), CliError> {
-        let loaded: Vec<_> = files.iter().map(|it| it.origin.as_str()).collect();
-        let failed = |file, error: RequestError| {
-            self.outputs
-                .load_errors(&[plan_failure(file, error)], &loaded)
-        };
-        let plan = |file, named: &[PropertyId]| {
-            let variant = self.model_args.variant.as_deref();
-            let request = Request::new(file, overrides, named);
-            let planned = match variant.filter(|_| self.save_expect) {
-                Some(name) => request.expectations_of(name),
-                None => request.plans(variant),
-            };
-            planned.map_err(|error| failed(file, error))
-        };
-        let mut notes = skipped.notes(&loaded);
-        let mut named = vec![self.property.clone(); files.len()];
-        if files.len() > 1 && !self.property.is_empty() {
-            let models: Vec<_> = files
-                .iter()
-                .map(|it| plan(it, &[]))
-                .collect::<Result<_, _>>()?;
-            named = named_properties::by_model(&models, &self.property, &mut notes)
-                .map_err(|error| failed(files[0], error.into()))?;
+    fn options(&self, mode: Mode, set: Vec<Override>, fixes: WantedFixes) -> Options {
+        Options {
+            mode,
+            variant: self.model_args.variant.clone(),
+            set,
+            property: self.property.clone(),
+            accept: self.accept.clone(),
+            compare: self.compare.clone(),
+            deny_warnings: self.deny_warnings,
+            try_faults: self.try_faults,
+            fixes,
         }
-        let mut plans = Vec::new();
-        for (file, named) in files.iter().zip(named) {
-            if named.is_empty() && !self.property.is_empty() {
-                continue;
-            }
-            for mut plan in plan(file, &named)? {
-                plan.denies_warnings = self.deny_warnings;
-                plan.compare.clone_from(&self.compare);
-                plans.push(Arc::new(self.accepting(plan)?));
-            }
-        }
-        Ok((plans, notes))
     }
 
-    /// The plan of the variant that `--compare` names.
-    fn compared(
-        &self,
-        files: &[ModelFile],
-        plans: &[Arc<CheckPlan>],
-    ) -> Result<Option<CheckPlan>, CliError> {
-        let Some(variant) = &self.compare else {
-            return Ok(None);
+    /// Options that do not fit a model are reported as a model that does not load is.
+    fn failure(&self, error: Error<CliError>, files: &[&ModelFile]) -> CliError {
+        let Error::Plan((origin, error)) = error else {
+            return error.into();
         };
-        let ([file], [plan, ..]) = (files, plans) else {
-            return Err(CliError::InvalidInput(format!(
-                "error: --compare takes one model at a time, and there are {}; name one file",
-                files.len()
-            )));
-        };
-        let failed = |error| self.outputs.load_errors(&[plan_failure(file, error)], &[]);
-        plan.compared(file, variant).map(Some).map_err(failed)
+        self.outputs
+            .load_errors(&[plan_failure(origin, error)], &origins(files))
     }
+}
 
-    fn accepting(&self, mut plan: CheckPlan) -> Result<CheckPlan, CliError> {
-        let error = |title: String| SpecError::new(title).in_file(&plan.origin);
-        for id in &self.accept {
-            if plan.checks_expectations() {
-                let error = error("--accept does not apply to a check of all variants".to_owned());
-                return Err(spec_error(
-                    error.help(["choose one with --variant, or change its `expect`"]),
-                ));
-            }
-            plan.model.check_name(*id, error).map_err(spec_error)?;
-        }
-        plan.accept(&self.accept);
-        Ok(plan)
+fn origins<'a>(files: &[&'a ModelFile]) -> Vec<&'a str> {
+    files.iter().map(|it| it.origin.as_str()).collect()
+}
+
+/// The exit code. In a cluster, every process gets that of process 0.
+fn finish(session: Session, conclusion: Conclusion) -> CliResult {
+    let Backend::Cluster(_, cluster) = session.backend else {
+        return Ok(conclusion.exit_code());
+    };
+    let (name, own) = (
+        cluster.name(),
+        cluster.reports().then(|| conclusion.exit_code()),
+    );
+    let code = cluster.finish(own).map_err(cluster_error)?;
+    if own.is_none() {
+        emit_stderr(&format!("{name} has finished; process 0 has the report"));
     }
+    Ok(code)
 }
 
 fn report_options() -> ReportOptions {

@@ -1,14 +1,15 @@
 //! Converts model, planning and search errors into rendered command errors.
 
-use fencepost_loader::{Model, ModelFile, SpecError};
+use fencepost_loader::{Model, SpecError};
 use fencepost_search::{Cause, Failure};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
 use crate::LoadError;
-use crate::check::{PlanError, rendered};
-use crate::report::formats::text;
-use crate::report::sanitise::Sanitised;
+use fencepost_check::{PlanError, SearchError, rendered};
+use fencepost_pipeline::Error;
+use fencepost_report::formats::text;
+use fencepost_report::sanitise::Sanitised;
 
 pub(super) fn spec_error(error: SpecError) -> CliError {
     diagnostic(|color| error.render(color))
@@ -24,17 +25,14 @@ pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
 }
 
 /// A planning error, as the reports of a check show it.
-pub(super) fn plan_failure(file: &ModelFile, error: impl Into<PlanError>) -> LoadError {
+pub(super) fn plan_failure(origin: String, error: impl Into<PlanError>) -> LoadError {
     let errors = match error.into() {
         PlanError::Spec(errors) => errors,
         other @ PlanError::Vacuous { .. } => vec![SpecError::new(
             other.to_string().trim_start_matches("error: "),
         )],
     };
-    LoadError {
-        origin: file.origin.clone(),
-        errors,
-    }
+    LoadError { origin, errors }
 }
 
 fn diagnostic(render: impl Fn(bool) -> String) -> CliError {
@@ -55,5 +53,22 @@ fn classify(cause: Cause, message: String) -> CliError {
             CliError::InvalidInput(message)
         }
         Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
+    }
+}
+
+impl From<SearchError> for CliError {
+    fn from(error: SearchError) -> CliError {
+        let (failure, model) = *error;
+        search_error(&failure, &model)
+    }
+}
+
+impl From<Error<CliError>> for CliError {
+    fn from(error: Error<CliError>) -> CliError {
+        match error {
+            Error::Plan((_, error)) => plan_error(error),
+            Error::Search(error) => error.into(),
+            Error::Caller(error) => error,
+        }
     }
 }

@@ -13,7 +13,6 @@ use clap::Args;
 use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
-use super::errors::plan_error;
 use super::invocation::{default_address, invocation};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
@@ -21,10 +20,10 @@ use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
-use crate::check::{CheckPlan, CheckResult, Conclusion, Request, WantedFixes};
-use crate::explore::{self, Address, Reloadable, Server, Stateright};
-use crate::report::ReportOptions;
-use crate::report::formats::{links, text};
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options};
+use fencepost_explore::{Address, Reloadable, Server, Stateright};
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::{links, text};
 
 /// Browse a model's states and counterexamples
 ///
@@ -68,12 +67,6 @@ pub(super) struct Explore {
     search: SearchArgs,
 }
 
-/// The configuration to explore, and the variant of `--compare`.
-struct Plans {
-    own: CheckPlan,
-    compared: Option<CheckPlan>,
-}
-
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
         let mut watch = Watch::start(
@@ -86,11 +79,13 @@ impl Explore {
                 return Ok(Conclusion::Unknown.exit_code());
             };
             revision.announce();
-            let plan = self.plan(&self.model)?;
-            let server = Server::listen(&self.addr)
-                .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
-            let check = self.check(plan, &revision)?;
-            if !revision.is_outdated() {
+            let mut server = None;
+            let check = self.check(&self.model, &revision, || {
+                Server::listen(&self.addr)
+                    .map(|it| server = Some(it))
+                    .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
+            })?;
+            if let Some(server) = server.filter(|_| !revision.is_outdated()) {
                 break (server, check);
             }
         };
@@ -140,7 +135,7 @@ impl Explore {
         for revision in watch {
             revision.announce();
             model.begin_check();
-            let check = self.plan(file).and_then(|plan| self.check(plan, &revision));
+            let check = self.check(file, &revision, || Ok(()));
             if revision.interrupt.load(Ordering::Relaxed) {
                 continue;
             }
@@ -159,37 +154,36 @@ impl Explore {
         serving.join().unwrap_or_else(|panic| resume_unwind(panic))
     }
 
-    fn plan(&self, model: &str) -> Result<Plans, CliError> {
+    /// `prepare` runs if the model is valid, before the search.
+    fn check(
+        &self,
+        model: &str,
+        revision: &Revision,
+        prepare: impl FnOnce() -> Result<(), CliError>,
+    ) -> Result<CheckResult, CliError> {
         let file = one_model("explore", model)?;
-        let overrides = self.model_args.overrides()?;
-        let mut own = Request::new(&file, &overrides, &self.property)
-            .plan(self.model_args.variant.as_deref())
-            .map_err(plan_error)?;
-        let compared = self.compare.as_ref().map(|it| own.compared(&file, it));
-        let compared = compared.transpose().map_err(plan_error)?;
-        own.file = Some(Arc::new(file));
-        own.compare.clone_from(&self.compare);
-        Ok(Plans { own, compared })
-    }
-
-    fn check(&self, plans: Plans, revision: &Revision) -> Result<CheckResult, CliError> {
-        self.search.reject_hosts("explore")?;
-        let mut session = self.search.session(Instant::now(), Some(revision))?;
-        self.search.check_plan(&plans.own)?;
-        warn_about_limits(&plans.own.model);
-        let mut check = session.check_one(plans.own)?;
-        if let Some(error) = check.model_error() {
-            return Err(CliError::InvalidInput(error.render(false)));
-        }
-        let wanted = WantedFixes {
-            of_configuration: true,
-            of_variants: false,
+        let options = Options {
+            mode: Mode::FixedClients,
+            variant: self.model_args.variant.clone(),
+            set: self.model_args.overrides()?,
+            property: self.property.clone(),
+            compare: self.compare.clone(),
+            ..Options::default()
         };
-        session.advise(slice::from_mut(&mut check), wanted);
-        if let Some(other) = plans.compared {
-            session.compare(&mut check, other)?;
+        let start = |plans: &[Arc<CheckPlan>]| {
+            prepare()?;
+            self.search.reject_hosts("explore")?;
+            let session = self.search.session(Instant::now(), Some(revision))?;
+            self.search.check_plan(&plans[0])?;
+            warn_about_limits(&plans[0].model);
+            Ok(session)
+        };
+        let (mut reports, _) = fencepost_pipeline::check(&[&file], &options, start, |_| Ok(()))?;
+        let check = reports.checks.remove(0);
+        match check.model_error() {
+            Some(error) => Err(CliError::InvalidInput(error.render(false))),
+            None => Ok(check),
         }
-        Ok(check)
     }
 }
 
@@ -223,7 +217,7 @@ fn enter_empty_directory() -> Result<TempDir, CliError> {
 /// Uses a thread because some browsers block the caller. Failure is not fatal: the URL is already printed.
 fn open_page(addr: SocketAddr) {
     thread::spawn(move || {
-        if let Err(error) = open::that(explore::stateright_start(addr)) {
+        if let Err(error) = open::that(fencepost_report::address::stateright_start(addr)) {
             emit_stderr(&format!("note: no browser could be opened: {error}"));
         }
     });

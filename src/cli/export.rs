@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use fencepost_check::prelude::*;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
@@ -13,8 +14,8 @@ use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
-use crate::check::{Query, Request};
-use crate::report::formats::files::place;
+use fencepost_check::{Query, Request};
+use fencepost_report::formats::files::place;
 
 /// Export a model as Promela, for SPIN
 ///

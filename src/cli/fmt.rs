@@ -11,7 +11,7 @@ use fencepost_trace::escape::printable;
 use super::errors::{spec_error, spec_errors};
 use super::output::{emit, emit_encoded};
 use super::{CliError, CliResult, write};
-use crate::report::sanitise::Sanitised;
+use fencepost_report::sanitise::Sanitised;
 
 const STDIN: &str = "-";
 

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use fencepost_language::document::wording::for_a_shell;
 
-use crate::report::Invocation;
+use fencepost_report::Invocation;
 
 pub(super) fn default_address() -> SocketAddr {
     SocketAddr::from(([127, 0, 0, 1], 3000))

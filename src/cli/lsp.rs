@@ -4,14 +4,15 @@ use std::io::{self, BufReader};
 use std::time::Duration;
 
 use clap::Args;
+use fencepost_check::prelude::*;
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, Verdicts, serve};
 use fencepost_search::{Fast, Limits, Verdict};
 
 use super::{CliError, CliResult};
 use crate::PropertyId;
-use crate::check::{Budget, PlanError, Query, Request, RuntimeError};
-use crate::report::explanation::explain_row;
+use fencepost_check::{Budget, PlanError, Query, Request, RuntimeError};
+use fencepost_report::explanation::explain_row;
 
 const MANUAL: &[&str] = &[
     include_str!("../../docs/reference/language.md"),

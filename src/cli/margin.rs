@@ -1,17 +1,18 @@
 //! `fencepost margin`: finds the value of one key at which the verdict changes.
 
 use clap::Args;
+use fencepost_analyses::margin::MarginExt;
 use fencepost_semantics::property::PropertyId;
 
-use super::CliResult;
 use super::errors::{plan_error, spec_error};
 use super::invocation::invocation;
 use super::model_args::{ModelArgs, one_model};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
-use crate::margin::{self, Plan};
-use crate::report::ReportOptions;
+use super::{CliError, CliResult};
+use fencepost_analyses::margin::{self, Plan};
+use fencepost_report::ReportOptions;
 
 /// Find the value of one key at which the verdict changes
 ///
@@ -83,14 +84,14 @@ impl Margin {
         let mut session = self.search.local_session("margin")?;
         let mut check = |plan| {
             self.search.check_plan(&plan)?;
-            session.check_one(plan)
+            session.check_one(plan, None).map_err(CliError::from)
         };
         let mut found = plan.bisect(range, |plan| check(plan).map(Some))?;
         if let Some(target) = target {
             found.tolerate(target, check)?;
         }
         found.explain(self.search.max_states(), &mut |plan, zones| {
-            session.check_within(plan, zones)
+            session.check_one(plan, Some(zones))
         })?;
         let options = |color| ReportOptions {
             color,

@@ -12,9 +12,9 @@ use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::emit;
 use super::{CliError, CliResult};
-use crate::catalogue;
-use crate::report::catalogue as report;
-use crate::report::sanitise::Sanitised;
+use fencepost_catalogue as catalogue;
+use fencepost_report::catalogue as report;
+use fencepost_report::sanitise::Sanitised;
 
 /// List the built-in models, or show one of them
 ///

@@ -12,9 +12,9 @@ use anstream::{AutoStream, ColorChoice};
 use fencepost_language::document::encoding::Encoding;
 
 use super::result::{CliError, INVALID_INPUT};
-use crate::check::Conclusion;
-use crate::report::ReportOptions;
-use crate::report::sanitise::Sanitised;
+use fencepost_check::Conclusion;
+use fencepost_report::ReportOptions;
+use fencepost_report::sanitise::Sanitised;
 
 /// Respects `NO_COLOR` and `CLICOLOR`.
 pub(super) fn wants_color() -> bool {

@@ -9,13 +9,14 @@ use super::errors::spec_errors;
 use super::output::{emit, emit_stderr, painted, wants_color};
 use super::{CliError, write};
 use crate::LoadError;
-use crate::check::{CheckResult, Conclusion, WantedFixes, rendered};
-use crate::report::ReportOptions;
-use crate::report::formats::files::place;
-use crate::report::formats::test_suite::{self, Suite};
-use crate::report::formats::{github, json, junit, markdown, text};
-use crate::report::html;
-use crate::report::sanitise::Sanitised;
+use fencepost_check::{WantedFixes, rendered};
+use fencepost_pipeline::Reports;
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::files::place;
+use fencepost_report::formats::test_suite::{self, Suite};
+use fencepost_report::formats::{github, junit, markdown, text};
+use fencepost_report::html;
+use fencepost_report::sanitise::Sanitised;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -165,14 +166,14 @@ impl Outputs {
         self.on_stdout(Format::Human)
     }
 
-    /// The fixes that these reports print, and an HTML page besides if `with_page`. Of a check of all variants, only
-    /// the page has them, and the text if it is about one model.
-    pub(super) fn wanted_fixes(&self, is_one_model: bool, with_page: bool) -> WantedFixes {
+    /// The fixes that these reports print, and an HTML page besides if `with_page`.
+    pub(super) fn wanted_fixes(&self, with_page: bool) -> WantedFixes {
         let has = |format| self.0.iter().any(|it| it.format == format);
-        let has_page = with_page || has(Format::Html);
-        WantedFixes {
-            of_configuration: has_page || !self.0.is_empty(),
-            of_variants: has_page || has(Format::Human) && is_one_model,
+        match self.0[..] {
+            _ if with_page || has(Format::Html) => WantedFixes::All,
+            _ if has(Format::Human) => WantedFixes::OfOneModel,
+            [] => WantedFixes::None,
+            _ => WantedFixes::OfConfiguration,
         }
     }
 
@@ -206,38 +207,22 @@ impl Outputs {
     /// needs its summary.
     pub(super) fn write(
         &self,
-        checks: &[CheckResult],
-        conclusion: Conclusion,
+        reports: &Reports,
         options: &ReportOptions,
         verbose: bool,
     ) -> Result<(), CliError> {
         let invocation = &options.invocation;
         self.write_each(|format, to_file| {
             Ok(Some(match format {
-                Format::Human if to_file => {
-                    let plain = ReportOptions::plain(invocation.clone());
-                    let models = text::models(checks, &plain, verbose);
-                    Sanitised::plain(&(models + &text::summary_in_detail(checks, &plain, verbose)))
-                }
+                Format::Human if to_file => reports.text(invocation, verbose),
                 Format::Human => painted(options, |options| {
-                    text::summary_in_detail(checks, options, verbose)
+                    text::summary_in_detail(&reports.checks, options, verbose)
                 }),
-                Format::Json => Sanitised::json(
-                    &json::report(checks, conclusion, invocation).map_err(internal_error)?,
-                ),
-                Format::Junit => {
-                    Sanitised::plain(&junit::report(checks, invocation).map_err(internal_error)?)
-                }
-                Format::Html => {
-                    Sanitised::plain(&html::render(checks, invocation).map_err(internal_error)?)
-                }
-                Format::Markdown => Sanitised::plain(&markdown::report(
-                    checks,
-                    &ReportOptions::plain(invocation.clone()),
-                )),
-                Format::Github => {
-                    Sanitised::annotations(&github::report(checks, &base(), invocation))
-                }
+                Format::Json => reports.json(invocation).map_err(internal_error)?,
+                Format::Junit => reports.junit(invocation).map_err(internal_error)?,
+                Format::Html => reports.html(invocation).map_err(internal_error)?,
+                Format::Markdown => reports.markdown(invocation),
+                Format::Github => reports.github(invocation, &base()),
             }))
         })
     }

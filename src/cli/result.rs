@@ -1,6 +1,6 @@
 //! The result and error types of subcommands.
 
-use crate::report::sanitise::Sanitised;
+use fencepost_report::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
 

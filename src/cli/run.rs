@@ -10,9 +10,9 @@ use super::model_args::{OverrideArgs, warn_about_limits};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use crate::PropertyId;
-use crate::check::Conclusion;
-use crate::report::{ReportOptions, schedule as report};
-use crate::schedule::catalogue;
+use fencepost_check::Conclusion;
+use fencepost_report::{ReportOptions, schedule as report};
+use fencepost_schedule::catalogue;
 
 /// Execute one schedule and report its violations
 ///

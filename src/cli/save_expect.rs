@@ -2,8 +2,10 @@
 
 use std::fmt::Write as _;
 
+use fencepost_check::prelude::*;
 use fencepost_language::document::wording::{counted, for_a_shell};
 use fencepost_loader::SpecError;
+use fencepost_report::InvocationExt;
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
@@ -12,11 +14,11 @@ use super::output::{emit, painted};
 use super::watch::is_on_disk;
 use super::{CliError, write};
 use crate::LoadError;
-use crate::check::{CheckResult, Conclusion, PropertyResult, Waiver};
-use crate::expectations::{Change, Recording, Update, recorded_word};
-use crate::report::block::Block;
-use crate::report::{ReportOptions, verdict, warning};
 use crate::resolve::Input;
+use fencepost_check::expectations::{Change, Recording, Update, recorded_word};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Waiver};
+use fencepost_report::block::Block;
+use fencepost_report::{ReportOptions, verdict, warning};
 
 /// Loads a model that can be written back.
 pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
@@ -55,8 +57,8 @@ pub(super) fn save(
         return Ok(Conclusion::Unknown);
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
-    for model in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
-        let origin = &model[0].plan.origin;
+    for model in checks.chunk_by(|one, next| one.plan().origin == next.plan().origin) {
+        let origin = &model[0].plan().origin;
         let Some(recording) = recordings.iter().find(|it| it.file.origin == *origin) else {
             continue;
         };

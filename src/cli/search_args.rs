@@ -17,11 +17,12 @@ use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
 use super::errors::cluster_error;
 use super::output::emit_stderr;
 use super::outputs::name;
-use super::session::{Backend, Session};
+use super::progress::Progress;
 use super::watch::Revision;
 use super::{CliError, ctrl_c};
-use crate::check::CheckPlan;
-use crate::search::Engine;
+use fencepost_check::CheckPlan;
+use fencepost_check::released::search::Engine;
+use fencepost_check::{Backend, Session};
 
 #[derive(Args)]
 #[command(next_help_heading = "Search options")]
@@ -106,7 +107,10 @@ impl SearchArgs {
                 Backend::Interpreted(Box::new(StaterightBfs { threads }))
             }
         };
-        Ok(Session::new(backend, &limits))
+        Ok(Session {
+            show_progress: |limits| Box::new(Progress::show(limits)),
+            ..Session::new(backend, &limits)
+        })
     }
 
     pub(super) fn local_session(&self, subcommand: &str) -> Result<Session, CliError> {
@@ -251,7 +255,7 @@ impl SearchArgs {
         match self.engine {
             EngineKind::Plain => Box::new(Reference),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
-            EngineKind::Fast => Box::new(crate::search::Fast {
+            EngineKind::Fast => Box::new(fencepost_check::released::search::Fast {
                 threads,
                 reductions: self.reductions(),
             }),

@@ -2,7 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use crate::check::{CheckPlan, Search};
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, Search};
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::listed;
 use fencepost_loader::ModelFile;
@@ -22,14 +23,14 @@ const GRACE: Duration = Duration::from_millis(500);
 pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Option<String> {
     // Then the size of the search was not the cause.
     if search
-        .found
+        .found()
         .undecided
         .values()
         .any(|it| *it == Undecided::Confirming)
     {
         return None;
     }
-    let limits = match search.found.limit()? {
+    let limits = match search.found().limit()? {
         Limit::States(_) => Limits::default(),
         _ => Limits {
             time: Some(GRACE),
@@ -64,7 +65,7 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
     };
     let size = Size::estimate(
         &search.query.keyed_task(),
-        SAMPLE.min(search.found.statistics.states.saturating_mul(4)),
+        SAMPLE.min(search.found().statistics.states.saturating_mul(4)),
         &half,
     )?;
     let largest = size.variables.iter().take(SHOWN);

@@ -8,10 +8,10 @@ use super::output::{emit, painted, wants_color};
 use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
-use crate::check::Conclusion;
-use crate::report::ReportOptions;
-use crate::report::sanitise::Sanitised;
-use crate::study::{self, SearchOptions, Section, StudyError};
+use fencepost_analyses::study::{self, SearchOptions, Section, StudyError};
+use fencepost_check::Conclusion;
+use fencepost_report::ReportOptions;
+use fencepost_report::sanitise::Sanitised;
 
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///

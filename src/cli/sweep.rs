@@ -14,11 +14,12 @@ use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
+use super::sweep_target::Target;
 use super::{CliError, CliResult};
-use crate::report::sanitise::Sanitised;
-use crate::sweep::{
-    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, Target, picture,
+use fencepost_analyses::sweep::{
+    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, picture,
 };
+use fencepost_report::sanitise::Sanitised;
 
 /// Check a model for every value of one or two numeric parameters
 ///

@@ -12,10 +12,9 @@ use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, invocation, write};
-use crate::report::formats::files::place;
-use crate::report::html::findings;
-use crate::report::real_code::{self, Case};
-use crate::report::sanitise::Sanitised;
+use fencepost_harness_report::{self as real_code, Case};
+use fencepost_report::formats::files::place;
+use fencepost_report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
@@ -137,7 +136,7 @@ impl Test {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
                     real_code::text(&report, &without_timeout, color, self.verbose)
                 }),
-                Format::Html => Sanitised::plain(&findings::of_test(&report)),
+                Format::Html => Sanitised::plain(&real_code::html::of_test(&report)),
                 Format::Markdown => as_markdown(&real_code::text(
                     &report,
                     &without_timeout,

@@ -9,10 +9,11 @@ use super::CliError;
 use super::output::{emit, emit_stderr};
 use super::write;
 use crate::atomic_file::directory_of;
-use crate::check::{CheckResult, Conclusion};
-use crate::report::formats::{files, schedules};
-use crate::report::sanitise::Sanitised;
-use crate::report::{Invocation, TraceFormat};
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion};
+use fencepost_report::formats::{files, schedules};
+use fencepost_report::sanitise::Sanitised;
+use fencepost_report::{Invocation, TraceFormat};
 
 const STANDARD_OUTPUT: &str = "-";
 
@@ -112,26 +113,17 @@ pub(super) struct Destinations {
 
 enum Target {
     StandardOutput,
-    /// The path, and whether to use it without a per-counterexample suffix.
-    File(PathBuf, bool),
+    File(PathBuf),
 }
 
 impl TraceArgs {
-    /// `is_one` means that there can be at most one counterexample.
-    pub(super) fn destinations(&self, is_one: bool) -> Result<Destinations, CliError> {
+    pub(super) fn destinations(&self) -> Result<Destinations, CliError> {
         let trace = match (self.trace_out.as_deref(), self.format()) {
             (None, None) => None,
             (None | Some(STANDARD_OUTPUT), Some(format)) => Some((format, Target::StandardOutput)),
-            (Some(file), Some(format)) => {
-                let file = PathBuf::from(file);
-                write::check_file(&file)?;
-                Some((format, Target::File(file, is_one || format == Format::HTML)))
-            }
+            (Some(file), Some(format)) => Some((format, Target::File(file.into()))),
             (Some(file), None) => return Err(unknown_format(file)),
         };
-        if let Some(directory) = &self.report {
-            write::check_directory(directory)?;
-        }
         let report = self.report.clone();
         Ok(Destinations {
             trace,
@@ -153,6 +145,16 @@ impl TraceArgs {
 }
 
 impl Destinations {
+    /// Checks, before a long search, that they are writable.
+    pub(super) fn check_files(&self) -> Result<(), CliError> {
+        if let Some((_, Target::File(file))) = &self.trace {
+            write::check_file(file)?;
+        }
+        self.report
+            .as_deref()
+            .map_or(Ok(()), write::check_directory)
+    }
+
     /// Whether an HTML page is among them.
     pub(super) fn has_page(&self) -> bool {
         self.report.is_some() || matches!(self.trace, Some((Format::HTML, _)))
@@ -171,7 +173,7 @@ impl Destinations {
         if let Some((format, target)) = &self.trace {
             let directory = match target {
                 Target::StandardOutput => Path::new("."),
-                Target::File(file, _) => directory_of(file),
+                Target::File(file) => directory_of(file),
             };
             let drawn = match *format {
                 Format::Trace(format) => {
@@ -182,8 +184,16 @@ impl Destinations {
             let drawn = self.itf_dialect.apply(drawn).map_err(internal_error)?;
             match target {
                 Target::StandardOutput => print(*format, &drawn)?,
-                Target::File(file, exact_name) => {
-                    write_files(*format, file, *exact_name, drawn, checks)?;
+                Target::File(file) => {
+                    let is_one =
+                        matches!(checks, [check] if check.plan().named_properties().len() == 1);
+                    write_files(
+                        *format,
+                        file,
+                        is_one || *format == Format::HTML,
+                        drawn,
+                        checks,
+                    )?;
                 }
             }
         }

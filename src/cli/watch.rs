@@ -18,8 +18,8 @@ use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 use super::errors::spec_errors;
 use super::output::emit_stderr;
 use super::{CliError, CliResult, ctrl_c};
-use crate::check::Conclusion;
 use crate::resolve::paths;
+use fencepost_check::Conclusion;
 
 /// How long the files must stay the same before a save counts as complete.
 const SETTLE_TIME: Duration = Duration::from_millis(100);

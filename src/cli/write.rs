@@ -8,7 +8,7 @@ use fencepost_trace::escape::printable;
 
 use super::CliError;
 use crate::atomic_file::{self, directory_of};
-use crate::report::formats::files::{File, REPORT};
+use fencepost_report::formats::files::{File, REPORT};
 
 /// Creates the directory of the file, and checks as far as possible that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {

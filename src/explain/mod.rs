@@ -5,7 +5,7 @@ mod topics;
 
 use fencepost_language::document::wording::{listed, nearest, quoted};
 
-use crate::report::wrapped;
+use fencepost_report::wrapped;
 use topics::{COMMANDS, Kind, Topic};
 
 const INDENT: &str = "         ";

@@ -11,18 +11,10 @@ use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 
-use super::catalogue;
 use directory::Listing;
 pub(crate) use directory::Skipped;
-
-/// An input that could not be loaded.
-#[derive(Debug)]
-pub struct LoadError {
-    /// Its path, or the argument that names nothing.
-    pub origin: String,
-    /// Its errors, in source order.
-    pub errors: Vec<SpecError>,
-}
+use fencepost_catalogue as catalogue;
+use fencepost_check::LoadError;
 
 /// Loads a model file, a directory's models in name order, or a built-in model. Paths take precedence.
 ///

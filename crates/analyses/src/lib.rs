@@ -1,0 +1,5 @@
+//! The commands that answer a question by running many checks.
+
+pub mod margin;
+pub mod study;
+pub mod sweep;

@@ -1,0 +1,139 @@
+//! Checks the values that a bisection asks for, and passes what each check learns on to the next.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use fencepost_check::prelude::*;
+use fencepost_search::{Hints, PauseRange, Sketch};
+
+use super::bisect::{Checker, Range};
+use super::extension::{Extension, extensible, is_pause_length};
+use super::plan::Plan;
+use super::verdict::{Probe, Verdict};
+use fencepost_check::{CheckPlan, CheckResult};
+
+/// Checks one configuration.
+type Searcher<'a, E> = dyn FnMut(CheckPlan) -> Result<Option<CheckResult>, E> + 'a;
+
+/// The checks of one margin so far.
+pub(super) struct Checks<'a, E> {
+    plan: &'a Plan<'a>,
+    range: Range,
+    searcher: &'a mut Searcher<'a, E>,
+    extends_proofs: bool,
+    /// That of the latest timed counterexample.
+    sketch: Option<Arc<Sketch>>,
+    extension: Option<Extension>,
+    pub results: BTreeMap<i64, CheckResult>,
+    /// The values to which the proof of a shorter pause extends.
+    pub extended: BTreeSet<i64>,
+    /// Whether a check has reached a limit or a runtime error.
+    pub is_stopped: bool,
+}
+
+impl<'a, E> Checks<'a, E> {
+    pub(super) fn new(plan: &'a Plan<'a>, range: Range, searcher: &'a mut Searcher<'a, E>) -> Self {
+        let extends_proofs = range.tries_ends
+            && matches!(plan.check_at(range.to), Ok(Some(last)) if is_pause_length(&last, range.to));
+        Checks {
+            plan,
+            range,
+            searcher,
+            extends_proofs,
+            sketch: None,
+            extension: None,
+            results: BTreeMap::new(),
+            extended: BTreeSet::new(),
+            is_stopped: false,
+        }
+    }
+
+    pub(super) fn search(
+        &mut self,
+        plan: CheckPlan,
+        pauses: Option<PauseRange>,
+    ) -> Result<Option<CheckResult>, E> {
+        let hints = Hints {
+            sketch: self.sketch.clone(),
+            pauses,
+        };
+        let Some(check) = (self.searcher)(plan.refuting(hints))? else {
+            return Ok(None);
+        };
+        if pauses.is_some() {
+            self.extension = Extension::of(&check);
+        }
+        let mut searches = check.searches().iter();
+        if let Some(latest) = searches.find_map(|it| it.found().sketches.first()) {
+            self.sketch = Some(Arc::clone(latest));
+        }
+        Ok(Some(check))
+    }
+
+    /// The pauses to which the next proof should be extended, unless one has been.
+    fn longer_pauses(&self) -> Option<PauseRange> {
+        let mut results = self.results.iter();
+        let violated = results.find(|it| Probe::of(it.1) == Probe::Violated);
+        (self.extends_proofs && self.extension.is_none()).then(|| PauseRange {
+            longest: violated.map_or(self.range.to, |it| *it.0),
+            resolution: self.range.resolution,
+        })
+    }
+}
+
+impl<E> Checker for Checks<'_, E> {
+    /// `None` if an earlier check has stopped the search.
+    type Error = Option<E>;
+
+    fn check(&mut self, value: i64) -> Result<Probe, Option<E>> {
+        if self.is_stopped {
+            return Err(None);
+        }
+        let Ok(plan) = self.plan.check_at(value) else {
+            return Ok(Probe::Invalid);
+        };
+        let Some(mut plan) = plan else {
+            return Ok(Probe::Passed);
+        };
+        // A report that has no edge shows the check at the end of the range.
+        let extension = self.extension.as_ref().filter(|_| value < self.range.to);
+        let is_extended = extension.is_some_and(|it| it.remove_proved(&mut plan, value));
+        if plan.properties.is_empty() {
+            self.extended.insert(value);
+            return Ok(Probe::Passed);
+        }
+        let pauses = self.longer_pauses();
+        let Some(check) = self.search(plan, pauses).map_err(Some)? else {
+            return Ok(Probe::Passed);
+        };
+        let has_passed = Probe::of(&check) == Probe::Passed;
+        if is_extended && has_passed && Verdict::of(&check) != Verdict::Unknown {
+            self.extended.insert(value);
+        }
+        // A proof without pauses cannot be extended, but that of the shortest one can.
+        if value == 0
+            && has_passed
+            && pauses.is_some_and(|it| it.longest > self.range.resolution)
+            && let Ok(Some(plan)) = self.plan.check_at(self.range.resolution)
+            && let Some(plan) = extensible(plan)
+        {
+            self.search(plan, pauses).map_err(Some)?;
+        }
+        self.is_stopped = check.cut_off().is_some() || check.model_error().is_some();
+        Ok(Probe::of(self.results.entry(value).or_insert(check)))
+    }
+
+    fn seems_violated(&self, value: i64) -> bool {
+        self.sketch.as_ref().is_some_and(|sketch| {
+            matches!(self.plan.check_at(value), Ok(Some(plan)) if sketch.fits(&plan.model.program))
+        })
+    }
+
+    fn extends_proofs(&self) -> bool {
+        self.extends_proofs
+    }
+
+    fn likely_edge(&self) -> Option<(i64, i64)> {
+        self.extension.as_ref().map(Extension::edge)
+    }
+}

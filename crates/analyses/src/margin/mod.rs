@@ -1,0 +1,358 @@
+//! Margins: the values of one key at which a configuration's verdict changes. Each value is an ordinary check,
+//! unless the proof of a shorter pause extends to it.
+
+mod adjustment;
+mod advice;
+mod bisect;
+mod checks;
+mod cycle;
+mod effort;
+mod explain;
+mod extension;
+mod faults;
+mod inequality;
+mod json;
+mod notation;
+mod plan;
+mod released;
+mod remedy;
+mod schedule;
+mod switches;
+mod text;
+mod tolerate;
+mod trials;
+mod verdict;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::wording::counted;
+use fencepost_loader::{BrokenLimit, broken_limits};
+use fencepost_search::Limit;
+use indexmap::IndexSet;
+
+use bisect::Bisection;
+pub use bisect::Range;
+use checks::Checks;
+use explain::Cause;
+pub use explain::MarginExt;
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
+use fencepost_report::warning;
+use inequality::Reason;
+pub use json::json;
+pub use plan::{Plan, Target};
+pub use text::text;
+pub use text::text_in_detail;
+use tolerate::Tolerance;
+use verdict::{Probe, Verdict};
+
+/// The result of a margin search.
+#[derive(Debug)]
+pub struct Margin<'a> {
+    plan: Plan<'a>,
+    range: Range,
+    points: BTreeMap<i64, Probe>,
+    /// The check at each valid point at which some property applies, without those to which another proof extends.
+    checks: BTreeMap<i64, CheckResult>,
+    /// The points to which the proof of a shorter pause extends. It is not vacuous.
+    extended: BTreeSet<i64>,
+    /// The check of the configuration as it stands, if that is none of the points: its value can be absent, unbounded
+    /// or out of range.
+    as_configured: Option<CheckResult>,
+    /// What makes the reported counterexample possible.
+    reason: Option<Reason>,
+    cause: Option<Cause>,
+    /// The margin for harm to the data alone, if the reported violation says nothing about that.
+    data: Option<Box<Margin<'a>>>,
+    tolerance: Option<Tolerance>,
+    /// The limit of the command that has stopped a check for `reason`, `cause` or `data`.
+    explanation_cut_off: Option<Limit>,
+}
+
+/// Consecutive checked values with the same verdict.
+struct Interval {
+    verdict: Verdict,
+    from: i64,
+    to: i64,
+    count: usize,
+}
+
+impl<'a> Plan<'a> {
+    /// Checks values until the edges are found, a limit is reached or the model has a runtime error.
+    ///
+    /// # Errors
+    /// The first error of `search`, which checks one configuration.
+    pub fn bisect<E>(
+        self,
+        range: Range,
+        mut search: impl FnMut(CheckPlan) -> Result<Option<CheckResult>, E>,
+    ) -> Result<Margin<'a>, E> {
+        let mut checks = Checks::new(&self, range, &mut search);
+        let mut bisection = Bisection {
+            range,
+            is_monotone: self.is_monotone,
+            checker: &mut checks,
+            points: BTreeMap::new(),
+        };
+        if let Err(Some(error)) = bisection.run() {
+            return Err(error);
+        }
+        let points = bisection.points;
+        let is_point = self
+            .tunable
+            .configured
+            .is_some_and(|it| points.contains_key(&it));
+        let plan = self.check_as_configured().ok().flatten();
+        let plan = plan.filter(|_| !is_point && !checks.is_stopped);
+        let mut margin = Margin {
+            as_configured: plan
+                .map(|it| checks.search(it, None))
+                .transpose()?
+                .flatten(),
+            points,
+            checks: checks.results,
+            extended: checks.extended,
+            plan: self,
+            range,
+            reason: None,
+            cause: None,
+            data: None,
+            tolerance: None,
+            explanation_cut_off: None,
+        };
+        margin.reason = margin.reason_at_edge();
+        Ok(margin)
+    }
+}
+
+/// The failure that the check's report shows first.
+fn first_failure(check: &CheckResult) -> Option<&PropertyResult> {
+    check.rows_by_weight().find(|it| it.status.is_failure())
+}
+
+fn limit_warning(limit: &BrokenLimit) -> String {
+    format!("the settings break {limit}")
+}
+
+impl Margin<'_> {
+    /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
+    #[must_use]
+    pub fn conclusion(&self) -> Conclusion {
+        let target = self.tolerance.as_ref().map(|it| &it.unchanged);
+        if self.has_model_error() {
+            Conclusion::Mistaken
+        } else if self.cut_off().is_some()
+            || self.values(Probe::Unknown).next().is_some()
+            || self.as_configured.as_ref().map(Probe::of) == Some(Probe::Unknown)
+            || target.map(Probe::of) == Some(Probe::Unknown)
+        {
+            Conclusion::Unknown
+        } else if self
+            .points
+            .keys()
+            .all(|it| matches!(self.verdict(*it), Verdict::Vacuous | Verdict::Invalid))
+        {
+            Conclusion::Fails
+        } else {
+            Conclusion::Holds
+        }
+    }
+
+    /// The verdict to report at a point. It is safe only if a proof that checks something covers it.
+    fn verdict(&self, value: i64) -> Verdict {
+        let covering = value..=if self.plan.is_monotone {
+            i64::MAX
+        } else {
+            value
+        };
+        let has = |verdict| {
+            let mut checks = self.checks.range(covering.clone());
+            checks.any(|it| Probe::of(it.1) == Probe::Passed && Verdict::of(it.1) == verdict)
+        };
+        let is_proved =
+            self.extended.range(covering.clone()).next().is_some() || has(Verdict::Safe);
+        match self.points[&value] {
+            Probe::Passed if is_proved => Verdict::Safe,
+            Probe::Passed if has(Verdict::Unknown) => Verdict::Unknown,
+            Probe::Passed => Verdict::Vacuous,
+            Probe::Violated => Verdict::Violated,
+            Probe::Unknown => Verdict::Unknown,
+            Probe::Invalid => Verdict::Invalid,
+        }
+    }
+
+    fn all_checks(&self) -> impl Iterator<Item = &CheckResult> {
+        self.checks.values().chain(&self.as_configured)
+    }
+
+    /// The check of the configuration as it stands, unless the search ended early or no property applies.
+    fn configured_check(&self) -> Option<&CheckResult> {
+        let at_point = || self.checks.get(&self.plan.tunable.configured?);
+        self.as_configured.as_ref().or_else(at_point)
+    }
+
+    /// The check of the configuration, if it is none of the points and has a worse result than all of them.
+    fn unexplained_check(&self) -> Option<&CheckResult> {
+        let check = self.as_configured.as_ref()?;
+        let severity = |it: &CheckResult| {
+            (
+                it.model_error().is_some(),
+                Probe::of(it) == Probe::Violated,
+                Probe::of(it) == Probe::Unknown,
+            )
+        };
+        let is_worst = self
+            .checks
+            .values()
+            .all(|it| severity(it) < severity(check));
+        is_worst.then_some(check)
+    }
+
+    fn has_model_error(&self) -> bool {
+        self.all_checks().any(|it| it.model_error().is_some())
+    }
+
+    fn cut_off(&self) -> Option<Limit> {
+        let further = self.tolerance.iter().flat_map(Tolerance::checks);
+        self.all_checks()
+            .chain(further)
+            .find_map(CheckResult::cut_off)
+    }
+
+    /// The check that the text report shows.
+    fn shown_check(&self) -> Option<&CheckResult> {
+        self.unexplained_check().or_else(|| self.shown()?.1.first())
+    }
+
+    fn values(&self, probe: Probe) -> impl Iterator<Item = i64> {
+        self.points
+            .iter()
+            .filter(move |(_, it)| **it == probe)
+            .map(|(value, _)| *value)
+    }
+
+    fn intervals(&self) -> Vec<Interval> {
+        let points: Vec<_> = self
+            .points
+            .keys()
+            .map(|&it| (it, self.verdict(it)))
+            .collect();
+        let groups = points.chunk_by(|one, next| one.1 == next.1);
+        groups
+            .map(|it| Interval {
+                verdict: it[0].1,
+                from: it[0].0,
+                to: it[it.len() - 1].0,
+                count: it.len(),
+            })
+            .collect()
+    }
+
+    /// The check to show in full: a model error, else the violation at the edge nearest to the start, else an
+    /// unknown, else the largest safe value.
+    fn shown(&self) -> Option<(i64, &[CheckResult])> {
+        // A verdict that follows from monotonicity has no check to show.
+        let is_direct = |value: &i64| {
+            let check = self.checks.get(value);
+            check.is_none_or(|it| Probe::of(it) == self.points[value])
+        };
+        let nearest = |verdict, to: i64| {
+            let values = self.values(verdict).filter(is_direct);
+            values.min_by_key(|it| it.abs_diff(to))
+        };
+        let safe = nearest(Probe::Passed, self.range.start).unwrap_or(self.range.start);
+        let value = self
+            .checks
+            .iter()
+            .find_map(|(value, check)| check.model_error().is_some().then_some(*value))
+            .or_else(|| nearest(Probe::Violated, safe))
+            .or_else(|| nearest(Probe::Unknown, safe))
+            .or_else(|| {
+                self.values(Probe::Passed)
+                    .filter(|it| !self.extended.contains(it))
+                    .max()
+            })?;
+        Some((
+            value,
+            self.checks.get(&value).map_or(&[], std::slice::from_ref),
+        ))
+    }
+
+    fn properties(&self) -> Vec<&'static str> {
+        let rows = self.all_checks().flat_map(CheckResult::rows);
+        let names: IndexSet<_> = rows.map(PropertyResult::name).collect();
+        names.into_iter().collect()
+    }
+
+    /// The warnings about the format of the file and its limits, from all checks.
+    fn warnings(&self) -> IndexSet<String> {
+        let rows = self.all_checks().flat_map(CheckResult::rows);
+        let limits = self
+            .all_checks()
+            .flat_map(|it| broken_limits(&it.plan().model));
+        rows.filter_map(warning::of_row)
+            .chain(limits.map(limit_warning))
+            .collect()
+    }
+
+    /// Whether a value is safe only because nothing happens that the properties are about.
+    fn is_vacuous(&self, value: i64) -> bool {
+        let mut rows = self
+            .checks
+            .get(&value)
+            .into_iter()
+            .flat_map(CheckResult::rows);
+        self.points[&value] == Probe::Passed
+            && !self.extended.contains(&value)
+            && rows.all(|row| row.vacuity().is_some())
+    }
+
+    /// "safe up to 2.999 s; violated from 3 s; configured 50 ms".
+    fn summary(&self) -> String {
+        let key = &self.plan.tunable;
+        let phrase = |it: Interval| {
+            let (word, from, to) = (
+                it.verdict.word(),
+                key.describe(it.from),
+                key.describe(it.to),
+            );
+            let has_every_value = !key.is_duration
+                && !key.is_fraction
+                && (it.from..=it.to).all(|value| self.points.contains_key(&value));
+            match it.verdict {
+                Verdict::Safe | Verdict::Vacuous if self.plan.is_monotone => {
+                    format!("{word} up to {to}")
+                }
+                Verdict::Violated if self.plan.is_monotone => format!("violated from {from}"),
+                _ if it.from == it.to => format!("{word} at {from}"),
+                _ if has_every_value => format!("{word} from {from} to {to}"),
+                _ if it.count == 2 => format!("{word} at {from} and {to}"),
+                _ => {
+                    let others = counted(it.count - 2, "checked value");
+                    format!("{word} at {from}, {to} and {others} between")
+                }
+            }
+        };
+        let configured = key
+            .configured
+            .map(|it| format!("configured {}", key.describe(it)));
+        let as_configured = self
+            .as_configured
+            .iter()
+            .map(|it| format!("{} as configured", Verdict::of(it).word()));
+        let phrases: Vec<_> = self
+            .has_model_error()
+            .then(|| "stopped by a model error".to_owned())
+            .into_iter()
+            .chain(as_configured)
+            .chain(self.intervals().into_iter().map(phrase))
+            .chain(configured)
+            .chain(
+                key.overridden_by
+                    .iter()
+                    .map(|it| format!("not varied: {it}")),
+            )
+            .collect();
+        phrases.join("; ")
+    }
+}

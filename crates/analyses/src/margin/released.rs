@@ -1,0 +1,24 @@
+//! The released way to measure a margin, from jobs and runs.
+
+use super::{Margin, Plan, Range};
+use fencepost_check::released::JobExt;
+use fencepost_check::released::{Job, Run, check_of};
+
+impl<'a> Plan<'a> {
+    /// [`Plan::bisect`], where `search` runs the jobs of one configuration.
+    ///
+    /// # Errors
+    /// The first error of `search`.
+    pub fn measure<E>(
+        self,
+        range: Range,
+        search: impl Fn(&[Job]) -> Result<Vec<Run>, E>,
+    ) -> Result<Margin<'a>, E> {
+        self.bisect(range, |plan| {
+            let runs = search(&Job::all_of(&plan))?;
+            Ok(runs
+                .split_first()
+                .map(|(first, others)| check_of(first, others)))
+        })
+    }
+}

@@ -1,0 +1,230 @@
+//! The text report of `margin`.
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::wording::counted;
+use fencepost_language::pace::lockstep_hides_orders;
+use fencepost_loader::broken_limits;
+use fencepost_report::InvocationExt;
+use fencepost_trace::capital;
+use fencepost_trace::escape::printable;
+use indexmap::IndexSet;
+
+use super::advice::{Advice, harm};
+use super::tolerate::Tolerance;
+use super::verdict::{Probe, Verdict};
+use super::{Margin, first_failure, limit_warning};
+use fencepost_check::{CheckResult, Conclusion, Status};
+use fencepost_report::block::{Block, MEASURED};
+use fencepost_report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
+
+/// Renders the result, how far it can be trusted, and the check at the edge.
+#[must_use]
+pub fn text(margin: &Margin, options: &ReportOptions) -> String {
+    text_in_detail(margin, options, true)
+}
+
+/// Without `verbose`, the check at the edge is shown only if the closing block cannot explain it.
+pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
+    let (plan, advice) = (&margin.plan, Advice::of(margin));
+    let paint = Paint {
+        color: options.color,
+    };
+    let variant = plan
+        .variant
+        .map(|name| format!(", variant {name}"))
+        .unwrap_or_default();
+    let title = format!(
+        "Margin of {} in {}{variant}:",
+        plan.tunable.key, plan.file.name
+    );
+    let mut text = format!(
+        "{}\n{}\n\n",
+        wrapped(&printable(&title), "", ""),
+        paint.strong(&wrapped(&margin.summary(), "  ", "  "))
+    );
+    for note in notes(margin).iter().chain(&advice.remarks) {
+        text += &(wrapped(note, "", "  ") + "\n");
+    }
+    let in_full = margin
+        .shown_check()
+        .filter(|it| needs_verdicts(it, verbose));
+    for message in other_warnings(margin, in_full) {
+        let message = printable(&format!("warning: at some values, {message}"));
+        text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
+    }
+    if let Some(check) = margin.shown_check() {
+        text.extend(verbose.then(|| brief::all_assumptions(check)));
+        if verbose || in_full.is_some() {
+            text += &format!("\n{}\n", ruled(&format!("The check {}", place(margin))));
+        }
+        text += &match in_full {
+            Some(_) => format!("\n{}", brief::verdicts(check, options)),
+            None => {
+                warning::about_code(&[check], options) + &brief::violation(check, options, verbose)
+            }
+        };
+    }
+    text + "\n" + &block(margin, advice, options).text(options.color, verbose)
+}
+
+fn needs_verdicts(check: &CheckResult, verbose: bool) -> bool {
+    match Verdict::of(check) {
+        Verdict::Safe => verbose,
+        // They explain why an older file requires its properties.
+        Verdict::Violated => check.plan().model.format.predates_require(),
+        _ => true,
+    }
+}
+
+/// The shown check prints its own warnings about limits, and with its verdicts those about properties.
+fn other_warnings(margin: &Margin, in_full: Option<&CheckResult>) -> IndexSet<String> {
+    let rows = in_full.into_iter().flat_map(CheckResult::rows);
+    let limits = margin
+        .shown_check()
+        .into_iter()
+        .flat_map(|it| broken_limits(&it.plan().model));
+    let printed: IndexSet<_> = rows
+        .filter_map(warning::of_row)
+        .chain(limits.map(limit_warning))
+        .collect();
+    &margin.warnings() - &printed
+}
+
+/// The value of the shown check: "at 3 s".
+fn place(margin: &Margin) -> String {
+    match (margin.unexplained_check(), margin.shown()) {
+        (None, Some((value, _))) => format!("at {}", margin.plan.tunable.describe(value)),
+        _ => "as configured".to_owned(),
+    }
+}
+
+fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
+    let result = format!("{}: {}.", margin.plan.tunable.key, margin.summary());
+    let mut block = Block {
+        cause: advice.cause,
+        fix: advice.fix,
+        ..Block::new(
+            margin.conclusion(),
+            [vec![result], advice.answers].concat().join(" "),
+        )
+    };
+    if block.conclusion == Conclusion::Holds {
+        block.label = MEASURED;
+    }
+    block.scope.extend(margin.explanation_cut_off.map(|limit| {
+        format!("The margin is complete, but {limit} stopped its explanation: the inequality or a remedy may be missing.")
+    }));
+    let further = margin.tolerance.iter().flat_map(Tolerance::checks);
+    let mut rows = margin
+        .all_checks()
+        .chain(further)
+        .flat_map(CheckResult::rows);
+    if block.conclusion == Conclusion::Unknown
+        && let Some(row) = rows.find(|it| it.status == Status::Unknown)
+    {
+        block
+            .next
+            .push(options.invocation.recheck(&row.plan, row.id));
+    }
+    let Some(check) = margin.shown_check() else {
+        return block;
+    };
+    let place = capital(&place(margin));
+    block
+        .scope
+        .push(format!("{place}: {}", brief::scope(check)));
+    if let Some(row) = first_failure(check) {
+        if block.cause.is_empty() {
+            let cause = explanation::cause(row).unwrap_or_default();
+            block
+                .cause
+                .push(format!("{place}, {}. {cause}", harm(row.id)));
+        }
+        block
+            .next
+            .push(options.invocation.recheck(&row.plan, row.id));
+    }
+    block
+}
+
+fn notes(margin: &Margin) -> Vec<String> {
+    let key = &margin.plan.tunable;
+    let list = |values: Vec<i64>| {
+        values
+            .into_iter()
+            .map(|it| key.describe(it))
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let valid = margin
+        .points
+        .iter()
+        .filter(|(_, it)| **it != Probe::Invalid);
+    let checked: Vec<i64> = valid.map(|(value, _)| *value).collect();
+    let vacuous: Vec<i64> = checked
+        .iter()
+        .copied()
+        .filter(|it| margin.is_vacuous(*it))
+        .collect();
+    let mut notes = vec![
+        format!(
+            "Checked {} at a resolution of {}, for: {}.",
+            counted(checked.len(), "value"),
+            key.describe(margin.range.resolution),
+            margin.properties().join(", ")
+        ),
+        match margin.plan.is_monotone {
+            true => "Monotone by construction: a larger bound only adds executions.".to_string(),
+            false => format!(
+                "Not known to be monotone: the result holds only at the checked values: {}.",
+                list(checked)
+            ),
+        },
+    ];
+    if margin.as_configured.is_some() {
+        let note =
+            "The configuration as it stands is none of these values, and was checked separately.";
+        notes.push(note.to_owned());
+    }
+    if margin
+        .all_checks()
+        .any(|it| !it.plan().model.rounded().is_empty())
+    {
+        notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
+    }
+    if margin
+        .all_checks()
+        .any(|it| lockstep_hides_orders(&it.plan().model.program))
+    {
+        notes.push(fencepost_report::pace::ASSUMES_LOCKSTEP.to_owned());
+    }
+    let proofs = margin
+        .all_checks()
+        .chain(margin.data.iter().flat_map(|it| it.all_checks()))
+        .filter(|it| Probe::of(it) == Probe::Passed);
+    let searches = proofs.flat_map(|it| it.searches());
+    let bounds: IndexSet<_> = searches.flat_map(|it| it.found().all_bounds(&[])).collect();
+    if !bounds.is_empty() {
+        let bounds = printable(&Vec::from_iter(bounds).join("; "));
+        notes.push(format!(
+            "Some proofs hold only within a bound of the search: {bounds}."
+        ));
+    }
+    if !vacuous.is_empty() {
+        notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
+    }
+    if margin.values(Probe::Invalid).next().is_some() {
+        notes.push("The model rejects the invalid values; `check --set` shows why.".to_string());
+    }
+    if let Some(limit) = margin.cut_off() {
+        notes.push(format!("STOPPED by {limit}: the result is incomplete."));
+    } else if margin.points.values().all(|it| *it == Probe::Passed)
+        && margin.points.contains_key(&margin.range.to)
+    {
+        notes.push(format!(
+            "The search ends at {}; --to extends it.",
+            key.describe(margin.range.to)
+        ));
+    }
+    notes
+}

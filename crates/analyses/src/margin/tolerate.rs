@@ -1,0 +1,60 @@
+//! `--tolerate`: settings that make one value of the key safe.
+
+use fencepost_check::prelude::*;
+use fencepost_search::Hints;
+
+use super::effort;
+use super::inequality::Reason;
+use super::remedy::{Goal, Remedies};
+use super::trials::Trials;
+use super::{Margin, Target};
+use fencepost_check::{CheckPlan, CheckResult};
+
+/// The answer to a [`Target`].
+#[derive(Debug)]
+pub(super) struct Tolerance {
+    pub(super) value: i64,
+    /// The check of that value with the other settings as they are.
+    pub(super) unchanged: CheckResult,
+    pub(super) remedies: Remedies,
+}
+
+impl Tolerance {
+    pub(super) fn checks(&self) -> impl Iterator<Item = &CheckResult> {
+        std::iter::once(&self.unchanged).chain(self.remedies.attempts.iter().map(|it| &it.check))
+    }
+}
+
+impl Margin<'_> {
+    /// Looks for settings, within the model's limits, with which the target is safe. The reports then list them.
+    ///
+    /// # Errors
+    /// The first error of `search`, which checks one configuration.
+    pub fn tolerate<E>(
+        &mut self,
+        target: Target,
+        mut search: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
+    ) -> Result<(), E> {
+        let (plan, value) = (&self.plan, target.value);
+        let unchanged = search(target.check.refuting(Hints::default()))?;
+        let likely = match (&self.reason, super::first_failure(&unchanged)) {
+            (Some(Reason::Timing(it)), Some(_)) => {
+                it.with_value(&plan.tunable.key, value).thresholds()
+            }
+            _ => Vec::new(),
+        };
+        let mut search = |plan, _| search(plan);
+        let remedies = plan.remedies(
+            &unchanged,
+            likely,
+            Goal::Tolerate,
+            &mut Trials::new(&mut search, effort::TOLERATE),
+        )?;
+        self.tolerance = Some(Tolerance {
+            value,
+            unchanged,
+            remedies,
+        });
+        Ok(())
+    }
+}

@@ -1,0 +1,26 @@
+//! Study guide 6.1: the baseline run, in which a paused client overwrites a newer holder's write.
+
+use fencepost_semantics::property::Property;
+use fencepost_trace::explanation;
+
+use super::StudyError;
+use super::experiment::Experiment;
+use super::table::{paragraph, timeline_of};
+use fencepost_report::ReportOptions;
+
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+    let execution = Experiment::guide()?.run()?;
+    let story = explanation::explain(&execution.trace, Property::StaleOverwrite);
+    let commentary = format!(
+        "The value ends as {}, the work of a client without a lock on top of the work of a client \
+         with one. The list of leases is the defence of the lock service: it never promised the lock \
+         to two clients at once.",
+        execution.value()
+    );
+    Ok(format!(
+        "{}\n{}\n{}",
+        timeline_of(&execution, options.color, true),
+        paragraph(&story),
+        paragraph(&commentary)
+    ))
+}

@@ -1,0 +1,70 @@
+//! Study guide 6.3: compares the baseline run with and without fencing, event by event.
+
+use fencepost_trace::describe_event;
+
+use super::StudyError;
+use super::experiment::{A, Experiment};
+use super::table::{paragraph, timeline_of};
+use fencepost_report::ReportOptions;
+use fencepost_schedule::Execution;
+
+#[must_use]
+pub(super) fn log(execution: &Execution) -> Vec<String> {
+    let steps = execution.trace.steps.iter().enumerate();
+    steps
+        .map(|(position, step)| {
+            let event = describe_event(&execution.trace, position);
+            format!("tick {:>2}: {event}", step.tick)
+        })
+        .collect()
+}
+
+pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
+    let longest = one.len().max(other.len());
+    (0..longest)
+        .filter(|place| one.get(*place) != other.get(*place))
+        .collect()
+}
+
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+    let unfenced = Experiment::guide()?.run()?;
+    let fenced = Experiment::guide()?.with("resource.fencing", "on").run()?;
+    let (before, after) = (log(&unfenced), log(&fenced));
+    let differ = differences(&before, &after);
+    let mut text = timeline_of(&fenced, options.color, false);
+    text += "\n";
+    text += &paragraph(&format!(
+        "Both runs have {} events. {} in which they differ:",
+        after.len(),
+        match differ.len() {
+            1 => "There is one".to_string(),
+            count => format!("There are {count}"),
+        }
+    ));
+    text += "\n";
+    for place in differ {
+        text += &format!("  off  {}\n  on   {}\n", before[place], after[place]);
+    }
+    text += "\n";
+    text += &paragraph(&commentary(&unfenced, &fenced));
+    Ok(text)
+}
+
+fn commentary(unfenced: &Execution, fenced: &Execution) -> String {
+    let leases = if unfenced.trace.leases == fenced.trace.leases {
+        "The leases are the same to the tick: the fence is in the resource, and the lock service knows \
+         nothing of it."
+    } else {
+        "The leases differ."
+    };
+    let rejection = match fenced.wrote_at(A) {
+        Some((_, false)) => " A learns that its work came too late and can begin again.",
+        _ => "",
+    };
+    format!(
+        "{leases}{rejection} The value ends as {} instead of {}: A's work is discarded, not saved, which is \
+         right, as it was computed from a value that is gone.",
+        fenced.value(),
+        unfenced.value()
+    )
+}

@@ -1,0 +1,166 @@
+//! A grid of pause length against lease length: does a paused holder corrupt the protected value?
+//!
+//! Two clients each acquire, read, write and release, one step per tick. A acquires in tick 0 and pauses before its
+//! write, which moves from tick 2 to tick `pause + 2`. B gets the lock once it has arrived and A's lease has expired,
+//! in tick `max(arrival, ttl)`. It reads one tick later and writes two ticks later.
+//!
+//! The grid is computed in three ways: from that one schedule ([`written`]), by a search of all schedules
+//! ([`searched`]), and by comparing those ticks ([`is_corrupt`], [`can_be_stale`], [`can_lose_update`]).
+
+use fencepost_check::prelude::*;
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use super::experiment::{B, Experiment};
+use super::search::{Query, SearchOptions};
+use fencepost_schedule::Execution;
+
+/// The lengths of a lease, in ticks: one for each row.
+pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];
+
+/// The lengths of A's pause, in ticks: one for each column.
+pub const PAUSES: [u16; 14] = [2, 5, 8, 11, 14, 17, 20, 23, 26, 29, 32, 35, 38, 41];
+
+/// The effect on the protected value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// Nothing is lost.
+    Clean,
+    /// An update is lost without a stale overwrite. B has read before A's write, and writes after it.
+    LostUpdate,
+    /// A write overwrites that of a newer grant. Only this outcome is called corrupt.
+    StaleOverwrite,
+}
+
+/// One cell of a grid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Cell {
+    /// The length of a lease, in ticks.
+    pub ttl: u16,
+    /// The length of A's pause, in ticks; where all schedules are searched, the longest.
+    pub pause: u16,
+    /// The effect on the protected value.
+    pub outcome: Outcome,
+}
+
+/// Runs the schedule with this lease and this pause. A goes first within a tick.
+///
+/// # Errors
+/// If the built-in schedule does not work.
+pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyError> {
+    let guide = Experiment::guide()?;
+    let (from, _) = guide.pause_of_a()?;
+    guide
+        .with("lock.ttl", ttl)
+        .with("resource.fencing", fencing.name())
+        .a_paused(&[(from, Some(from + u64::from(pause)))])
+        .run()
+}
+
+/// The grid in row-major order, from one scheduled run per cell.
+///
+/// # Errors
+/// As [`run`].
+pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
+    cells(|ttl, pause| {
+        let execution = run(ttl, pause, fencing)?;
+        let violated = |property| execution.violations().contains(property);
+        Ok(outcome(violated))
+    })
+}
+
+/// The grid by exhaustive search. A pauses once, anywhere, for up to the cell's length, and either
+/// client may go first in a tick. B arrives as in the schedule and never pauses.
+///
+/// # Errors
+/// If the built-in model fails, or a search is cut off.
+pub fn searched(fencing: Fencing, searches: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
+    cells(|ttl, pause| search(ttl, pause, fencing, searches))
+}
+
+/// One cell of [`searched`].
+///
+/// # Errors
+/// As [`searched`].
+pub fn search(
+    ttl: u16,
+    pause: u16,
+    fencing: Fencing,
+    searches: &SearchOptions<'_>,
+) -> Result<Outcome, StudyError> {
+    let asked = [Property::StaleOverwrite, Property::LostUpdate];
+    let found = searches.search(&query(ttl, pause, fencing), &asked)?;
+    Ok(outcome(|property| {
+        !found.verdict(property.into()).is_proof()
+    }))
+}
+
+pub(super) fn query(ttl: u16, pause: u16, fencing: Fencing) -> Query {
+    Query::variant("idle-competitor", "competitor-comes")
+        .with("lock.ttl", ttl)
+        .with("resource.fencing", fencing.name())
+        .with("adversary.pauses.length", pause)
+        .with("client.B.pausable", false)
+}
+
+/// The tick in which B arrives and first asks for the lock.
+///
+/// # Errors
+/// If the built-in schedule does not work.
+pub fn b_comes() -> Result<u64, StudyError> {
+    let asked = Experiment::guide()?.run()?.asked_at(B);
+    asked.ok_or_else(|| StudyError::defect("B does not come"))
+}
+
+/// Whether A writes in a later tick than B: the pause outlasts both the lease and B's arrival time.
+#[must_use]
+pub fn is_corrupt(ttl: u16, pause: u16, b_comes: u64) -> bool {
+    u64::from(pause) > b_comes.max(u64::from(ttl))
+}
+
+/// Whether some schedule has a stale write: [`is_corrupt`] plus its boundary, since B can go first in a tick.
+#[must_use]
+pub fn can_be_stale(ttl: u16, pause: u16, b_comes: u64) -> bool {
+    u64::from(pause) >= b_comes.max(u64::from(ttl))
+}
+
+/// Whether some schedule loses an update: A's write need not come after B's, only after B's read, which
+/// is one tick earlier.
+#[must_use]
+pub fn can_lose_update(ttl: u16, pause: u16, b_comes: u64) -> bool {
+    u64::from(pause) + 1 >= b_comes.max(u64::from(ttl))
+}
+
+fn outcome(violated: impl Fn(Property) -> bool) -> Outcome {
+    if violated(Property::StaleOverwrite) {
+        Outcome::StaleOverwrite
+    } else if violated(Property::LostUpdate) {
+        Outcome::LostUpdate
+    } else {
+        Outcome::Clean
+    }
+}
+
+fn cells(
+    outcome: impl Fn(u16, u16) -> Result<Outcome, StudyError>,
+) -> Result<Vec<Cell>, StudyError> {
+    let mut cells = Vec::new();
+    for ttl in TTLS {
+        for pause in PAUSES {
+            let outcome = outcome(ttl, pause)?;
+            cells.push(Cell {
+                ttl,
+                pause,
+                outcome,
+            });
+        }
+    }
+    Ok(cells)
+}
+
+/// How many cells have this outcome.
+#[must_use]
+pub fn count(cells: &[Cell], outcome: Outcome) -> usize {
+    cells.iter().filter(|cell| cell.outcome == outcome).count()
+}

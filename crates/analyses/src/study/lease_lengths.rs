@@ -1,0 +1,229 @@
+//! Study guide 6.5: varies lease and pause lengths, and compares the guide's grid with exhaustive search.
+
+use fencepost_check::prelude::*;
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+use fencepost_trace::explanation;
+
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
+use super::grid::{self, Cell, Outcome, PAUSES, TTLS, count};
+use super::search::SearchOptions;
+use super::table::{or_none, paragraph, table, write_of, yes};
+use fencepost_schedule::Execution;
+
+/// The guide's lease lengths, plus those around the threshold.
+const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
+
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let written = grid::written(Fencing::Off)?;
+    let searched = grid::searched(Fencing::Off, searches)?;
+    let parts = [
+        by_ttl()?,
+        paragraph(
+            "A shorter lease changes nothing: B takes the lock when it comes, not when the lease is over. \
+             A longer one makes B wait, a tick for each tick, until B in truth waits for A to finish.",
+        ),
+        drawn(&written),
+        formula(&written)?,
+        paragraph(
+            "The same cells with every schedule searched: A is paused once, anywhere and for at most so \
+             long, and within a tick either client can be first.",
+        ),
+        drawn(&searched),
+        boundaries(&searched)?,
+        difference(&written, &searched),
+        by_rule(&written, &searched, searches)?,
+        boundary(&searched, searches)?,
+        paragraph(
+            "Every pause and every lease up to 40, all 1,600 of them searched, and the boundary as a \
+             formula: fencepost sweep pause=1..40 ttl=1..40",
+        ),
+    ];
+    Ok(parts.join("\n"))
+}
+
+fn run(ttl: u16) -> Result<Execution, StudyError> {
+    Experiment::guide()?.with("lock.ttl", ttl).run()
+}
+
+fn by_ttl() -> Result<String, StudyError> {
+    let titles = [
+        "ttl",
+        "B acquires",
+        "waits",
+        "A writes",
+        "B writes",
+        "value",
+        "stale overwrite",
+        "lost update",
+    ];
+    let mut rows = Vec::new();
+    for ttl in LENGTHS {
+        let execution = run(ttl)?;
+        let violated = |property| yes(execution.violations().contains(property));
+        rows.push(vec![
+            ttl.to_string(),
+            or_none(execution.acquired_at(B)),
+            or_none(execution.waited(B)),
+            write_of(&execution, A),
+            write_of(&execution, B),
+            execution.value(),
+            violated(Property::StaleOverwrite),
+            violated(Property::LostUpdate),
+        ]);
+    }
+    Ok(table(&titles, rows))
+}
+
+fn drawn(cells: &[Cell]) -> String {
+    let titles: Vec<_> = std::iter::once("ttl \\ pause".to_string())
+        .chain(PAUSES.iter().map(ToString::to_string))
+        .collect();
+    let titles: Vec<_> = titles.iter().map(String::as_str).collect();
+    let row = |ttl: u16| {
+        let cells = cells.iter().filter(|cell| cell.ttl == ttl);
+        let symbols = cells.map(|cell| symbol(cell.outcome).to_string());
+        std::iter::once(ttl.to_string()).chain(symbols).collect()
+    };
+    let legend = "# stale overwrite   o lost update without a stale overwrite   . neither";
+    format!(
+        "{}{legend}\n",
+        table(&titles, TTLS.into_iter().map(row).collect())
+    )
+}
+
+fn symbol(outcome: Outcome) -> char {
+    match outcome {
+        Outcome::Clean => '.',
+        Outcome::LostUpdate => 'o',
+        Outcome::StaleOverwrite => '#',
+    }
+}
+
+fn agreeing(
+    cells: &[Cell],
+    formula: impl Fn(&Cell) -> bool,
+    says: impl Fn(Outcome) -> bool,
+) -> usize {
+    let agrees = |cell: &&Cell| formula(cell) == says(cell.outcome);
+    cells.iter().filter(agrees).count()
+}
+
+fn formula(written: &[Cell]) -> Result<String, StudyError> {
+    let comes = grid::b_comes()?;
+    let agreeing = agreeing(
+        written,
+        |cell| grid::is_corrupt(cell.ttl, cell.pause, comes),
+        |outcome| outcome == Outcome::StaleOverwrite,
+    );
+    let lost = count(written, Outcome::LostUpdate);
+    Ok(paragraph(&format!(
+        "Each cell is one written run, A first within a tick. pause > max({comes}, ttl) tells where a \
+         write is stale in {agreeing} of {} cells. As advice it says: take a lease longer than the \
+         longest pause. Nobody knows the longest pause. The guide counts every other cell as clean, also \
+         the {lost} in which B's write replaces that of A.",
+        written.len()
+    )))
+}
+
+fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
+    let comes = grid::b_comes()?;
+    let stale = agreeing(
+        searched,
+        |cell| grid::can_be_stale(cell.ttl, cell.pause, comes),
+        |outcome| outcome == Outcome::StaleOverwrite,
+    );
+    let lost = agreeing(
+        searched,
+        |cell| grid::can_lose_update(cell.ttl, cell.pause, comes),
+        |outcome| outcome != Outcome::Clean,
+    );
+    Ok(paragraph(&format!(
+        "A write can be stale if pause >= max({comes}, ttl), the boundary itself included ({stale} of {all} \
+         cells agree). An update can be lost one tick earlier, if pause >= max({comes}, ttl) - 1 ({lost} of \
+         {all}).",
+        all = searched.len()
+    )))
+}
+
+fn difference(written: &[Cell], searched: &[Cell]) -> String {
+    let named: Vec<_> = written
+        .iter()
+        .zip(searched)
+        .filter(|(guide, found)| {
+            guide.outcome != Outcome::StaleOverwrite && found.outcome != Outcome::Clean
+        })
+        .map(|(_, found)| {
+            let what = match found.outcome {
+                Outcome::StaleOverwrite => "a stale overwrite",
+                Outcome::LostUpdate | Outcome::Clean => "a lost update",
+            };
+            format!("  ttl {:>2}, pause {:>2}: {what}\n", found.ttl, found.pause)
+        })
+        .collect();
+    let commentary = format!(
+        "In {} cells the guide's run has no stale write and some schedule corrupts the value all the \
+         same. They lie on the boundary, where it matters who is first within a tick, and just before \
+         it, where A's write falls between B's read and B's write:",
+        named.len()
+    );
+    format!("{}{}", paragraph(&commentary), named.concat())
+}
+
+fn by_rule(
+    written: &[Cell],
+    searched: &[Cell],
+    searches: &SearchOptions<'_>,
+) -> Result<String, StudyError> {
+    let mut rows = Vec::new();
+    for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
+        let (guide, all) = match rule {
+            Fencing::Off => (written.to_vec(), searched.to_vec()),
+            rule => (grid::written(rule)?, grid::searched(rule, searches)?),
+        };
+        for (how, cells) in [("the guide's runs", guide), ("every schedule", all)] {
+            rows.push(vec![
+                rule.name().to_string(),
+                how.to_string(),
+                count(&cells, Outcome::StaleOverwrite).to_string(),
+                count(&cells, Outcome::LostUpdate).to_string(),
+                count(&cells, Outcome::Clean).to_string(),
+            ]);
+        }
+    }
+    let titles = [
+        "fencing",
+        "cells by",
+        "stale overwrite",
+        "only lost update",
+        "neither",
+    ];
+    let commentary = "A fence that looks at writes alone leaves lost updates: until B has written, the resource \
+                cannot know that there is a newer grant. It knows when reads carry the token too.";
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
+}
+
+fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let only_lost = |cell: &&Cell| cell.outcome == Outcome::LostUpdate && cell.ttl == 10;
+    let Some(cell) = searched.iter().find(only_lost) else {
+        return Ok(String::new());
+    };
+    let query = grid::query(cell.ttl, cell.pause, Fencing::On);
+    let found = searches.search(&query, &[Property::LostUpdate])?;
+    let verdict = found.verdict(Property::LostUpdate.into());
+    let Some(example) = verdict.counterexample() else {
+        return Ok(String::new());
+    };
+    let trace = found.trace(example);
+    Ok(paragraph(&format!(
+        "With fencing on, ttl {}, pause {}: {}",
+        cell.ttl,
+        cell.pause,
+        explanation::explain(&trace, Property::LostUpdate)
+    )))
+}

@@ -1,0 +1,94 @@
+//! Study guide 5.1: lease expiry trades a stuck lock for stale writes.
+
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
+use super::search::{Query, SearchOptions};
+use super::table::{NONE, or_none, paragraph, table, yes};
+use fencepost_schedule::Execution;
+
+/// The tick at which a run that retries forever is stopped.
+const CUT: u64 = 100;
+
+fn run(expires: bool, a_returns: bool) -> Result<Execution, StudyError> {
+    let guide = Experiment::guide()?;
+    let (from, to) = guide.pause_of_a()?;
+    let expiry = if expires { "clock" } else { "never" };
+    guide
+        .with("lock.expiry", expiry)
+        .a_paused(&[(from, a_returns.then_some(to))])
+        .until(CUT)
+        .run()
+}
+
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let mut rows = Vec::new();
+    for (expires, returns) in [(true, true), (true, false), (false, true), (false, false)] {
+        rows.push(row(&run(expires, returns)?, expires, returns));
+    }
+    let titles = [
+        "leases",
+        "A comes back",
+        "B acquires",
+        "B is denied",
+        "value",
+        "stale overwrite",
+    ];
+    let stuck = run(false, false)?;
+    let denied = stuck.denials(B);
+    let commentary = format!(
+        "Without expiry the value is safe: B waits until A gives the lock back. But if A does not come \
+         back, B is denied in each of the {denied} ticks until the run is cut off at {CUT}, and would be \
+         for ever. The clause that lets B go on is the clause that lets A's write come too late. A search \
+         of every schedule, with clients that come and stop when they like:",
+    );
+    Ok(format!(
+        "{}\n{}\n{}",
+        table(&titles, rows),
+        paragraph(&commentary),
+        searched(searches)?
+    ))
+}
+
+fn row(execution: &Execution, expires: bool, returns: bool) -> Vec<String> {
+    let leases = if expires { "expire" } else { "never expire" };
+    let back = execution
+        .wrote_at(A)
+        .map(|(tick, _)| tick)
+        .filter(|_| returns);
+    vec![
+        leases.to_string(),
+        back.map_or("never".to_string(), |tick| format!("at {tick}")),
+        or_none(execution.acquired_at(B)),
+        times(execution.denials(B)),
+        execution.value(),
+        yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
+    ]
+}
+
+fn times(count: usize) -> String {
+    match count {
+        0 => NONE.to_string(),
+        1 => "once".to_string(),
+        count => format!("{count} times"),
+    }
+}
+
+fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let asked = [
+        Property::StaleOverwrite,
+        Property::LostUpdate,
+        Property::StuckLock,
+    ];
+    let mut rows = Vec::new();
+    for (leases, variant) in [("expire", "lease"), ("never expire", "unfenced")] {
+        let query = Query::variant("no-expiry", variant);
+        let mut row = vec![leases.to_string()];
+        let found = searches.verdicts(&query, &asked)?;
+        row.extend(found.into_iter().map(String::from));
+        rows.push(row);
+    }
+    let titles = ["leases", "stale-overwrite", "lost-update", "stuck-lock"];
+    Ok(table(&titles, rows))
+}

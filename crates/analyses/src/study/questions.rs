@@ -1,0 +1,252 @@
+//! Study guide 9: computes the answers to its seven review questions.
+
+use fencepost_loader::Fencing;
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::property::Property;
+use fencepost_trace::{Step, Trace};
+
+use super::experiment::{A, B, Experiment};
+use super::grid::{self, PAUSES, TTLS};
+use super::search::{Query, SearchOptions};
+use super::table::{table, write_of};
+use super::{StudyError, recheck, servers};
+use fencepost_report::wrapped;
+use fencepost_schedule::Execution;
+
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let answers = [
+        holder()?,
+        half_open()?,
+        shorter_lease()?,
+        when_a_check_helps(searches)?,
+        fenced_value()?,
+        perfect_lock(searches)?,
+        without_tokens(searches)?,
+    ];
+    Ok(answers.join("\n"))
+}
+
+const INDENT: &str = "   ";
+
+fn indented(text: &str) -> String {
+    text.lines()
+        .map(|line| format!("{INDENT}{line}\n"))
+        .collect()
+}
+
+fn answered(question: &str, answer: &str) -> String {
+    format!(
+        "{}\n{}",
+        wrapped(question, "", "   "),
+        wrapped(answer, "   ", "   ")
+    ) + "\n"
+}
+
+fn holder() -> Result<String, StudyError> {
+    let execution = Experiment::guide()?.run()?;
+    let tick = execution.wrote_at(A).map_or(0, |(tick, _)| tick);
+    let holders = execution.trace.holders_at(0, tick);
+    let names: Vec<_> = holders
+        .iter()
+        .map(|client| execution.model.client_name(*client))
+        .collect();
+    let who = if names.is_empty() {
+        "nobody".to_string()
+    } else {
+        names.join(", ")
+    };
+    let contacts = asks_after(&execution, tick);
+    Ok(answered(
+        "1. Who holds the lock when A's write corrupts the value?",
+        &format!(
+            "At tick {tick}: {who}. Between its grant and its write A makes {contacts} requests to \
+             the lock service, so there is nothing that a better lock service could refuse."
+        ),
+    ))
+}
+
+fn asks_after(execution: &Execution, tick: u64) -> usize {
+    let steps = execution.trace.steps.iter();
+    let program = &execution.model.program;
+    let until_write = steps.filter(|step| step.is_step_of(program, A) && step.tick <= tick);
+    let asks_the_lock = |step: &&Step| {
+        step.seen.iter().any(|seen| match seen {
+            Observation::Called { service, .. } => {
+                program.locks.iter().any(|lock| lock.service == *service)
+            }
+            _ => false,
+        })
+    };
+    // The first request is the one that was granted.
+    until_write.filter(asks_the_lock).count().saturating_sub(1)
+}
+
+fn half_open() -> Result<String, StudyError> {
+    let mut runs = servers::COUNTS
+        .into_iter()
+        .map(servers::run)
+        .collect::<Result<Vec<_>, _>>()?;
+    for ttl in TTLS {
+        for pause in PAUSES {
+            runs.push(grid::run(ttl, pause, Fencing::Off)?);
+        }
+    }
+    let overlapping = runs
+        .iter()
+        .filter(|execution| !execution.trace.leases_are_disjoint());
+    let touching = runs
+        .iter()
+        .filter(|execution| touches(&execution.trace))
+        .count();
+    Ok(answered(
+        "2. What exactly does \"no leases overlap\" say, and why half-open intervals?",
+        &format!(
+            "That no server has promised one instant to two clients, at any time of the run. Of the {} runs \
+             of 6.4 and 6.5, {} have leases that overlap. In {touching} of them one lease begins at the very \
+             tick at which another ends; counted as closed intervals these would be false alarms.",
+            runs.len(),
+            overlapping.count(),
+        ),
+    ))
+}
+
+fn touches(trace: &Trace) -> bool {
+    trace.leases.iter().any(|lease| {
+        let begins_there = |other: &&fencepost_trace::LeaseInterval| {
+            (other.lock, other.server) == (lease.lock, lease.server)
+                && Some(other.start) == lease.end
+        };
+        trace.leases.iter().any(|other| begins_there(&other))
+    })
+}
+
+fn shorter_lease() -> Result<String, StudyError> {
+    let acquired = |ttl: u16| -> Result<Option<u64>, StudyError> {
+        let execution = Experiment::guide()?.with("lock.ttl", ttl).run()?;
+        Ok(execution.acquired_at(B))
+    };
+    let comes = grid::b_comes()?;
+    let mut last_without_effect = 0;
+    for ttl in 1..=u16::try_from(2 * comes).unwrap_or(u16::MAX) {
+        if acquired(ttl)? == Some(comes) {
+            last_without_effect = ttl;
+        }
+    }
+    let usual = Experiment::guide()?.model()?.ttl();
+    Ok(answered(
+        "3. Why does a shorter lease change nothing?",
+        &format!(
+            "B acquires at max({comes}, ttl), and it comes at {comes}. With every lease from 1 to \
+             {last_without_effect} ticks that is tick {comes}, so the run goes on as it does with {usual}.",
+        ),
+    ))
+}
+
+fn when_a_check_helps(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let (from, to) = Experiment::guide()?.pause_of_a()?;
+    let mut helps = Vec::new();
+    for check in from..=to {
+        if recheck::run(check)?
+            .violated_at(Property::StaleOverwrite)
+            .is_empty()
+        {
+            helps.push(check);
+        }
+    }
+    let found = searches.verdicts(
+        &Query::variant("recheck", "before-the-write"),
+        &[Property::StaleOverwrite],
+    )?;
+    let (first, last) = (
+        helps.first().copied().unwrap_or(0),
+        helps.last().copied().unwrap_or(0),
+    );
+    Ok(answered(
+        "4. When does it help to ask the lock service again before the write?",
+        &format!(
+            "In the run of 6.1, if A asks from tick {first} to {last}, when its lease is over already; not if it \
+             asks from {from} to {}. In general, if no pause comes between the answer and the write. A cannot \
+             arrange that: with the question as its last step before the write, a search finds stale-overwrite {}.",
+            first.saturating_sub(1),
+            found.join("")
+        ),
+    ))
+}
+
+fn fenced_value() -> Result<String, StudyError> {
+    let fenced = Experiment::guide()?.with("resource.fencing", "on");
+    let once = fenced.clone().run()?;
+    let again = fenced.a_rounds(2).run()?;
+    Ok(answered(
+        "5. Fencing makes the value 'B' and not 'AB'. Is that a defect of the fix?",
+        &format!(
+            "No. A computed its write from a value that B has replaced, so it may not be applied. With fencing \
+             the value ends as {}, and A is told. If A then begins again, it ends as {}: both updates are there.",
+            once.value(),
+            again.value()
+        ),
+    ))
+}
+
+fn perfect_lock(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let asked = [
+        Property::GrantOverlap,
+        Property::DoubleGrant,
+        Property::TokenOrder,
+        Property::StaleOverwrite,
+    ];
+    let found = searches.verdicts(&Query::variant("server-counts", "servers-1"), &asked)?;
+    let commentary: Vec<_> = asked
+        .iter()
+        .zip(&found)
+        .map(|(property, verdict)| format!("{} {verdict}", property.name()))
+        .collect();
+    Ok(answered(
+        "6. Does a lock service that never forgets make the failure of 6.1 go away?",
+        &format!(
+            "No. One server that never fails stands for such a service, and every schedule of it was searched: \
+             {}. The lock was never at fault.",
+            commentary.join(", ")
+        ),
+    ))
+}
+
+fn without_tokens(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let asked = [Property::StaleOverwrite, Property::LostUpdate];
+    let mut rows = Vec::new();
+    for (store, variant, rule) in [
+        ("accepts every write", "unfenced", Fencing::Off),
+        ("compares write tokens", "fenced", Fencing::On),
+        ("and read tokens too", "fenced-reads", Fencing::Reads),
+        ("compares versions", "cas", Fencing::Cas),
+        ("holds the lock too", "owner", Fencing::Owner),
+    ] {
+        let execution = Experiment::guide()?
+            .with("resource.fencing", rule.name())
+            .run()?;
+        let mut row = vec![
+            store.to_string(),
+            rule.name().to_string(),
+            write_of(&execution, A),
+        ];
+        let found = searches.verdicts(&Query::variant("study-guide", variant), &asked)?;
+        row.extend(found.into_iter().map(String::from));
+        rows.push(row);
+    }
+    let titles = [
+        "the store",
+        "fencing",
+        "A writes",
+        "stale-overwrite",
+        "lost-update",
+    ];
+    let commentary = "Use what the store has. A conditional write, accepted only if the object is still the one that was \
+                read, loses no update and needs no token. Otherwise give each holder an object of its own and let \
+                one step at the end choose, or make the work safe to do twice and use the lock only to save effort.";
+    Ok(format!(
+        "{}\n{}\n{}",
+        wrapped("7. And if the store knows no fencing tokens?", "", INDENT),
+        indented(&table(&titles, rows)),
+        wrapped(commentary, INDENT, INDENT) + "\n",
+    ))
+}

@@ -1,0 +1,111 @@
+//! Study guide 7.2: rechecking the lock before a write fails if a pause follows the check.
+
+use fencepost_semantics::interpreter::{Observation, Response};
+use fencepost_semantics::property::Property;
+use fencepost_trace::Step;
+
+use super::StudyError;
+use super::experiment::{A, Experiment};
+use super::search::{Query, SearchOptions};
+use super::table::{NONE, paragraph, table, write_of, yes};
+use fencepost_schedule::Execution;
+
+/// The guide's recheck ticks, plus the first tick after A's lease expires.
+const CHECKS: [u64; 5] = [2, 5, 9, 10, 16];
+
+/// The baseline run with a recheck at tick `check`, which splits A's pause in two.
+pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
+    let guide = Experiment::guide()?;
+    let (from, to) = guide.pause_of_a()?;
+    let program = r#"["acquire", "read", "check", "write", "release"]"#;
+    let mut pauses = vec![(from, Some(check))];
+    if check < to {
+        pauses.push((check + 1, Some(to)));
+    }
+    guide
+        .with("client.A.program", program)
+        .a_paused(&pauses)
+        .run()
+}
+
+pub(super) fn answer(execution: &Execution) -> Option<bool> {
+    let program = &execution.model.program;
+    let checks = |service: u8, operation: u8| {
+        let operations = &program.services[usize::from(service)].operations;
+        operations[usize::from(operation)].name == "check"
+    };
+    let answers = |step: &Step| {
+        let answers = step.seen.iter().filter_map(|seen| match seen {
+            Observation::Called {
+                thread,
+                service,
+                operation,
+                answer,
+                ..
+            } => {
+                let is_a = program.threads[usize::from(*thread)].client == A;
+                (is_a && checks(*service, *operation)).then_some(*answer == Response::Yes)
+            }
+            _ => None,
+        });
+        answers.collect::<Vec<_>>()
+    };
+    let first = execution
+        .trace
+        .steps
+        .iter()
+        .map(answers)
+        .find(|answers| !answers.is_empty())?;
+    let yes = first.iter().filter(|yes| **yes).count();
+    Some(yes >= usize::from(execution.model.quorum()))
+}
+
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let mut rows = Vec::new();
+    for check in CHECKS {
+        let execution = run(check)?;
+        rows.push(vec![
+            check.to_string(),
+            answer(&execution).map_or(NONE.to_string(), yes),
+            write_of(&execution, A),
+            execution.value(),
+            yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
+        ]);
+    }
+    let titles = [
+        "A asks at",
+        "holds the lock?",
+        "A writes",
+        "value",
+        "stale overwrite",
+    ];
+    let first = "The step in which A asks cuts its pause in two. Every answer is true at the tick in which it is given. It helps only if nothing but the write \
+                 comes after it, and A cannot see to that. Wherever A puts the question, a search puts a pause \
+                 behind it:";
+    let second = "The last line is the one that helps: the store itself looks at the lock, in the same step in \
+                  which it writes.";
+    Ok(format!(
+        "{}\n{}\n{}\n{}",
+        table(&titles, rows),
+        paragraph(first),
+        searched(searches)?,
+        paragraph(second)
+    ))
+}
+
+fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+    let asked = [Property::StaleOverwrite, Property::LostUpdate];
+    let variants = [
+        ("the client, right before the write", "before-the-write"),
+        ("the client, three times", "again-and-again"),
+        ("the store, in the step of the write", "owner"),
+    ];
+    let mut rows = Vec::new();
+    for (who, variant) in variants {
+        let mut row = vec![who.to_string()];
+        let found = searches.verdicts(&Query::variant("recheck", variant), &asked)?;
+        row.extend(found.into_iter().map(String::from));
+        rows.push(row);
+    }
+    Ok(table(&["who asks", "stale-overwrite", "lost-update"], rows))
+}

@@ -1,0 +1,99 @@
+//! Runs the study guide's exhaustive searches on built-in models, under shared limits.
+
+use std::cell::Cell;
+use std::time::Instant;
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::Override;
+use fencepost_loader::{Model, first};
+use fencepost_search::{Limits, Verdict};
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use fencepost_catalogue as catalogue;
+use fencepost_check::released::search::{Engine, adapted};
+use fencepost_check::{self as check, Search};
+
+#[derive(Clone, Debug)]
+pub(super) struct Query {
+    model: &'static str,
+    variant: Option<&'static str>,
+    overrides: Vec<Override>,
+}
+
+impl Query {
+    pub(super) fn variant(model: &'static str, variant: &'static str) -> Query {
+        Query {
+            model,
+            variant: Some(variant),
+            overrides: Vec::new(),
+        }
+    }
+
+    pub(super) fn with(mut self, key: &str, value: impl ToString) -> Query {
+        self.overrides
+            .extend(Override::parse(&format!("{key}={}", value.to_string())));
+        self
+    }
+
+    pub(super) fn model(&self) -> Result<Model, StudyError> {
+        let missing = || StudyError::defect(format!("there is no model {}", self.model));
+        let file = catalogue::get(self.model).ok_or_else(missing)?;
+        Ok(file.model(self.variant, &self.overrides).map_err(first)?)
+    }
+}
+
+/// The engine and limits for the study guide's searches.
+pub struct SearchOptions<'a> {
+    engine: &'a dyn Engine,
+    limits: Limits,
+    /// States counted by finished searches.
+    found: Cell<usize>,
+}
+
+impl<'a> SearchOptions<'a> {
+    /// The limits cover all searches together. The timeout starts now unless it is already running.
+    #[must_use]
+    pub fn new(engine: &'a dyn Engine, limits: Limits) -> SearchOptions<'a> {
+        SearchOptions {
+            engine,
+            limits: limits.begun(),
+            found: Cell::new(0),
+        }
+    }
+
+    /// Every property is proved or violated in the result.
+    pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
+        let mut limits = self.limits.clone();
+        limits.spent.states = self.found.get();
+        let query = check::Query::new(
+            query.model()?,
+            asked.iter().map(|it| (*it).into()).collect(),
+        );
+        if let Some(limit) = limits.is_over(Instant::now()) {
+            return Err(StudyError::CutOff(limit));
+        }
+        let search = query.search(&*adapted(self.engine), &limits)?;
+        self.found
+            .set(self.found.get() + search.found().statistics.states);
+        if let Some(limit) = search.found().limit() {
+            return Err(StudyError::CutOff(limit));
+        }
+        for id in query.properties {
+            if let Verdict::Unknown(why) = search.verdict(id) {
+                return Err(StudyError::defect(format!("`{id}` is unknown: {why}")));
+            }
+        }
+        Ok(search)
+    }
+
+    pub(super) fn verdicts(
+        &self,
+        query: &Query,
+        asked: &[Property],
+    ) -> Result<Vec<&'static str>, StudyError> {
+        let search = self.search(query, asked)?;
+        let word = |property: &Property| search.verdict((*property).into()).word();
+        Ok(asked.iter().map(word).collect())
+    }
+}

@@ -1,0 +1,65 @@
+//! Study guide 6.4: repeats the baseline run with 1 to 51 lock servers.
+
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use super::experiment::{A, B, Experiment};
+use super::table::{lease_of, paragraph, table, write_of, yes};
+use fencepost_schedule::Execution;
+
+/// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.
+pub(super) const COUNTS: [u8; 6] = [1, 2, 3, 5, 9, 51];
+
+pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
+    Experiment::guide()?.with("lock.servers", servers).run()
+}
+
+pub(super) fn render() -> Result<String, StudyError> {
+    let runs = COUNTS.map(run).into_iter().collect::<Result<Vec<_>, _>>()?;
+    let outcomes: Vec<_> = runs.iter().map(outcome).collect();
+    let row = |(execution, outcome): (&Execution, &Vec<String>)| {
+        let mut row = vec![
+            execution.model.servers().to_string(),
+            execution.model.quorum().to_string(),
+        ];
+        row.extend(outcome.iter().cloned());
+        row
+    };
+    let titles = [
+        "servers",
+        "quorum",
+        "A's lease",
+        "B's lease",
+        "B writes",
+        "A writes",
+        "value",
+        "overlap",
+        "stale",
+    ];
+    let rows = runs.iter().zip(&outcomes).map(row).collect();
+    let same = outcomes.windows(2).all(|pair| pair[0] == pair[1]);
+    let commentary = if same {
+        "Only the quorum changes. A majority protects from servers that fail or disagree, and here \
+         none does: every answer was right when it was given, and grew old in a client that was not \
+         running."
+    } else {
+        "The number of servers makes a difference."
+    };
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
+}
+
+fn outcome(execution: &Execution) -> Vec<String> {
+    vec![
+        lease_of(execution, A),
+        lease_of(execution, B),
+        write_of(execution, B),
+        write_of(execution, A),
+        execution.value(),
+        yes(!execution.trace.leases_are_disjoint()),
+        yes(!execution.violated_at(Property::StaleOverwrite).is_empty()),
+    ]
+}

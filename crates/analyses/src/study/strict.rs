@@ -1,0 +1,70 @@
+//! Study guide 7.3: compares `<` and `<=` as the test that rejects a token.
+
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use super::experiment::{A, Experiment};
+use super::table::{paragraph, table, yes};
+use fencepost_schedule::Execution;
+
+pub(super) fn late_write(rule: Fencing) -> Result<Execution, StudyError> {
+    Experiment::guide()?
+        .with("resource.fencing", rule.name())
+        .run()
+}
+
+/// A alone, never paused, writing twice under one lease.
+pub(super) fn two_writes(rule: Fencing) -> Result<Execution, StudyError> {
+    Experiment::guide()?
+        .without_b()
+        .a_paused(&[])
+        .with("resource.fencing", rule.name())
+        .with(
+            "client.A.program",
+            r#"["acquire", "read", "write", "write", "release"]"#,
+        )
+        .run()
+}
+
+pub(super) fn render() -> Result<String, StudyError> {
+    let mut rows = Vec::new();
+    for (case, run) in [
+        ("A's late write", late_write as fn(Fencing) -> _),
+        ("two writes", two_writes),
+    ] {
+        for (refuses, rule) in [
+            ("token <  bar", Fencing::On),
+            ("token <= bar", Fencing::Strict),
+        ] {
+            rows.push(row(case, refuses, &run(rule)?));
+        }
+    }
+    let titles = ["case", "refuses", "A's writes", "value", "false rejection"];
+    let commentary = "A stale token is below the bar, so both comparisons refuse it. They differ for the token that \
+                raised the bar itself: with <= a lease is good for one write, and the holder locks itself out \
+                with it.";
+    Ok(format!(
+        "{}\n{}",
+        table(&titles, rows),
+        paragraph(commentary)
+    ))
+}
+
+fn row(case: &str, refuses: &str, execution: &Execution) -> Vec<String> {
+    let writes: Vec<_> = execution
+        .writes(A)
+        .into_iter()
+        .map(|(tick, accepted)| {
+            let fate = if accepted { "accepted" } else { "refused" };
+            format!("{tick} {fate}")
+        })
+        .collect();
+    vec![
+        case.to_string(),
+        refuses.to_string(),
+        writes.join(", "),
+        execution.value(),
+        yes(!execution.violated_at(Property::FalseRejection).is_empty()),
+    ]
+}

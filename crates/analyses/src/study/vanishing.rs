@@ -1,0 +1,46 @@
+//! Study guide 6.6: stale writes vanish with fencing, and are merely hidden without contention.
+
+use fencepost_loader::Fencing;
+use fencepost_semantics::property::Property;
+
+use super::StudyError;
+use super::experiment::Experiment;
+use super::grid::{self, Outcome, count};
+use super::table::{paragraph, timeline_of};
+use fencepost_report::ReportOptions;
+use fencepost_schedule::Execution;
+
+const LATE: u64 = 100;
+
+pub(super) fn idle() -> Result<Execution, StudyError> {
+    Experiment::guide()?.b_arrives(LATE).run()
+}
+
+pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+    let fenced = grid::written(Fencing::On)?;
+    let stale = count(&fenced, Outcome::StaleOverwrite);
+    let idle = idle()?;
+    let unlocked = idle.violated_at(Property::UnlockedWrite);
+    let lost = count(&fenced, Outcome::LostUpdate);
+    let first = format!(
+        "With fencing, {} of the {} cells of 6.5 have no stale write, whatever the pause and the lease. (An \
+         update is lost in {lost} of them all the same; 6.5 says why.)",
+        fenced.len() - stale,
+        fenced.len()
+    );
+    let at = unlocked.iter().map(ToString::to_string).collect::<Vec<_>>();
+    let second = format!(
+        "Without fencing, and with B coming at tick {LATE}, the value ends as {}, which is right. Writes \
+         without the lock: {}, at tick {}, as before. The danger is the same, only nobody was there to be \
+         hurt. That a system has worked for years may mean no more than that.",
+        idle.value(),
+        unlocked.len(),
+        at.join(", ")
+    );
+    Ok(format!(
+        "{}\n{}\n{}",
+        paragraph(&first),
+        timeline_of(&idle, options.color, false),
+        paragraph(&second)
+    ))
+}

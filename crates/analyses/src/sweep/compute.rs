@@ -1,0 +1,192 @@
+//! Searches the cells of a sweep on a thread pool.
+//!
+//! The state limit is applied in cell order, so only time and memory limits or Ctrl-C make results
+//! depend on threads.
+
+use std::num::NonZeroUsize;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::thread;
+use std::time::Instant;
+
+use fencepost_check::prelude::*;
+use fencepost_loader::Model;
+use fencepost_search::{Failure, Limit, Limits, Verdict};
+
+use super::grid::{Cell, CellResult, CellRow, Grid};
+use super::plan::Plan;
+use fencepost_check::released::search::{Engine, adapted};
+use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, Status};
+use fencepost_report::warning;
+
+/// The engine, limits and progress callback of a sweep.
+pub struct SweepOptions<'a> {
+    /// The engine that searches each cell.
+    pub engine: &'a (dyn Engine + Sync),
+    /// Limits for all cells together. Cells that they cut off are unknown.
+    pub limits: Limits,
+    /// The number of threads, or `None` for one per core.
+    pub threads: Option<NonZeroUsize>,
+    /// Once set, no new cell is started and the rest are unknown.
+    pub stop: &'a AtomicBool,
+    /// Called after each cell.
+    pub on_cell: &'a (dyn Fn() + Sync),
+}
+
+/// A model error or internal error in one cell.
+#[derive(Debug)]
+pub struct CellFailure {
+    /// The search failure.
+    pub failure: Failure,
+    /// The model of the cell.
+    pub model: Box<Model>,
+    /// The cell's coordinates, such as "ttl=3, pause=2".
+    pub cell: String,
+}
+
+impl Plan {
+    /// Searches every cell, until a limit is reached.
+    ///
+    /// # Errors
+    /// On a model error or an internal error in a cell.
+    pub fn compute(&self, options: &SweepOptions<'_>) -> Result<Grid, CellFailure> {
+        let pool = Pool {
+            plan: self,
+            options,
+            limits: options.limits.begun(),
+            stopped: OnceLock::new(),
+            next: AtomicUsize::new(0),
+            found: AtomicUsize::new(0),
+            done: (0..self.cells()).map(|_| OnceLock::new()).collect(),
+        };
+        thread::scope(|scope| {
+            for _ in 1..options.thread_count() {
+                // If spawning fails, the existing threads do the work.
+                let _ = thread::Builder::new().spawn_scoped(scope, || pool.work());
+            }
+            pool.work();
+        });
+        let never_begun = Cell {
+            cut_off: pool.stopped.into_inner(),
+            ..Cell::default()
+        };
+        let cells = pool.done.into_iter();
+        let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok((never_begun, Vec::new()))));
+        let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
+        count_in_order(&mut cells, &options.limits);
+        Ok(Grid::new(self, cells))
+    }
+}
+
+impl SweepOptions<'_> {
+    fn thread_count(&self) -> usize {
+        let cores = || thread::available_parallelism().ok();
+        self.threads.or_else(cores).map_or(1, NonZeroUsize::get)
+    }
+}
+
+/// Applies the state limit in cell order, for determinism. The first cell's own search has applied it already.
+fn count_in_order(cells: &mut [CellResult], limits: &Limits) {
+    let mut found = 0_usize;
+    for (cell, rows) in cells {
+        let before = found;
+        found += cell.states;
+        if before > 0
+            && let Some(limit) = limits.too_many(found)
+        {
+            rows.clear();
+            *cell = Cell {
+                cut_off: Some(limit),
+                ..Cell::default()
+            };
+        }
+    }
+}
+
+struct Pool<'a> {
+    plan: &'a Plan,
+    options: &'a SweepOptions<'a>,
+    limits: Limits,
+    stopped: OnceLock<Limit>,
+    next: AtomicUsize,
+    /// States counted by finished searches.
+    found: AtomicUsize,
+    done: Vec<OnceLock<Result<CellResult, CellFailure>>>,
+}
+
+impl Pool<'_> {
+    fn work(&self) {
+        while self.over().is_none() {
+            let number = self.next.fetch_add(1, Ordering::Relaxed);
+            let (Some(check), Some(place)) = (self.plan.check(number), self.done.get(number))
+            else {
+                return;
+            };
+            let cell = self.explore(number, check);
+            let failed = cell.is_err();
+            let states = cell.as_ref().map_or(0, |(cell, _)| cell.states);
+            self.found.fetch_add(states, Ordering::Relaxed);
+            // Each index is claimed once, so the slot is empty.
+            let _ = place.set(cell);
+            (self.options.on_cell)();
+            if failed {
+                return;
+            }
+        }
+    }
+
+    fn over(&self) -> Option<Limit> {
+        let found = self.found.load(Ordering::Relaxed);
+        let is_stopped = self.options.stop.load(Ordering::Relaxed);
+        let limit = is_stopped
+            .then_some(Limit::Interrupted)
+            .or_else(|| self.limits.too_many(found))
+            .or_else(|| self.limits.is_over(Instant::now()))?;
+        Some(*self.stopped.get_or_init(|| limit))
+    }
+
+    fn explore(&self, number: usize, plan: CheckPlan) -> Result<CellResult, CellFailure> {
+        let engine = adapted(self.options.engine);
+        let search = |query: &Query, limits: &Limits| {
+            query
+                .search(&*engine, limits)
+                .map(Ok)
+                .map_err(|failure| CellFailure {
+                    failure,
+                    model: Box::new(query.model.clone()),
+                    cell: self.plan.name_of(number),
+                })
+        };
+        let check = Budget::new(&self.limits).run_one(plan, search)?;
+        let mut cell = Cell {
+            is_bounded: !check.plan().model.bounds().is_empty(),
+            states: check.statistics().states,
+            cut_off: check.cut_off(),
+            ..Cell::default()
+        };
+        for row in check.rows() {
+            let Some(property) = row.id.built_in() else {
+                continue;
+            };
+            match row.verdict {
+                Verdict::Violated(_) | Verdict::Reached(_) => cell.violated.insert(property),
+                Verdict::Proved | Verdict::ProvedWithin(_) => cell.proved.insert(property),
+                Verdict::Unknown(_) => {}
+            }
+            cell.is_bounded |= !row.search.bounds().is_empty();
+        }
+        Ok((cell, check.rows().map(cell_row).collect()))
+    }
+}
+
+fn cell_row(row: &PropertyResult) -> CellRow {
+    let is_note = row.status == Status::Note && !row.plan.asked_by_name;
+    CellRow {
+        id: row.id,
+        word: row.verdict.word(),
+        is_excused: is_note || row.is_warning(),
+        warning: warning::of_row(row),
+        is_rounded: !row.plan.model.rounded().is_empty(),
+        broken_limits: fencepost_loader::broken_limits(&row.plan.model).to_vec(),
+    }
+}

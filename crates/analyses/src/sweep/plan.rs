@@ -1,0 +1,263 @@
+//! Plans a sweep: validates the axes and every cell's model before any search starts.
+
+use std::time::Instant;
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::{Override, Quantity, SpecError};
+use fencepost_loader::{Model, ModelFile};
+use fencepost_search::Limits;
+use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+use indexmap::IndexSet;
+
+use super::Axis;
+use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
+
+/// The maximum number of cells in a sweep.
+pub const MOST_CELLS: usize = 100_000;
+
+/// A validated sweep.
+#[derive(Clone, Debug)]
+pub struct Plan {
+    pub(super) subject: Subject,
+    pub(super) axes: Vec<Axis>,
+    pub(super) asked: PropertySet,
+    /// The properties that have a search of their own.
+    pub(super) selected: IndexSet<PropertyId>,
+    pub(super) asked_by_name: bool,
+    /// The values of each cell; the first axis runs fastest.
+    pub(super) cells: Vec<Vec<u16>>,
+    pub(super) first: Model,
+    /// The properties that are left out although they fail a `check` of this older file.
+    pub(super) left_out: IndexSet<PropertyId>,
+    recipe: Recipe,
+}
+
+/// Rebuilds a cell's model on demand: keeping all models would take more memory than most searches.
+#[derive(Clone, Debug)]
+struct Recipe {
+    file: ModelFile,
+    variant: Option<String>,
+    overrides: Vec<Override>,
+    by_name: Vec<PropertyId>,
+}
+
+impl Recipe {
+    fn check(&self, axes: &[Axis], values: &[u16]) -> Result<CheckPlan, RequestError> {
+        let axes = axes.iter().zip(values);
+        let settings = axes.map(|(axis, value)| axis.setting(*value));
+        let settings: Vec<_> = self.overrides.iter().cloned().chain(settings).collect();
+        let plan = Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref());
+        plan.map(CheckPlan::in_lockstep)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Subject {
+    pub model: String,
+    pub origin: String,
+    pub variant: Option<String>,
+    pub set: Vec<String>,
+}
+
+impl Plan {
+    /// Plans a sweep over a horizontal and an optional vertical axis.
+    ///
+    /// Without `by_name`, checks all applicable properties except the model's notes. Validation stops
+    /// once a limit is reached, since no cell will then be searched.
+    ///
+    /// # Errors
+    /// Unless there are one or two axes; if they conflict with each other or an override; if there are
+    /// more than [`MOST_CELLS`] cells; or if a cell's model is invalid.
+    pub fn new(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+        axes: Vec<Axis>,
+        by_name: &[Property],
+        limits: &Limits,
+    ) -> Result<Plan, PlanError> {
+        let by_name: Vec<_> = by_name.iter().copied().map(PropertyId::from).collect();
+        Plan::for_properties(file, variant, overrides, axes, &by_name, limits)
+    }
+
+    /// [`Plan::new`], where any property can be named.
+    ///
+    /// # Errors
+    /// As [`Plan::new`].
+    pub fn for_properties(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+        mut axes: Vec<Axis>,
+        by_name: &[PropertyId],
+        limits: &Limits,
+    ) -> Result<Plan, PlanError> {
+        check_axis_count(&axes)?;
+        check_no_overlap(&axes, overrides)?;
+        check_cell_count(&axes)?;
+        Axis::share_unit(&mut axes);
+        let recipe = Recipe {
+            file: file.clone(),
+            variant: variant.map(str::to_string),
+            overrides: overrides.to_vec(),
+            by_name: by_name.to_vec(),
+        };
+        let mut asked = PropertySet::EMPTY;
+        let mut selected = IndexSet::new();
+        let mut left_out = IndexSet::new();
+        let mut first = None;
+        let cells = combinations(&axes);
+        let limits = limits.begun();
+        for values in &cells {
+            if first.is_some() && limits.is_over(Instant::now()).is_some() {
+                break;
+            }
+            let CheckPlan {
+                model, properties, ..
+            } = recipe.check(&axes, values)?;
+            for id in properties {
+                match id.built_in() {
+                    _ if by_name.is_empty() && model.is_note(id) => {}
+                    _ if by_name.is_empty() && model.requires_by_older_format(id) => {
+                        left_out.insert(id);
+                    }
+                    Some(property) => asked.insert(property),
+                    None => {
+                        selected.insert(id);
+                    }
+                }
+            }
+            first.get_or_insert(model);
+        }
+        let Some(first) = first else {
+            return Err(SpecError::new("a sweep needs a cell").into());
+        };
+        Ok(Plan {
+            subject: Subject {
+                model: file.name.clone(),
+                origin: file.origin.clone(),
+                variant: variant.map(str::to_string),
+                set: overrides.iter().map(Override::argument).collect(),
+            },
+            axes,
+            asked,
+            selected,
+            asked_by_name: !by_name.is_empty(),
+            cells,
+            first,
+            left_out,
+            recipe,
+        })
+    }
+
+    /// How many cells there are.
+    #[must_use]
+    pub fn cells(&self) -> usize {
+        self.cells.len()
+    }
+
+    /// Whether the model sets `time.step`.
+    #[must_use]
+    pub fn is_timed(&self) -> bool {
+        self.first.program.timing.is_some()
+    }
+
+    /// The check of a cell, which has the same properties as all others.
+    pub(super) fn check(&self, cell: usize) -> Option<CheckPlan> {
+        let mut check = self.recipe.check(&self.axes, self.cells.get(cell)?).ok()?;
+        let built_in = self.asked.iter().map(PropertyId::from);
+        check.properties = built_in.chain(self.selected.iter().copied()).collect();
+        Some(check)
+    }
+
+    pub(super) fn name_of(&self, cell: usize) -> String {
+        let values = self.cells.get(cell).into_iter().flatten();
+        let axes = self.axes.iter().zip(values);
+        let settings =
+            axes.map(|(axis, value)| format!("{}={}", axis.short(), axis.written(*value)));
+        settings.collect::<Vec<_>>().join(", ")
+    }
+
+    /// The built-in properties that a formula predicts.
+    pub(super) fn topic(&self) -> PropertySet {
+        if self.asked_by_name {
+            self.asked
+        } else {
+            PropertySet::from_iter([Property::StaleOverwrite])
+        }
+    }
+
+    /// The horizontal axis, then the vertical one if there is one.
+    #[must_use]
+    pub fn axes(&self) -> &[Axis] {
+        &self.axes
+    }
+}
+
+pub(super) fn combinations(axes: &[Axis]) -> Vec<Vec<u16>> {
+    match axes {
+        [across, up] => {
+            let row = |up: &u16| {
+                let up = *up;
+                across.values().iter().map(move |across| vec![*across, up])
+            };
+            up.values().iter().flat_map(row).collect()
+        }
+        _ => axes
+            .iter()
+            .flat_map(|axis| axis.values().iter().map(|value| vec![*value]))
+            .collect(),
+    }
+}
+
+fn check_axis_count(axes: &[Axis]) -> Result<(), SpecError> {
+    match axes {
+        [] => Err(SpecError::new("a sweep needs an axis")
+            .help(["for example: sweep pause=1..40 ttl=1..40"])),
+        [_] | [_, _] => Ok(()),
+        [_, _, third, ..] => Err(SpecError::at(
+            &third.key_place(),
+            "a sweep has one axis or two",
+            "one too many",
+        )
+        .help(["give this one a value with --set, and sweep again for each value"])),
+    }
+}
+
+fn check_no_overlap(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecError> {
+    if let [one, other] = axes
+        && Quantity::overlaps(one.key(), other.key())
+    {
+        let title = format!("both axes set `{}`", other.key());
+        let error = SpecError::at(&other.key_place(), title, "set by this axis");
+        return Err(error.beside(&one.key_place(), "and by this one"));
+    }
+    for axis in axes {
+        let overlaps = |set: &&Override| Quantity::overlaps(set.key(), axis.key());
+        let whole_table =
+            |set: &&Override| set.key().split('.').count() < axis.key().split('.').count();
+        // An axis may vary one key of a table that `--set` replaces, such as `adversary.pauses`.
+        if let Some(set) = overrides
+            .iter()
+            .find(|set| overlaps(set) && !whole_table(set))
+        {
+            let title = format!("`{}` is set as well as swept", axis.key());
+            let error = SpecError::at(&axis.key_place(), title, "this axis gives it every value");
+            return Err(error.help([format!("leave out --set {}", set.argument())]));
+        }
+    }
+    Ok(())
+}
+
+fn check_cell_count(axes: &[Axis]) -> Result<(), SpecError> {
+    let cells: usize = axes.iter().map(|axis| axis.values().len()).product();
+    match axes.last() {
+        Some(last) if cells > MOST_CELLS => Err(SpecError::at(
+            &last.key_place(),
+            format!("a sweep has at most {MOST_CELLS} cells, not {cells}"),
+            "",
+        )
+        .help(["take fewer values, or a wider step: KEY=FROM..TO..STEP"])),
+        _ => Ok(()),
+    }
+}

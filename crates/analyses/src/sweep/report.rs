@@ -1,0 +1,90 @@
+//! The text report and exit status of a sweep.
+
+use std::fmt::Write as _;
+
+use fencepost_language::document::wording::{counted, grouped};
+
+use super::{Comparison, Grid, sentences};
+use fencepost_check::Conclusion;
+use fencepost_report::{Paint, WIDTH, wrapped};
+
+/// The result of a sweep, with an optional formula comparison.
+#[derive(Clone, Debug)]
+pub struct SweepReport {
+    /// The verdicts.
+    pub grid: Grid,
+    /// Where a formula differs from it, if there was one.
+    pub comparison: Option<Comparison>,
+}
+
+impl SweepReport {
+    /// The overall result. A wrong formula fails a sweep; violations do not.
+    #[must_use]
+    pub fn conclusion(&self) -> Conclusion {
+        let differs = |comparison: &Comparison| !comparison.differences.is_empty();
+        if self.comparison.as_ref().is_some_and(differs) {
+            Conclusion::Fails
+        } else if self.grid.is_complete() {
+            Conclusion::Holds
+        } else {
+            Conclusion::Unknown
+        }
+    }
+}
+
+/// Renders the grid, its summary and the formula comparison.
+#[must_use]
+pub fn report(result: &SweepReport, color: bool) -> String {
+    let grid = &result.grid;
+    let paint = Paint { color };
+    let title = wrapped(&format!("Sweep of {}", grid.title()), "", "  ");
+    let mut text = format!("{}\n{}", paint.strong(&title), grid.draw_text(WIDTH, color));
+    let _ = writeln!(text, "\n{}", wrapped(&search_summary(grid), "", ""));
+    for paragraph in sentences::about(grid) {
+        let _ = writeln!(text, "{}", wrapped(&paragraph, "", ""));
+    }
+    if let Some(comparison) = &result.comparison {
+        let mut paragraphs = sentences::comparison(grid, comparison).into_iter();
+        let verdict = wrapped(&paragraphs.next().unwrap_or_default(), "", "");
+        let verdict = if comparison.differences.is_empty() {
+            paint.good(&verdict)
+        } else {
+            paint.bad(&verdict)
+        };
+        let _ = writeln!(text, "\n{verdict}");
+        for paragraph in paragraphs {
+            let _ = writeln!(text, "{}", wrapped(&paragraph, "", "      "));
+        }
+    }
+    sentences::with_spaces(&text)
+}
+
+fn search_summary(grid: &Grid) -> String {
+    let states: usize = grid.cells().iter().map(|cell| cell.states).sum();
+    let cells = grid.cells().len();
+    let missing = grid.cells().iter().filter(|cell| cell.states == 0).count();
+    let limit = grid.cut_off();
+    let by = match limit {
+        Some(limit) => format!(" by {limit}"),
+        None if missing == 0 => " by a bound (`check` of such a cell names it)".to_owned(),
+        None => String::new(),
+    };
+    let what = if grid.is_complete() {
+        format!(
+            "Every schedule of every cell was explored: {}",
+            sentences::cells(cells)
+        )
+    } else if missing > 0 {
+        format!(
+            "STOPPED{by} before {} of {}: their verdicts are unknown",
+            grouped(missing),
+            sentences::cells(cells)
+        )
+    } else {
+        format!(
+            "CUT OFF{by} in some of {}: properties without a counterexample are unknown there",
+            sentences::cells(cells)
+        )
+    };
+    format!("{what}, {}.", counted(grouped(states), "state"))
+}

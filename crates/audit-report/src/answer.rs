@@ -1,0 +1,112 @@
+//! The closing block of an audit, and that of each property in a CI report.
+
+use fencepost_audit::{Finding, PropertyResult};
+use fencepost_language::document::wording::counted;
+
+use super::Audit;
+use super::findings::{counts, place, rounded, summary, with_spaced_units};
+use fencepost_check::Conclusion;
+use fencepost_report::block::Block;
+
+/// A longer assumption is shown only beside a pass, or with `--verbose`.
+const SHORT_ASSUMPTION: usize = 60;
+
+/// The first finding of the deciding property that is closest to the data.
+pub(super) fn cause(audit: &Audit) -> Option<(&PropertyResult, &Finding)> {
+    let result = audit.deciding().last()?;
+    Some((result, result.findings.first()?))
+}
+
+pub(super) fn of_audit(audit: &Audit, verbose: bool) -> Block {
+    let conclusion = audit.conclusion();
+    let result = match (
+        audit.empty_check(),
+        conclusion,
+        names(audit.excused()).as_str(),
+    ) {
+        (Some(message), ..) => message.to_owned(),
+        (_, Conclusion::Holds, "") => "No violation seen".to_owned(),
+        (_, Conclusion::Holds, accepted) => {
+            format!("No violation seen, apart from the accepted {accepted}")
+        }
+        (_, Conclusion::Unknown, _) => format!("Possible: {}", names(audit.deciding())),
+        _ => names(audit.deciding()),
+    };
+    let mut block = Block::new(conclusion, result);
+    block.scope = vec![
+        contents(audit),
+        assumptions(audit, verbose || conclusion == Conclusion::Holds),
+    ];
+    if let Some((result, finding)) = cause(audit) {
+        block.cause = vec![described(audit, finding)];
+        block.next = vec![format!("fencepost explain {}", result.property)];
+    }
+    block
+}
+
+pub(super) fn of_property(
+    audit: &Audit,
+    result: &PropertyResult,
+    finding: Option<&Finding>,
+) -> Block {
+    let mut block = Block::new(audit.conclusion_of(result), result.verdict.name());
+    if let Some(finding) = finding {
+        block.result = format!(
+            "{} is {}: {}",
+            result.property,
+            block.result,
+            counts(result)
+        );
+        block.cause = vec![described(audit, finding)];
+    }
+    block.scope = vec![contents(audit), assumptions(audit, true)];
+    block
+}
+
+pub(super) fn names<'a>(results: impl Iterator<Item = &'a PropertyResult>) -> String {
+    Vec::from_iter(results.map(|it| it.property.name())).join(", ")
+}
+
+fn described(audit: &Audit, finding: &Finding) -> String {
+    format!(
+        "{} See {}.",
+        summary(finding),
+        place(audit, finding.culprit)
+    )
+}
+
+fn assumptions(audit: &Audit, shows_all: bool) -> String {
+    let all = audit.report.assumptions.iter().map(String::as_str);
+    let (shown, long): (Vec<_>, Vec<_>) =
+        all.partition(|it| shows_all || it.len() <= SHORT_ASSUMPTION);
+    let mut text = format!("Assumptions: {}", with_spaced_units(&shown.join("; ")));
+    if !long.is_empty() {
+        text += &format!("; {} more (-v)", long.len());
+    }
+    text + "."
+}
+
+/// What was understood, so that a wrong field or unit shows.
+fn contents(audit: &Audit) -> String {
+    let summary = &audit.summary;
+    let counts = [
+        (audit.history.len(), "event"),
+        (audit.report.grants, "grant"),
+        (summary.locks, "lock"),
+        (summary.clients, "client"),
+    ];
+    let mut text = counts.map(|(count, noun)| counted(count, noun)).join(", ");
+    for (label, time) in [
+        (", over", summary.span),
+        ("; typical lease", summary.typical_lease),
+    ] {
+        text.extend(time.map(|it| format!("{label} {}", rounded(it))));
+    }
+    if audit
+        .origin
+        .is_some_and(|it| it != 0 && audit.history.calendar_time(it).is_none())
+    {
+        text += ". Times are shown from its first event";
+    }
+    format!("This history only: {text}.")
+}

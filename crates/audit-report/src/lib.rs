@@ -1,0 +1,188 @@
+//! `fencepost audit`: what the verdicts on a recorded history mean for the exit code, and its reports.
+
+mod answer;
+pub mod ci;
+mod findings;
+pub mod html;
+pub mod json;
+mod terms;
+pub mod text;
+
+use std::path::{Path, PathBuf};
+
+use fencepost_audit::{
+    Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
+    Term, Unit, Verdict,
+};
+
+use fencepost_check::Conclusion;
+
+/// The file name that stands for standard input.
+const STANDARD_INPUT: &str = "-";
+/// If a history starts later than this, its times are shown from its start.
+const DAY: Nanos = 86_400_000_000_000;
+
+/// What to audit. Durations are as the user wrote them, because their unit can depend on the files.
+#[derive(Clone, Debug)]
+pub struct Request {
+    /// The files of one history.
+    pub files: Vec<PathBuf>,
+    /// The unit of plain numbers.
+    pub unit: Option<Unit>,
+    /// The most by which two clocks differ.
+    pub skew: Option<String>,
+    /// The lease of grants that state none.
+    pub ttl: Option<String>,
+    /// The properties to report. If empty, all are.
+    pub properties: Vec<Property>,
+    /// The number of findings to show for each property.
+    pub examples: usize,
+}
+
+/// A history and its verdicts.
+#[derive(Clone, Debug)]
+pub struct Audit {
+    files: Vec<String>,
+    history: History,
+    report: Report,
+    summary: Summary,
+    terms: Vec<Term>,
+    /// The properties whose findings do not decide the exit code.
+    accepted: Vec<Property>,
+    /// The time that is shown as zero. A history without times has none.
+    origin: Option<Nanos>,
+}
+
+impl Request {
+    /// Reads and checks the history.
+    ///
+    /// # Errors
+    /// If a file cannot be read, an option does not fit it, or it lacks the fields for a named property.
+    pub fn run(&self) -> Result<Audit, Error> {
+        self.run_with(Dialect::default())
+    }
+
+    /// The same, for files with their own names, unit of leases, or zone.
+    ///
+    /// # Errors
+    /// As for [`Request::run`].
+    pub fn run_with(&self, dialect: Dialect) -> Result<Audit, Error> {
+        let files: Vec<String> = self.files.iter().map(|it| name(it)).collect();
+        let mut reader = Reader::with_dialect(self.unit, dialect);
+        for (path, name) in self.files.iter().zip(&files) {
+            if path == Path::new(STANDARD_INPUT) {
+                reader.read_part(name, std::io::stdin().lock())?;
+            } else {
+                let file = std::fs::File::open(path);
+                let file = file.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
+                reader.read_part(name, std::io::BufReader::new(file))?;
+            }
+        }
+        reader.require_events()?;
+        let history = reader.finish();
+        let duration = |option: &str, text: &Option<String>, unit: Unit| {
+            let parsed = text.as_ref().map(|text| {
+                let duration = unit.duration(text);
+                duration.map_err(|why| Error::new(format!("`{option} {text}`: {why}")))
+            });
+            parsed.transpose()
+        };
+        let options = Options {
+            skew: duration("--skew", &self.skew, history.unit())?,
+            ttl: duration("--ttl", &self.ttl, history.ttl_unit())?,
+            examples: self.examples,
+            ..Options::default()
+        };
+        let (mut report, terms) = fencepost_audit::check_with_terms(&history, &options)?;
+        let summary = Summary::of(&history, self.ttl.as_deref())?;
+        report.warnings.extend(summary.warning.clone());
+        let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
+        if let Some(property) = self.properties.iter().find(is_not_asked) {
+            return Err(Error::new(format!(
+                "`--property {property}` cannot be checked: it needs {}, and the history has none",
+                property.needs()
+            )));
+        }
+        if !self.properties.is_empty() {
+            (report.properties).retain(|it| self.properties.contains(&it.property));
+        }
+        let origin = history.start().map(|it| if it < DAY { 0 } else { it });
+        Ok(Audit {
+            files,
+            history,
+            report,
+            summary,
+            terms,
+            accepted: Vec::new(),
+            origin,
+        })
+    }
+}
+
+fn name(path: &Path) -> String {
+    match path == Path::new(STANDARD_INPUT) {
+        true => "stdin".to_owned(),
+        false => path.display().to_string(),
+    }
+}
+
+/// Keeps the findings of these properties from deciding the exit code.
+pub fn accept(audit: &mut Audit, properties: &[Property]) {
+    audit.accepted = properties.to_vec();
+}
+
+impl Audit {
+    /// A violation fails the audit, and so does an empty one. A possible violation leaves it undecided.
+    #[must_use]
+    pub fn conclusion(&self) -> Conclusion {
+        let conclusions = self.asked().map(|it| self.conclusion_of(it));
+        conclusions.max().unwrap_or(Conclusion::Fails)
+    }
+
+    fn conclusion_of(&self, result: &PropertyResult) -> Conclusion {
+        match result.verdict {
+            _ if result.property.is_note() || self.accepted.contains(&result.property) => {
+                Conclusion::Holds
+            }
+            Verdict::Violated => Conclusion::Fails,
+            Verdict::Possible => Conclusion::Unknown,
+            Verdict::NotSeen | Verdict::NotAsked => Conclusion::Holds,
+        }
+    }
+
+    /// The properties that fail the audit, or else those that leave it undecided.
+    fn deciding(&self) -> impl Iterator<Item = &PropertyResult> {
+        let overall = self.conclusion();
+        self.asked()
+            .filter(move |it| overall != Conclusion::Holds && self.conclusion_of(it) == overall)
+    }
+
+    /// The accepted properties that have findings.
+    fn excused(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.asked()
+            .filter(|it| self.accepted.contains(&it.property) && !it.findings.is_empty())
+    }
+
+    fn asked(&self) -> impl Iterator<Item = &PropertyResult> {
+        let results = self.report.properties.iter();
+        results.filter(|it| it.verdict != Verdict::NotAsked)
+    }
+
+    /// The error message if no property could be asked.
+    fn empty_check(&self) -> Option<&'static str> {
+        let message = match self.history.is_empty() {
+            true => "nothing was checked: the history has no events",
+            false => {
+                "nothing was checked: the history has no grant, and no write with `token` or `based-on`"
+            }
+        };
+        self.asked().next().is_none().then_some(message)
+    }
+
+    fn name(&self) -> String {
+        match &self.files[..] {
+            [first, _, _, _, ..] => format!("{first} and {} more files", self.files.len() - 1),
+            files => files.join(", "),
+        }
+    }
+}

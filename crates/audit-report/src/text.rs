@@ -1,0 +1,121 @@
+//! The text report of an audit.
+
+use fencepost_audit::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
+use fencepost_trace::escape::printable;
+
+use super::findings::{self, counts, duration, place, with_spaced_units};
+use super::{Audit, answer, terms};
+use fencepost_check::Conclusion;
+use fencepost_report::{Paint, ruled, wrapped};
+
+/// The verdicts, the findings, and the closing block.
+#[must_use]
+pub fn report(audit: &Audit, color: bool) -> String {
+    render(audit, color, false)
+}
+
+/// The text report, with every detail if `verbose`.
+pub fn render(audit: &Audit, color: bool, verbose: bool) -> String {
+    let paint = Paint { color };
+    let mut text = heading(audit, paint) + "\n";
+    if audit.empty_check().is_none() {
+        // Nobody can add the missing fields to the log of a library.
+        let is_shown = |it: &&PropertyResult| {
+            verbose || audit.terms.is_empty() || it.verdict != Verdict::NotAsked
+        };
+        text += "\n";
+        text.extend(
+            audit
+                .report
+                .properties
+                .iter()
+                .filter(is_shown)
+                .map(|it| row(audit, it, paint)),
+        );
+    }
+    text += &terms::tables(audit, verbose);
+    let cause = answer::cause(audit).map(|(_, finding)| finding);
+    for result in audit.asked().filter(|it| !it.findings.is_empty()) {
+        text += &format!("\n{}\n\n", ruled(&findings::title(result)));
+        text += &findings::all(audit, result, cause);
+    }
+    text + "\n" + &remarks(audit) + &answer::of_audit(audit, verbose).text(color, verbose)
+}
+
+fn heading(audit: &Audit, paint: Paint) -> String {
+    let names = answer::names(audit.deciding());
+    let (word, details) = match audit.conclusion() {
+        _ if audit.empty_check().is_some() => ("FAILED", "nothing was checked".to_owned()),
+        Conclusion::Holds if audit.excused().next().is_some() => (
+            "ok",
+            format!("accepted: {}", answer::names(audit.excused())),
+        ),
+        Conclusion::Holds => ("ok", "no violation seen".to_owned()),
+        Conclusion::Unknown => ("UNKNOWN", format!("possible: {names}")),
+        _ => ("FAILED", format!("violated: {names}")),
+    };
+    let (name, word) = (audit.name(), paint.by_result(audit.conclusion(), word));
+    format!("{}: {word} ({details})", paint.strong(&printable(&name)))
+}
+
+fn row(audit: &Audit, result: &PropertyResult, paint: Paint) -> String {
+    let word = format!("{:9}", result.verdict.name());
+    let (word, remark) = match result.verdict {
+        Verdict::NotAsked => (word, format!("needs {}", result.property.needs())),
+        Verdict::NotSeen => (paint.good(&word), legal_order(audit, result).to_owned()),
+        _ if result.property.is_note() => (paint.note(&word), counts(result) + " (note)"),
+        _ if audit.accepted.contains(&result.property) => {
+            (paint.note(&word), counts(result) + " (accepted)")
+        }
+        _ => (
+            paint.by_result(audit.conclusion_of(result), &word),
+            counts(result),
+        ),
+    };
+    let line = format!("  {:21}  {word}  {remark}", result.property);
+    format!("{}\n", line.trim_end())
+}
+
+fn legal_order(audit: &Audit, result: &PropertyResult) -> &'static str {
+    match (result.property, audit.report.has_legal_order) {
+        (Property::GrantOverlap, true) => "a legal order of the leases exists",
+        (Property::GrantOverlap, false) => "in any pair, but no legal order was found",
+        _ => "",
+    }
+}
+
+fn near_miss(audit: &Audit, miss: &NearMiss) -> String {
+    let what = match miss.kind {
+        NearMissKind::LeaseLeftAtWrite => "least lease left after a write",
+        NearMissKind::RenewalSlack => "least lease left after a renewal",
+        NearMissKind::LongestGap => "longest gap between a holder's calls",
+    };
+    let (value, place) = (duration(miss.value), place(audit, miss.event));
+    format!("  {what}: {value}, at {place}\n")
+}
+
+/// The near misses and the warnings.
+fn remarks(audit: &Audit) -> String {
+    let report = &audit.report;
+    let mut text: String = report
+        .near_misses
+        .iter()
+        .map(|it| near_miss(audit, it))
+        .collect();
+    if report.refused_writes > 0 {
+        text += &format!(
+            "  writes that the store refused: {}\n",
+            report.refused_writes
+        );
+    }
+    if !text.is_empty() {
+        text = format!("Near misses:\n{text}\n");
+    }
+    for warning in &report.warnings {
+        text += &(wrapped(&with_spaced_units(&printable(warning)), "warning: ", "  ") + "\n");
+    }
+    if !report.warnings.is_empty() {
+        text += "\n";
+    }
+    text
+}

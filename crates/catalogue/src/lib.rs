@@ -1,0 +1,172 @@
+//! The built-in models: the files of `models/`, `models/study/` and `models/cases/`, embedded at compile time.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::wording::{did_you_mean, quoted};
+use fencepost_loader::ModelFile;
+use fencepost_loader::origin::BUILT_IN;
+
+/// All entries by directory, in reading order: real systems, study-guide questions, real incidents.
+macro_rules! catalogue {
+    ($with:ident) => {
+        $with! {
+            "": [
+                "study-guide",
+                "redlock",
+                "redis-single",
+                "redis-failover",
+                "chubby",
+                "zookeeper",
+                "etcd-mutex",
+                "etcd-election",
+                "kafka-leader",
+                "kafka-producer",
+                "hdfs-qjm",
+                "s3-conditional-writes",
+                "redis-raft",
+                "consul",
+                "kubernetes-lease",
+                "dynamodb-lock-client",
+                "hazelcast-fenced-lock",
+                "postgres-locks",
+                "shedlock",
+                "terraform-state",
+                "redisson",
+                "patroni",
+            ],
+            "study/": [
+                "server-counts",
+                "lease-lengths",
+                "pause-against-lease",
+                "no-expiry",
+                "recheck",
+                "strict-two-writes",
+                "idle-competitor",
+                "sealed",
+                "independent-counters",
+                "seeded-faults",
+                "user-properties",
+            ],
+            "cases/": [
+                "child-outlives-its-lock",
+                "commit-record-cleaned-up-too-early",
+                "elected-by-a-faster-clock",
+                "every-instance-its-own-name",
+                "extend-sets-the-key-again",
+                "failover-forgets-a-lock",
+                "fence-forgotten-by-a-restart",
+                "fischer-mutex",
+                "free-by-anothers-clock",
+                "get-then-del",
+                "granted-after-its-lease-ended",
+                "handed-out-past-its-validity",
+                "heartbeat-revives-a-released-lock",
+                "leader-quits-in-an-outage",
+                "lease-judged-by-anothers-length",
+                "lease-shorter-than-the-work",
+                "majority-of-lost-keys",
+                "one-path-without-a-fence",
+                "paid-twice-after-a-collection",
+                "reaper-frees-a-living-lock",
+                "released-while-the-work-runs",
+                "retried-acquire-counted-twice",
+                "retried-unlock-deletes-the-next-lock",
+                "revoked-by-a-deposed-leader",
+                "row-moved-on-twice",
+                "semaphore-refilled",
+                "setnx-then-expire",
+                "stale-lock-removed-by-two",
+                "success-before-the-record",
+                "tested-by-taking",
+                "token-fetched-before-the-write",
+                "token-that-never-rises",
+                "unlock-deletes-anothers-lock",
+                "updates-lost-under-a-lock",
+                "waiter-overtaken",
+                "watch-begins-too-late",
+                "write-lands-after-the-fence",
+                "writer-beside-a-reader",
+                "zombie-serves-and-fences",
+            ],
+        }
+    };
+}
+
+macro_rules! texts {
+    ($($folder:literal: [$($name:literal),* $(,)?]),* $(,)?) => {
+        &[$($(($name, include_str!(concat!(env!("MODELS"), $folder, $name, ".toml")))),*),*]
+    };
+}
+
+macro_rules! paths {
+    ($($folder:literal: [$($name:literal),* $(,)?]),* $(,)?) => {
+        &[$($(concat!("models/", $folder, $name, ".toml")),*),*]
+    };
+}
+
+const ENTRIES: &[(&str, &str)] = catalogue!(texts);
+
+const PATHS: &[&str] = catalogue!(paths);
+
+macro_rules! schedules {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, include_str!(concat!(env!("MODELS"), "schedules/", $name, ".toml")))),*]
+    };
+}
+
+/// The name and source text of every built-in schedule, in reading order.
+pub const SCHEDULES: &[(&str, &str)] = schedules![
+    "study-guide",
+    "kleppmann-2016",
+    "recheck-too-early",
+    "restart-forgets-the-fence",
+];
+
+/// The claims that compare the systems, as JSON.
+pub const COMPARISON: &str = include_str!(concat!(env!("MODELS"), "comparison.json"));
+/// The counterexamples that are reproduced on real servers, as CSV.
+pub const REPLAYED: &str = include_str!(concat!(env!("MODELS"), "replayed.csv"));
+/// The verdicts that are confirmed on real libraries, as CSV.
+pub const CONFIRMED: &str = include_str!(concat!(env!("MODELS"), "confirmed.csv"));
+
+/// The name and source text of every built-in model, in reading order.
+#[must_use]
+pub fn entries() -> &'static [(&'static str, &'static str)] {
+    ENTRIES
+}
+
+/// Looks up a built-in model by name.
+#[must_use]
+pub fn get(name: &str) -> Option<ModelFile> {
+    let (name, text) = ENTRIES.iter().find(|(known, _)| *known == name)?;
+    parse(name, text).ok()
+}
+
+/// Every built-in model, parsed, in reading order.
+#[must_use]
+pub fn models() -> Vec<ModelFile> {
+    let models = ENTRIES.iter().map(|(name, text)| parse(name, text));
+    models.filter_map(Result::ok).collect()
+}
+
+/// The source text of a built-in model.
+///
+/// # Errors
+/// If the name is unknown.
+pub fn text(name: &str) -> Result<&'static str, SpecError> {
+    let entry = ENTRIES.iter().find(|(known, _)| *known == name);
+    entry.map(|(_, text)| *text).ok_or_else(|| no_entry(name))
+}
+
+fn no_entry(name: &str) -> SpecError {
+    let names = || ENTRIES.iter().map(|(name, _)| *name);
+    SpecError::new(format!("the catalogue has no model {}", quoted(name)))
+        .note("`fencepost models` lists the built-in models")
+        .help(did_you_mean(name, names()))
+}
+
+/// Loads one of the [`entries`]. Tests ensure that each is valid.
+pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
+    let at = ENTRIES.iter().position(|(known, _)| *known == name);
+    let path = at.map_or(name, |at| PATHS[at]);
+    ModelFile::parse(&format!("{path}{BUILT_IN}"), text)
+}

@@ -1,0 +1,404 @@
+//! [`Budget`]: runs the searches of several checks under shared limits.
+//!
+//! A search may use all the time that is left, except a reserve for each search that is still to come. The reserve is
+//! half of an equal share. A search that was stopped starts again if the others leave it twice the time that it had.
+
+mod concurrent;
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use fencepost_search::{Limit, Limits, Stop};
+
+use super::plan::CheckPlan;
+use super::result::{Answer, CheckResult};
+use super::search::{Query, Search};
+use super::{any_clients, pace};
+use crate::search::SearchExt;
+
+/// What is left of the limits of a command.
+#[derive(Debug)]
+pub struct Budget {
+    limits: Limits,
+    sums_states: bool,
+    may_repeat: bool,
+    /// The searches that have not begun.
+    waiting: u32,
+    /// The time that is kept for each of them.
+    reserve: Duration,
+    /// Tests replace the clock.
+    now: fn() -> Instant,
+}
+
+struct Slot {
+    query: Query,
+    /// With the time that it was allowed.
+    answer: Option<(Answer, Duration)>,
+}
+
+impl Budget {
+    /// The timeout starts now, unless it is running. The limit on states covers all searches together.
+    #[must_use]
+    pub fn new(limits: &Limits) -> Budget {
+        Budget {
+            limits: limits.begun(),
+            sums_states: true,
+            may_repeat: true,
+            waiting: 0,
+            reserve: Duration::ZERO,
+            now: Instant::now,
+        }
+    }
+
+    /// Applies the limit on states to each search alone.
+    pub(crate) fn with_states_per_search(mut self) -> Budget {
+        self.sums_states = false;
+        self
+    }
+
+    /// Repeats no search. The processes of a cluster would not agree on when to.
+    #[must_use]
+    pub fn without_repeats(mut self) -> Budget {
+        self.may_repeat = false;
+        self
+    }
+
+    /// Reserves time for the searches of these plans, which one or more calls of [`Budget::run`] will run.
+    pub fn reserve_for(&mut self, plans: &[Arc<CheckPlan>]) {
+        self.waiting = search_count(plans);
+        self.reserve = self.time_left() / 2 / self.waiting.max(1);
+    }
+
+    /// Whether searches that have not begun share a limit with any other search.
+    pub(super) fn is_reserved(&self) -> bool {
+        self.waiting > 0 && (self.limits.time.is_some() || self.limits.states.is_some())
+    }
+
+    /// Checks each plan. `search` answers one query.
+    ///
+    /// # Errors
+    /// The first error of `search`.
+    pub fn run<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        self.at_each_pace(plans, |budget, plans| {
+            budget.complete(plans, slots(plans), &mut search)
+        })
+    }
+
+    /// Has `check` run the plans, and then those that [`pace`] derives from their results. The limit on states applies
+    /// to each of the two rounds alone.
+    fn at_each_pace<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut check: impl FnMut(&mut Budget, &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        let spent_before = self.limits.spent.states;
+        let mut results = check(self, plans)?;
+        let (open, second): (Vec<_>, Vec<_>) = results
+            .iter_mut()
+            .filter_map(|first| pace::second_plan(first).map(|it| (first, Arc::new(it))))
+            .unzip();
+        let reserved = plans
+            .iter()
+            .map(|it| u32::from(it.needs_second_search()))
+            .sum();
+        self.waiting = self
+            .waiting
+            .saturating_sub(reserved)
+            .saturating_add(search_count(&second));
+        let spent = std::mem::replace(&mut self.limits.spent.states, spent_before);
+        for (first, second) in open.into_iter().zip(check(self, &second)?) {
+            pace::merge(first, second);
+        }
+        self.limits.spent.states = spent;
+        Ok(results)
+    }
+
+    /// Answers the queries that have no answer yet, one at a time, and concludes each check.
+    fn complete<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut checks: Vec<Vec<Slot>>,
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        self.answer(&mut checks, &mut search)?;
+        let mut results = Vec::new();
+        for (plan, slots) in plans.iter().zip(checks) {
+            let mut check = result(plan, slots);
+            if let Some(family) = &plan.any_clients {
+                self.waiting = self.waiting.saturating_sub(1);
+                any_clients::extend(&mut check, family, &mut |query, most_states| {
+                    // The abstraction leaves time to look for a counterexample.
+                    let allowance = self.allowance(u32::from(most_states.is_none()));
+                    self.search_within(query, allowance, most_states, &mut search)
+                })?;
+            }
+            results.push(check);
+        }
+        Ok(results)
+    }
+
+    /// Answers the queries of each check, up to its first model error.
+    fn answer<E>(
+        &mut self,
+        checks: &mut [Vec<Slot>],
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<(), E> {
+        for slots in checks.iter_mut() {
+            let mut has_error = false;
+            for slot in slots {
+                if slot.answer.is_none() {
+                    self.waiting = self.waiting.saturating_sub(1);
+                    if !has_error {
+                        self.attempt(slot, self.allowance(0), search)?;
+                    }
+                }
+                has_error |= slot.has_error();
+            }
+        }
+        while self.may_repeat && self.repeat_stopped(checks, search)? {}
+        Ok(())
+    }
+
+    /// Checks one plan, with all the time that is left.
+    ///
+    /// # Errors
+    /// As [`Budget::run`].
+    pub fn run_one<E>(
+        &mut self,
+        plan: CheckPlan,
+        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<CheckResult, E> {
+        let plans = [Arc::new(plan)];
+        self.reserve_for(&plans);
+        Ok(self.run(&plans, search)?.remove(0))
+    }
+
+    /// Returns whether a search was repeated.
+    fn repeat_stopped<E>(
+        &mut self,
+        checks: &mut [Vec<Slot>],
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<bool, E> {
+        let valid = checks
+            .iter_mut()
+            .filter(|it| !it.iter().any(Slot::has_error));
+        let stopped = valid
+            .flatten()
+            .filter_map(|it| Some((it.timed_out_after()?, it)));
+        let mut stopped: Vec<_> = stopped.collect();
+        let mut has_repeated = false;
+        stopped.reverse();
+        while let Some((had, slot)) = stopped.pop() {
+            let allowance = self.allowance(u32::try_from(stopped.len()).unwrap_or(u32::MAX));
+            if allowance > 2 * had.max(self.reserve) {
+                self.attempt(slot, allowance, search)?;
+                has_repeated = true;
+            }
+        }
+        Ok(has_repeated)
+    }
+
+    fn attempt<E>(
+        &mut self,
+        slot: &mut Slot,
+        allowance: Duration,
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<(), E> {
+        let answer = self.search_within(&slot.query, allowance, None, search)?;
+        // With bad luck, a longer search is stopped before it has the counterexamples of a shorter one.
+        let kept = match (slot.answer.take(), answer) {
+            (Some((Ok(old), _)), Ok(new)) if lacks_a_violation(&new, &old) => Ok(old),
+            (_, new) => new,
+        };
+        slot.answer = Some((kept, allowance));
+        Ok(())
+    }
+
+    fn search_within<E>(
+        &mut self,
+        query: &Query,
+        allowance: Duration,
+        most_states: Option<usize>,
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Answer, E> {
+        let answer = search(query, &self.limits_for(allowance, most_states))?;
+        Ok(self.charge(answer))
+    }
+
+    /// `most_states` applies if the user has limited neither the time nor the states.
+    fn limits_for(&self, allowance: Duration, most_states: Option<usize>) -> Limits {
+        let mut limits = self.limits.clone();
+        if limits.time.is_some() {
+            (limits.time, limits.spent.since) = (Some(allowance), Some((self.now)()));
+        } else if limits.states.is_none() {
+            (limits.states, limits.spent.states) = (most_states, 0);
+        }
+        limits
+    }
+
+    /// Counts the states of a search, and makes it report the user's timeout instead of its allowance.
+    fn charge(&mut self, mut answer: Answer) -> Answer {
+        if let Ok(Search {
+            found, findings, ..
+        }) = &mut answer
+        {
+            if let (Stop::Limit(Limit::Time(reported)), Some(timeout)) =
+                (&mut found.stop, self.limits.time)
+            {
+                *reported = timeout;
+                *findings = super::released::findings::Findings::of(found);
+            }
+            if self.sums_states {
+                self.limits.spent.states += found.statistics.states;
+            }
+        }
+        answer
+    }
+
+    fn time_left(&self) -> Duration {
+        let spent = self.limits.spent.since.map(|it| (self.now)() - it);
+        let timeout = self.limits.time.unwrap_or_default();
+        timeout.saturating_sub(spent.unwrap_or_default())
+    }
+
+    /// The time for the next search, if the waiting ones and `others` follow it.
+    fn allowance(&self, others: u32) -> Duration {
+        let (left, others) = (self.time_left(), self.waiting.saturating_add(others));
+        let unreserved = left.saturating_sub(self.reserve.saturating_mul(others));
+        unreserved.max(left / others.saturating_add(1))
+    }
+}
+
+impl Slot {
+    fn has_error(&self) -> bool {
+        matches!(self.answer, Some((Err(_), _)))
+    }
+
+    fn timed_out_after(&self) -> Option<Duration> {
+        let (Ok(search), allowance) = self.answer.as_ref()? else {
+            return None;
+        };
+        matches!(search.found.limit(), Some(Limit::Time(_))).then_some(*allowance)
+    }
+}
+
+/// The limits, under which a search also stops beyond this many states of its own.
+pub(crate) fn limited(limits: &Limits, states: usize) -> Limits {
+    let most = limits.spent.states.saturating_add(states);
+    Limits {
+        states: Some(limits.states.map_or(most, |it| it.min(most))),
+        ..limits.clone()
+    }
+}
+
+fn search_count(plans: &[Arc<CheckPlan>]) -> u32 {
+    let searches: usize = plans.iter().map(|it| it.search_count()).sum();
+    u32::try_from(searches).unwrap_or(u32::MAX)
+}
+
+/// The unanswered queries of each plan.
+fn slots(plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
+    let slot = |query| Slot {
+        query,
+        answer: None,
+    };
+    let of_plan = |plan: &Arc<CheckPlan>| plan.queries().into_iter().map(slot).collect();
+    plans.iter().map(of_plan).collect()
+}
+
+fn lacks_a_violation(new: &Search, old: &Search) -> bool {
+    let has = |search: &Search, id| search.verdict(id).counterexample().is_some();
+    new.found.limit().is_some() && old.properties().any(|id| has(old, id) && !has(new, id))
+}
+
+/// After a model error, that is the only result of a check.
+fn result(plan: &Arc<CheckPlan>, slots: Vec<Slot>) -> CheckResult {
+    let mut searches = Vec::new();
+    for Slot { query, answer } in slots {
+        match answer {
+            Some((Ok(search), _)) => searches.push(search),
+            Some((Err(error), _)) => return CheckResult::failed(plan, &query, error),
+            None => {}
+        }
+    }
+    CheckResult::new(plan, searches)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use fencepost_search::Findings;
+
+    use super::*;
+    use crate::Request;
+    use crate::result::CheckResultExt;
+
+    thread_local! {
+        static NOW: Cell<Instant> = Cell::new(Instant::now());
+    }
+
+    const ENDLESS: u64 = u64::MAX;
+
+    /// Simulates checks whose searches need these seconds. Returns which ones finished, and the seconds used.
+    fn simulate(timeout: u64, needs: &[u64]) -> (Vec<bool>, u64) {
+        let file = fencepost_catalogue::get("study-guide").unwrap();
+        let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
+        let plans = (0..needs.len()).map(|index| {
+            let mut plan = plan.clone();
+            // The number of properties tells the searches apart.
+            plan.properties = vec![plan.properties[0]; index + 1];
+            Arc::new(plan)
+        });
+        let plans: Vec<_> = plans.collect();
+        let (begin, timeout) = (NOW.get(), Duration::from_secs(timeout));
+        let mut limits = Limits {
+            time: Some(timeout),
+            ..Limits::default()
+        };
+        limits.spent.since = Some(begin);
+        let mut budget = Budget {
+            now: || NOW.get(),
+            ..Budget::new(&limits)
+        };
+        budget.reserve_for(&plans);
+        let search = |query: &Query, limits: &Limits| {
+            let need = Duration::from_secs(needs[query.properties.len() - 1]);
+            let allowance = limits.time.unwrap();
+            NOW.set(NOW.get() + need.min(allowance));
+            let mut findings = Findings::default();
+            if need > allowance {
+                findings.stop = Stop::Limit(Limit::Time(allowance));
+            }
+            Ok::<_, ()>(Ok(Search::new(query.clone(), findings)))
+        };
+        let checks = budget.run(&plans, search).unwrap();
+        let mut limits = checks.iter().filter_map(CheckResult::cut_off);
+        assert!(limits.all(|it| it == Limit::Time(timeout)));
+        let finished = checks.iter().map(|it| it.cut_off().is_none()).collect();
+        (finished, (NOW.get() - begin).as_secs())
+    }
+
+    #[test]
+    fn endless_searches_leave_each_other_one_half_of_an_equal_share() {
+        let (finished, used) = simulate(80, &[ENDLESS, ENDLESS, 10, 10]);
+        assert_eq!((finished, used), (vec![false, false, true, true], 80));
+    }
+
+    #[test]
+    fn searches_that_fit_run_once_even_if_one_needs_most_of_the_time() {
+        assert_eq!(simulate(80, &[50, 10, 10, 10]), (vec![true; 4], 80));
+        assert_eq!(simulate(80, &[1, 1, 1, 77]), (vec![true; 4], 80));
+    }
+
+    #[test]
+    fn a_stopped_search_is_repeated_with_the_time_that_others_left() {
+        let (finished, used) = simulate(160, &[ENDLESS, 30, 0, 0, 0, 0, 0, 0]);
+        assert_eq!(finished[..2], [false, true]);
+        assert_eq!(used, 90 + 10 + 30);
+    }
+}

@@ -1,0 +1,27 @@
+//! The verdicts of a check that can become expectations.
+
+use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
+
+use super::CheckResult;
+use crate::result::CheckResultExt;
+
+impl CheckResult {
+    /// Every verdict other than *unknown*, as `expect` spells it.
+    ///
+    /// # Errors
+    /// If there is none, with the reasons.
+    pub fn decided(&self) -> Result<Vec<(PropertyId, String)>, String> {
+        let (mut verdicts, mut reasons) = (Vec::new(), Vec::new());
+        for row in self.rows() {
+            match &row.verdict {
+                Verdict::Unknown(why) => reasons.push(format!("`{}` is unknown ({why})", row.id)),
+                _ => verdicts.push((row.id, row.word().to_owned())),
+            }
+        }
+        match verdicts.is_empty() {
+            true => Err(reasons.join("; ")),
+            false => Ok(verdicts),
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! `check --save-expect`: records verdicts in the `expect` tables of a model file.
+//!
+//! A [`Recording`] loads the file and decides what changes. `edit` changes its text.
+
+mod edit;
+
+use std::path::{Path, PathBuf};
+
+use fencepost_language::document::encoding::Encoding;
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::toml::{self, Recovered};
+use fencepost_language::document::{Location, SourceText, SpecError, read};
+use fencepost_loader::ModelFile;
+use fencepost_loader::draft::{self, Directory};
+
+use crate::result::CheckResultExt;
+use crate::{CheckResult, PropertyResult, Waiver};
+use edit::Document;
+
+/// The variant that a file without one gets.
+const NEW_VARIANT: &str = "default";
+
+/// A model file whose verdicts are to be saved.
+pub struct Recording {
+    /// The model, without the expectations that do not load.
+    pub file: ModelFile,
+    pub path: PathBuf,
+    text: String,
+    encoding: Encoding,
+    /// The variant and key of each expectation whose property does not exist or apply.
+    obsolete: Vec<(usize, String)>,
+}
+
+/// One changed entry of an `expect` table.
+pub struct Change {
+    pub variant: String,
+    pub property: String,
+    /// As it was written; `None` for a new entry.
+    pub old: Option<String>,
+    /// `None` for a removed entry.
+    pub new: Option<&'static str>,
+}
+
+/// The new content of a file.
+pub struct Update {
+    pub content: Vec<u8>,
+    pub changes: Vec<Change>,
+    /// What else was added, one phrase each.
+    pub additions: Vec<String>,
+}
+
+/// The word to record. An unknown verdict has none, nor has one that may only show a missing annotation.
+pub fn recorded_word(row: &PropertyResult) -> Option<&'static str> {
+    row.word_to_expect()
+        .filter(|_| row.waiver != Some(Waiver::MissingAnnotation))
+}
+
+impl Recording {
+    /// Loads a model even if an edit has invalidated its expectations, as a new bound does.
+    pub fn read(path: &Path) -> Result<Recording, Vec<SpecError>> {
+        let (text, encoding) =
+            read::text_and_encoding(path, "the model file").map_err(|it| vec![it])?;
+        let mut root = parse(path, &text)?;
+        let mut obsolete = Vec::new();
+        let file = load(path, &root).or_else(|errors| {
+            obsolete = forget_invalid_expectations(&mut root, &errors);
+            load(path, &root)
+        })?;
+        Ok(Recording {
+            file,
+            path: path.to_path_buf(),
+            text,
+            encoding,
+            obsolete,
+        })
+    }
+
+    /// Whether the file still has the text that was checked.
+    pub fn is_current(&self) -> bool {
+        read::text(&self.path, "the model file").is_ok_and(|it| it == self.text)
+    }
+
+    /// The file with the verdicts of its checks; `None` if nothing changes.
+    ///
+    /// # Errors
+    /// If the file would not load afterwards.
+    pub fn update(&self, checks: &[CheckResult]) -> Result<Option<Update>, Vec<SpecError>> {
+        let mut document = Document::new(self.text.clone()).map_err(|it| vec![it])?;
+        let (mut changes, mut additions) = (Vec::new(), Vec::new());
+        for check in checks.iter().filter(|it| it.empty_check().is_none()) {
+            changes.extend(self.record(check, &mut document).map_err(|it| vec![it])?);
+        }
+        let saved = load(&self.path, &parse(&self.path, document.text())?)?;
+        if changes.is_empty() {
+            return Ok(None);
+        }
+        if self.file.variants.is_empty() {
+            additions.push(format!("the variant `{NEW_VARIANT}`"));
+        }
+        // Without the key, the format is inferred from the variants and their expectations.
+        let format = checks[0].plan.model.format;
+        let first = saved.variants.first().map(|it| &*it.name);
+        if saved.model(first, &[]).is_ok_and(|it| it.format != format) {
+            document
+                .declare_format(format.number)
+                .map_err(|it| vec![it])?;
+            additions.push(format!(
+                "`format = {}`, so that the file keeps its rules",
+                format.number
+            ));
+        }
+        Ok(Some(Update {
+            content: self.encoding.encode(document.text()),
+            changes,
+            additions,
+        }))
+    }
+
+    fn record(
+        &self,
+        check: &CheckResult,
+        document: &mut Document,
+    ) -> Result<Vec<Change>, SpecError> {
+        let name = check.plan.variant.as_deref().unwrap_or(NEW_VARIANT);
+        let position = self.file.variants.iter().position(|it| it.name == name);
+        let variant = position.unwrap_or_default();
+        let (mut changes, mut missing) = (Vec::new(), Vec::new());
+        let mut note = |property: &str, old, new| {
+            changes.push(Change {
+                variant: name.to_owned(),
+                property: property.to_owned(),
+                old,
+                new,
+            });
+        };
+        for row in check.rows() {
+            let (key, old) = (row.name(), document.expectation(variant, row.name()));
+            let is_new =
+                |word: &&str| !old.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word));
+            let Some(word) = recorded_word(row).filter(is_new) else {
+                continue;
+            };
+            match old {
+                Some(_) => document.replace(variant, key, word)?,
+                None => missing.push((key, word)),
+            }
+            note(key, old, Some(word));
+        }
+        if !missing.is_empty() {
+            if position.is_none() {
+                document.add_variant(name)?;
+            }
+            document.add(variant, &missing)?;
+        }
+        for (_, key) in self.obsolete.iter().filter(|it| it.0 == variant) {
+            note(key, document.expectation(variant, key), None);
+            document.remove(variant, key)?;
+        }
+        Ok(changes)
+    }
+}
+
+fn parse(path: &Path, text: &str) -> Result<Node, Vec<SpecError>> {
+    toml::parse(&SourceText::file(path.display().to_string(), text)).map_err(|it| vec![it])
+}
+
+fn load(path: &Path, root: &Node) -> Result<ModelFile, Vec<SpecError>> {
+    let document = Recovered {
+        root: root.clone(),
+        errors: Vec::new(),
+        is_reliable: true,
+    };
+    draft::load(&document, Some(Directory::of(path)))
+}
+
+/// Removes and returns the expectations with an error at their key. One with an error at its value expects `unknown`
+/// instead, so that its property is still checked.
+fn forget_invalid_expectations(root: &mut Node, errors: &[SpecError]) -> Vec<(usize, String)> {
+    let places = Vec::from_iter(errors.iter().filter_map(|it| Some(it.primary()?.0)));
+    let has_error = |place: &Location| {
+        places
+            .iter()
+            .any(|it| it.span() == place.span() && it.text() == place.text())
+    };
+    let variants = root
+        .table_mut()
+        .and_then(|it| it.get_mut("variant")?.list_mut());
+    let mut obsolete = Vec::new();
+    for (index, variant) in variants.into_iter().flatten().enumerate() {
+        let Some(table) = variant
+            .table_mut()
+            .and_then(|it| it.get_mut("expect")?.table_mut())
+        else {
+            continue;
+        };
+        // Only a string is certain to be one piece of the text.
+        let is_obsolete = |it: &mut Entry| it.node.text().is_some() && has_error(&it.key_place);
+        obsolete.extend(
+            table
+                .entries
+                .extract_if(.., is_obsolete)
+                .map(|it| (index, it.key)),
+        );
+        for entry in &mut table.entries {
+            if entry.node.text().is_some() && has_error(&entry.node.place) {
+                entry.node.value = Value::Text("unknown".to_owned());
+            }
+        }
+    }
+    obsolete
+}

@@ -1,0 +1,298 @@
+//! Takes candidates for a fix from the variants of a model, and applies them to the user's configuration.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use fencepost_language::document::wording::for_a_shell;
+use fencepost_loader::{
+    CLIENT_COUNT, Change, Fencing, ModelFile, Override, Settings, Variant, VariantKind,
+    is_configurable,
+};
+use fencepost_semantics::property::PropertyId;
+use indexmap::IndexSet;
+
+use super::effect::{Assessment, Assessments, Goal};
+use crate::plan::CheckPlanExt;
+use crate::{CheckPlan, CheckResult, Request, Verdicts, arguments, faults};
+
+/// A variant that differs in more is another scenario.
+const MAX_CHANGES: usize = 3;
+
+/// Even a small search has to build its model, so only the nearest variants are tried.
+const MAX_SOURCES: usize = 6;
+
+/// The keys that only describe a model.
+pub(crate) const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds"];
+
+/// What `--fencing` sets.
+const FENCING: &str = "resource.fencing";
+
+/// The user's configuration with some settings changed.
+#[derive(Debug)]
+pub struct Candidate {
+    /// The check of all its properties.
+    pub plan: Arc<CheckPlan>,
+    /// The options that make the changes. Empty if only the plan's variant can make them, as with a change of code.
+    pub options: Vec<Override>,
+    /// The most promising first.
+    pub changes: Vec<Change>,
+    /// Whether a change comes from hypothetical variants alone.
+    pub is_hypothetical: bool,
+    pub(super) settings: Settings,
+}
+
+impl Candidate {
+    /// What to add to the command line: "--fencing reads".
+    pub fn arguments(&self) -> String {
+        match (&self.options[..], &self.plan.variant) {
+            ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
+            (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
+        }
+    }
+}
+
+/// A variant that does not expect the violation.
+pub(super) struct Source<'a> {
+    variant: &'a Variant,
+    /// Its differences in the system, without those in faults and workload.
+    changes: Vec<Change>,
+    /// Its differences from the file without a variant.
+    stated: Vec<Change>,
+}
+
+/// A configuration with a violation.
+pub(super) struct Configuration<'a> {
+    pub check: &'a CheckResult,
+    pub goal: Goal<'a>,
+    pub assessments: Assessments,
+    pub settings: Settings,
+    file: &'a ModelFile,
+    /// Each variant with its settings, and the changes that lead to them.
+    variants: Vec<(&'a Variant, Settings, Vec<Change>)>,
+}
+
+impl<'a> Configuration<'a> {
+    pub(super) fn of(check: &'a CheckResult, violated: &[PropertyId]) -> Option<Self> {
+        let plan = &check.plan;
+        let file = plan.file.as_deref().filter(|_| !violated.is_empty())?;
+        let own = file.settings(plan.variant.as_deref(), &plan.overrides);
+        let own = own.ok()?;
+        let variants = file.variants.iter().filter_map(|variant| {
+            let settings = file.settings(Some(&variant.name), &[]).ok()?;
+            let mut changes = own.changes_to(&settings);
+            changes.retain(|it| !DESCRIPTIONS.contains(&it.key.as_str()));
+            Some((variant, settings, changes))
+        });
+        Some(Configuration {
+            check,
+            goal: Goal::new(&plan.model, violated),
+            assessments: Assessments::of(check),
+            file,
+            variants: variants.collect(),
+            settings: own,
+        })
+    }
+
+    /// The nearest first, and among these the ones that do more than undo the user's options. Expectations only choose and
+    /// order them. A check of all variants takes those that it has searched under the same faults.
+    pub(super) fn sources(&self) -> Vec<Source<'a>> {
+        let without_options = |variant| self.file.settings(variant, &[]).unwrap_or_default();
+        let base = without_options(None);
+        let undoing = self
+            .settings
+            .changes_to(&without_options(self.check.plan.variant.as_deref()));
+        let mut sources = Vec::new();
+        for (variant, settings, all) in &self.variants {
+            let is_repair = |it: &&Change| {
+                is_of_system(&it.key, &self.settings) && !is_used_by_faults(&it.key, settings)
+            };
+            let changes = Vec::from_iter(all.iter().filter(is_repair).cloned());
+            let distance = all.len() - changes.len();
+            let expected = Verdicts::expected(variant, settings);
+            let is_new = |id: &PropertyId| self.assessments.get(*id) != Assessment::Violated;
+            let is_ruled_out =
+                |id| self.goal.forbids(id) && self.assessments.get(id) == Assessment::Holds;
+            if variant.kind == Some(VariantKind::Historical)
+                || changes.is_empty()
+                || self.expects_violation(variant, settings)
+                || expected.violated().any(is_ruled_out)
+                || distance > 0 && self.check.plan.checks_expectations()
+            {
+                continue;
+            }
+            let rank = (
+                all.iter().filter(|it| it.is_of_faults()).count(),
+                distance,
+                changes.iter().all(|it| undoing.contains(it)),
+                expected.violated().filter(is_new).count(),
+                is_hypothetical(variant),
+                expected.violated().count(),
+                changes.len(),
+            );
+            let stated = base.changes_to(settings);
+            sources.push((
+                rank,
+                Source {
+                    variant,
+                    changes,
+                    stated,
+                },
+            ));
+        }
+        sources.sort_by_key(|(rank, _)| *rank);
+        let mut seen = BTreeSet::new();
+        let sources = sources.into_iter().map(|(_, it)| it);
+        let distinct = sources.filter(|it| seen.insert(it.changes.clone()));
+        distinct.take(MAX_SOURCES).collect()
+    }
+
+    fn expects_violation(&self, variant: &Variant, settings: &Settings) -> bool {
+        let expected = Verdicts::expected(variant, settings);
+        let mut needed = self.goal.needed();
+        needed.any(|id| expected.holds(id) == Some(false))
+    }
+
+    /// The number of variants that have all these changes, and still expect the violation.
+    fn doubts(&self, changes: &[Change]) -> usize {
+        let doubting = self.variants.iter().filter(|(variant, settings, all)| {
+            changes.iter().all(|it| all.contains(it)) && self.expects_violation(variant, settings)
+        });
+        doubting.count()
+    }
+
+    /// The fewest stated changes that set the source apart from the variants with the violation, then all its changes.
+    pub(super) fn candidates(&self, source: &Source) -> Vec<Candidate> {
+        let mut changes = source.changes.clone();
+        changes.sort_by_cached_key(|it| self.doubts(std::slice::from_ref(it)));
+        let whole = self
+            .changed(&changes)
+            .or_else(|| self.with_variant(source.variant, &changes))
+            .or_else(|| {
+                // Some do not fit this configuration, such as ticks among durations. The rest of the file's values
+                // belong with those.
+                let fits = |it: &Change| self.changed(std::slice::from_ref(it)).is_some();
+                changes.retain(|it| source.stated.contains(it) && fits(it));
+                self.changed(&changes)
+            });
+        let all = changes.len();
+        // The others only restore a value of the file.
+        changes.retain(|it| source.stated.contains(it));
+        let count = (1..changes.len()).find(|it| self.doubts(&changes[..*it]) == 0);
+        changes.truncate(count.unwrap_or(all));
+        let part = (changes.len() < all)
+            .then(|| self.changed(&changes))
+            .flatten();
+        part.into_iter().chain(whole).collect()
+    }
+
+    /// The configuration with further options, in the order in which the command line applies them.
+    pub(super) fn changed(&self, changes: &[Change]) -> Option<Candidate> {
+        let plan = &self.check.plan;
+        let options = changes.iter().map(|it| self.option(it));
+        let options: Vec<_> = options.collect::<Option<_>>()?;
+        let mut overrides = plan.overrides.clone();
+        overrides.retain(|own| options.iter().all(|it| it.key() != own.key()));
+        overrides.extend(options.iter().cloned());
+        overrides.sort_by_key(|it| (it.key() != FENCING, it.key() == CLIENT_COUNT));
+        self.candidate(plan.variant.as_deref(), &overrides, options, changes)
+    }
+
+    /// The user's options with another variant, if that makes just these changes.
+    fn with_variant(&self, variant: &Variant, changes: &[Change]) -> Option<Candidate> {
+        let overrides = &self.check.plan.overrides;
+        let candidate = self.candidate(Some(&variant.name), overrides, Vec::new(), changes)?;
+        let made = self.settings.changes_to(&candidate.settings);
+        let is_exact = made.len() == changes.len() && made.iter().all(|it| changes.contains(it));
+        is_exact.then_some(candidate)
+    }
+
+    /// `None` unless the model is valid, has the user's clients and faults, and has no further bound or warning.
+    fn candidate(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+        options: Vec<Override>,
+        changes: &[Change],
+    ) -> Option<Candidate> {
+        if !(1..=MAX_CHANGES).contains(&changes.len()) {
+            return None;
+        }
+        let request = Request::new(self.file, overrides, &[]);
+        let mut plan = request.with_any_clients(request.plan(variant).ok()?);
+        let (own, model) = (&self.check.plan, &plan.model);
+        let is_comparable = model.program.clients.len() == own.model.program.clients.len()
+            && plan.any_clients.is_some() == own.any_clients.is_some()
+            && faults::allowed(&model.program) == faults::allowed(&own.model.program)
+            && model
+                .bounds()
+                .iter()
+                .all(|it| own.model.bounds().contains(it))
+            && model.warnings().len() <= own.model.warnings().len();
+        if !is_comparable {
+            return None;
+        }
+        let asked = own.properties.iter().copied();
+        let asked = asked.filter(|id| model.why_inapplicable(*id).is_none());
+        let all = IndexSet::<_>::from_iter(plan.properties.iter().copied().chain(asked));
+        plan.properties = all.into_iter().collect();
+        let is_unreleased = |change: &Change| {
+            let mut sources = self.variants.iter().filter(|it| it.2.contains(change));
+            sources.all(|(variant, ..)| is_hypothetical(variant))
+        };
+        Some(Candidate {
+            plan: Arc::new(plan),
+            options,
+            changes: changes.to_vec(),
+            is_hypothetical: changes.iter().any(is_unreleased),
+            settings: self.file.settings(variant, overrides).ok()?,
+        })
+    }
+
+    /// The change as a user would type it. No option removes a key, and code is too long for one.
+    fn option(&self, change: &Change) -> Option<Override> {
+        let (key, value) = (&change.key, change.value.as_ref()?);
+        let option = Override::parse(&format!("{key}={value}")).ok()?;
+        let Some(text) = option.entry().node.text() else {
+            return Some(option);
+        };
+        if text.contains('\n') {
+            return None;
+        }
+        let (plan, rule) = (&self.check.plan, Override::new(FENCING, text));
+        let with = |it: &Override| {
+            let (variant, overrides) = (plan.variant.as_deref(), std::slice::from_ref(it));
+            self.file.settings(variant, overrides).ok()
+        };
+        // The user's `--set` would take precedence over `--fencing`.
+        if Fencing::named(text).is_some()
+            && plan.overrides.iter().all(|it| it.key() != key)
+            && with(&rule) == with(&option)
+        {
+            return Some(rule);
+        }
+        let bare = Override::parse(&format!("{key}={text}")).ok();
+        let bare = bare.filter(|it| it.entry().node.text() == Some(text));
+        Some(bare.unwrap_or(option))
+    }
+}
+
+fn is_hypothetical(variant: &Variant) -> bool {
+    variant.kind == Some(VariantKind::Hypothetical)
+}
+
+/// Whether the key is a setting of the system, and not of its faults, its workload or the question.
+pub(super) fn is_of_system(key: &str, own: &Settings) -> bool {
+    let is_of_system = match key.split('.').next() {
+        Some("adversary" | "network" | "clock" | "time" | "property" | "fair-polling") => false,
+        Some("client") => [".program", ".code"].iter().any(|it| key.ends_with(it)),
+        _ => true,
+    };
+    is_of_system && !is_used_by_faults(key, own) && is_configurable(own, key)
+}
+
+fn is_used_by_faults(key: &str, settings: &Settings) -> bool {
+    let mut words = settings
+        .faults()
+        .flat_map(|(_, value)| value.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)));
+    words.any(|it| it == key)
+}

@@ -1,0 +1,254 @@
+//! Searches for settings that fix a violation. Variants only supply candidates: each is checked in the user's own
+//! configuration.
+//!
+//! `candidates` says what to try, `trials` checks it within a count of states, and `effect` compares the verdicts.
+
+mod candidates;
+mod effect;
+mod trials;
+
+use fencepost_loader::{Model, Tunable};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
+
+use super::result::{CheckResult, PropertyResult};
+use super::session::Session;
+use super::status::Waiver;
+use super::status::{Conclusion, Status};
+use crate::plan::CheckPlanExt;
+use crate::result::CheckResultExt;
+pub use candidates::Candidate;
+use candidates::Configuration;
+pub(crate) use candidates::DESCRIPTIONS;
+pub use effect::Assessment;
+use effect::Effect;
+use trials::Trials;
+
+/// The searches for a fix get twice the states of the check itself, within these limits. The variants of a model
+/// share the lower one.
+const MIN_STATES: usize = 100_000;
+const MAX_STATES: usize = 1_000_000;
+
+/// What to do about the violations of a check.
+#[derive(Debug, Default)]
+pub struct Advice {
+    /// The violations that it is about.
+    pub violated: Vec<PropertyId>,
+    pub fix: Option<CheckedFix>,
+    /// Without a fix: the best candidate whose check did not finish.
+    pub unchecked: Option<Candidate>,
+    /// Without a fix for a timed failure: a key that `margin` accepts.
+    pub margin_key: Option<String>,
+}
+
+/// Settings with which a search has proved a violated property.
+#[derive(Debug)]
+pub struct CheckedFix {
+    pub candidate: Candidate,
+    pub effect: Effect,
+}
+
+/// The fixes that the reports will print.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum WantedFixes {
+    /// No report has a fix.
+    None,
+    /// Only in a check of one configuration.
+    #[default]
+    OfConfiguration,
+    /// Also for variants that are all as expected, unless several models are checked.
+    OfOneModel,
+    /// Likewise, for any number of models.
+    All,
+}
+
+enum Trial {
+    Fixes(Box<CheckedFix>),
+    Refuted,
+    Unfinished(Box<Candidate>),
+}
+
+/// Gives the checks of one model their [`Advice`].
+pub fn advise(
+    checks: &mut [CheckResult],
+    wanted: WantedFixes,
+    is_only_model: bool,
+    session: &mut Session,
+) {
+    let of_variants = match wanted {
+        WantedFixes::None => return,
+        WantedFixes::OfConfiguration => false,
+        WantedFixes::OfOneModel => is_only_model,
+        WantedFixes::All => true,
+    };
+    let (violations, states) = match &*checks {
+        [check] if !check.plan.checks_expectations() => {
+            (vec![reported(check)], allowed_states(check))
+        }
+        all if of_variants && all.iter().all(is_as_expected) => (expected(all), MIN_STATES),
+        _ => return,
+    };
+    let mut trials = Trials::new(checks, states, session);
+    let all = checks.iter().zip(violations);
+    let all = Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &mut trials)));
+    for (check, advice) in checks.iter_mut().zip(all) {
+        check.advice = advice;
+    }
+}
+
+fn allowed_states(check: &CheckResult) -> usize {
+    let states = trials::cost(&check.plan, check.statistics().states).saturating_mul(2);
+    // So many zones take longer than the check did, and would rarely be enough for a proof of all properties.
+    match states > MAX_STATES && check.plan.model.program.timing.is_some() {
+        true => MIN_STATES,
+        false => states.clamp(MIN_STATES, MAX_STATES),
+    }
+}
+
+fn is_as_expected(check: &CheckResult) -> bool {
+    check.plan.checks_expectations() && check.conclusion() == Conclusion::Holds
+}
+
+fn is_harm(id: PropertyId) -> bool {
+    id.built_in().is_some_and(|it| Model::HARM.contains(&it))
+}
+
+fn violations(check: &CheckResult, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
+    let violated = check
+        .rows()
+        .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && is_meant(it));
+    violated.map(|it| it.id).collect()
+}
+
+/// The violations that fail the check, or else those that it tolerates.
+fn reported(check: &CheckResult) -> Vec<PropertyId> {
+    let status = match check.conclusion() {
+        Conclusion::Fails => Status::Violated,
+        _ => Status::Finding,
+    };
+    violations(check, |it| {
+        it.status == status || it.waiver == Some(Waiver::Lockstep)
+    })
+}
+
+/// The harms of each variant. If none has any, its other violations, except notes.
+fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
+    let has_harm = |check| !violations(check, |it| is_harm(it.id)).is_empty();
+    let has_harm = variants.iter().any(has_harm);
+    let is_meant = |row: &PropertyResult| match has_harm {
+        true => is_harm(row.id),
+        false => row.status == Status::Good && !row.plan.model.is_note(row.id),
+    };
+    variants.iter().map(|it| violations(it, is_meant)).collect()
+}
+
+fn advice(check: &CheckResult, violated: Vec<PropertyId>, trials: &mut Trials) -> Advice {
+    let Some(own) = Configuration::of(check, &violated) else {
+        return Advice::default();
+    };
+    let mut unchecked = None;
+    for source in own.sources() {
+        let mut best: Option<CheckedFix> = None;
+        for candidate in own.candidates(&source) {
+            match trial(&own, candidate, trials) {
+                Trial::Fixes(fix) => {
+                    let both = best.into_iter().chain([*fix]);
+                    best = both.min_by_key(|it| it.effect.flaws());
+                }
+                Trial::Refuted => {}
+                Trial::Unfinished(candidate) => unchecked = unchecked.or(Some(*candidate)),
+            }
+            if best.as_ref().is_some_and(|it| it.effect.flaws() == 0) {
+                break;
+            }
+        }
+        if let Some(fix) = best {
+            return Advice {
+                fix: Some(without_needless_settings(&own, fix, trials)),
+                violated,
+                ..Advice::default()
+            };
+        }
+    }
+    Advice {
+        fix: None,
+        unchecked,
+        margin_key: margin_key(check, violated[0]),
+        violated,
+    }
+}
+
+/// Drops each setting without which the fix is as good, the least promising first.
+fn without_needless_settings(
+    own: &Configuration,
+    mut fix: CheckedFix,
+    trials: &mut Trials,
+) -> CheckedFix {
+    for index in (0..fix.candidate.changes.len()).rev() {
+        let mut rest = fix.candidate.changes.clone();
+        rest.remove(index);
+        if let Some(candidate) = own.changed(&rest)
+            && let Trial::Fixes(smaller) = trial(own, candidate, trials)
+            && smaller.effect.is_as_good_as(&fix.effect)
+        {
+            fix = *smaller;
+        }
+    }
+    fix
+}
+
+fn trial(own: &Configuration, candidate: Candidate, trials: &mut Trials) -> Trial {
+    let (plan, goal) = (&candidate.plan, &own.goal);
+    if !goal.needed().all(|id| plan.properties.contains(&id)) {
+        return Trial::Refuted;
+    }
+    let after = trials.check(plan, &candidate.settings);
+    let mut before = own.assessments.clone();
+    if goal.is_refuted(&before, &after) {
+        return Trial::Refuted;
+    }
+    if !after.is_complete() {
+        return Trial::Unfinished(Box::new(candidate));
+    }
+    // With `--property` or a limit, the check has not said what holds without the candidate.
+    let mut earlier = (*own.check.plan).clone();
+    earlier.properties = before.missing(&earlier.model, &after);
+    if !earlier.properties.is_empty() {
+        before.extend(&trials.check(&earlier, &own.settings), &earlier.properties);
+        if goal.is_refuted(&before, &after) {
+            return Trial::Refuted;
+        }
+        if !before.missing(&earlier.model, &after).is_empty() {
+            return Trial::Unfinished(Box::new(candidate));
+        }
+    }
+    let effect = goal.effect(&before, &after, &plan.model);
+    Trial::Fixes(Box::new(CheckedFix { candidate, effect }))
+}
+
+/// The pause if the counterexample has one, or else the system's longest duration.
+fn margin_key(check: &CheckResult, violated: PropertyId) -> Option<String> {
+    let row = &check.properties[&violated];
+    let (plan, file) = (&row.plan, check.plan.file.as_ref()?);
+    if row.status != Status::Violated || plan.model.program.timing.is_none() {
+        return None;
+    }
+    let (variant, overrides) = (plan.variant.as_deref(), &plan.overrides);
+    let valid = |key: &str| {
+        let tunable = Tunable::new(file, variant, overrides, key);
+        tunable.is_ok().then(|| key.to_owned())
+    };
+    let longest = || {
+        let settings = file.settings(variant, overrides).ok()?;
+        let durations = Tunable::durations(file, variant, overrides).ok()?;
+        let of_system = durations
+            .into_iter()
+            .filter(|it| candidates::is_of_system(&it.key, &settings));
+        Some(of_system.max_by_key(|it| it.configured)?.key)
+    };
+    let pause = valid("pause");
+    match row.trace()?.faults().pauses {
+        0 => longest().or(pause),
+        _ => pause.or_else(longest),
+    }
+}

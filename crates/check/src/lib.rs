@@ -1,0 +1,74 @@
+//! The check pipeline: from model files to verdicts and an exit code.
+//!
+//! 1. A [`Request`] expands a model file into one [`CheckPlan`] per configuration (a variant plus overrides).
+//! 2. A [`Budget`] runs each [`Query`] of the plans under shared limits. [`Query::search`] calls the driver, and has the
+//!    oracle confirm the counterexamples.
+//! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
+//! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
+//! 5. For a model in ticks, `pace` repeats these steps for the proofs of safety, without lockstep.
+//! 6. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
+//! 7. On request, `try_faults` checks a passing configuration again with each further fault.
+
+#![allow(missing_docs, reason = "internal; some names need no comment")]
+
+mod any_clients;
+pub mod arguments;
+mod budget;
+mod clients;
+pub mod compare;
+mod compared;
+mod decided;
+mod evidence;
+pub mod expectations;
+mod fault_table;
+pub mod faults;
+mod fix;
+mod named_properties;
+mod older_files;
+mod options;
+mod pace;
+mod passing;
+mod place;
+mod plan;
+mod plan_error;
+pub mod released;
+mod remedy;
+mod request;
+mod result;
+mod runtime_error;
+mod search;
+mod session;
+mod status;
+mod try_faults;
+mod warnings;
+
+pub use budget::Budget;
+pub use clients::{AbstractionFailure, ClientScope};
+pub use compared::check_compared;
+pub use fault_table::{FaultOutcome, FaultRow};
+pub use fix::{Assessment, Candidate, CheckedFix, WantedFixes, advise};
+pub use options::{Mode, Options, Plans};
+pub use place::place;
+pub use plan::CheckPlan;
+pub use plan_error::{LoadError, PlanError, RequestError, rendered};
+pub use remedy::{Fix, Verdicts};
+pub use request::Request;
+pub use result::harm_first;
+pub use result::{Answer, CheckResult, PropertyResult};
+pub use runtime_error::RuntimeError;
+pub use search::is_progress;
+pub use search::{Query, Search};
+pub use session::{Backend, SearchError, Session};
+pub use status::Waiver;
+pub use status::{Conclusion, Status};
+pub use try_faults::try_faults;
+pub use warnings::Warning;
+
+/// The internal methods of released types. As inherent methods, they would be public in `fencepost` too.
+pub mod prelude {
+    pub use crate::plan::CheckPlanExt;
+    pub use crate::result::CheckResultExt;
+    pub use crate::search::{QueryExt, SearchExt};
+    pub use crate::status::StatusExt;
+    pub use crate::warnings::Warnings;
+}

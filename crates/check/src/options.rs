@@ -1,0 +1,126 @@
+//! [`Options`]: what a caller asks of its models, and the plans that follow from it.
+
+use std::sync::Arc;
+
+use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_semantics::property::PropertyId;
+
+use crate::fix::WantedFixes;
+use crate::named_properties;
+use crate::plan::CheckPlan;
+use crate::plan::CheckPlanExt;
+use crate::plan_error::RequestError;
+use crate::request::Request;
+
+/// The options of `fencepost check` that say what to check.
+#[derive(Clone, Debug, Default)]
+#[allow(missing_docs, reason = "see the flags of the same names")]
+pub struct Options {
+    pub mode: Mode,
+    pub variant: Option<String>,
+    pub set: Vec<Override>,
+    pub property: Vec<PropertyId>,
+    pub accept: Vec<PropertyId>,
+    pub compare: Option<String>,
+    pub deny_warnings: bool,
+    pub try_faults: bool,
+    pub fixes: WantedFixes,
+}
+
+/// Which configurations of a model are checked.
+#[derive(Clone, Copy, Debug, Default)]
+pub enum Mode {
+    /// One if there is a variant or an override, and otherwise every variant against its expectations.
+    #[default]
+    Automatic,
+    /// Likewise, but a named variant is checked against its expectations too.
+    Expectations,
+    /// Always one.
+    Configuration,
+    /// Always one, with the configured number of clients even if its variant asks for any number.
+    FixedClients,
+}
+
+/// The result of [`Options::plan`].
+pub struct Plans {
+    /// One for each configuration, model by model.
+    pub all: Vec<Arc<CheckPlan>>,
+    /// The variant of `--compare`.
+    pub compared: Option<CheckPlan>,
+    /// The named properties that some model skips.
+    pub notes: Vec<String>,
+}
+
+impl Options {
+    /// An error comes with the origin of the model that the options do not fit.
+    pub fn plan(&self, files: &[&ModelFile]) -> Result<Plans, (String, RequestError)> {
+        let in_file = |file: &ModelFile, error| (file.origin.clone(), error);
+        let (mut all, mut notes) = (Vec::new(), Vec::new());
+        let mut named = vec![self.property.clone(); files.len()];
+        if files.len() > 1 && !self.property.is_empty() {
+            let plans = |file: &&ModelFile| self.plans(file, &[]).map_err(|it| in_file(file, it));
+            let models: Vec<_> = files.iter().map(plans).collect::<Result<_, _>>()?;
+            named = named_properties::by_model(&models, &self.property, &mut notes)
+                .map_err(|it| in_file(files[0], it.into()))?;
+        }
+        for (file, named) in files.iter().zip(named) {
+            if !named.is_empty() || self.property.is_empty() {
+                let plans = self.plans(file, &named).map_err(|it| in_file(file, it))?;
+                all.extend(plans.into_iter().map(Arc::new));
+            }
+        }
+        let compared = self
+            .compare
+            .as_ref()
+            .map(|variant| match (files, &all[..]) {
+                ([file], [plan, ..]) => plan.compared(file, variant),
+                _ => Err(RequestError::from(SpecError::new(format!(
+                    "--compare takes one model at a time, and there are {}; name one file",
+                    files.len()
+                )))),
+            });
+        let compared = compared.transpose().map_err(|it| in_file(files[0], it))?;
+        Ok(Plans {
+            all,
+            compared,
+            notes,
+        })
+    }
+
+    fn plans(
+        &self,
+        file: &ModelFile,
+        named: &[PropertyId],
+    ) -> Result<Vec<CheckPlan>, RequestError> {
+        let request = Request::new(file, &self.set, named);
+        let mut plans = match (self.mode, self.variant.as_deref()) {
+            (Mode::Expectations, Some(variant)) => request.expectations_of(variant)?,
+            (Mode::Automatic | Mode::Expectations, variant) => request.plans(variant)?,
+            (Mode::Configuration, variant) => {
+                vec![request.with_any_clients(request.plan(variant)?)]
+            }
+            (Mode::FixedClients, variant) => vec![request.plan(variant)?],
+        };
+        let file = Arc::new(file.clone());
+        for plan in &mut plans {
+            plan.file = Some(Arc::clone(&file));
+            plan.denies_warnings = self.deny_warnings;
+            plan.compare.clone_from(&self.compare);
+            self.check_accepted(plan)?;
+            plan.accept(&self.accept);
+        }
+        Ok(plans)
+    }
+
+    fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {
+        let error = |title: String| SpecError::new(title).in_file(&plan.origin);
+        for id in &self.accept {
+            if plan.checks_expectations() {
+                let error = error("--accept does not apply to a check of all variants".to_owned());
+                return Err(error.help(["choose one with --variant, or change its `expect`"]));
+            }
+            plan.model.check_name(*id, error)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,240 @@
+//! [`CheckPlan`]: one configuration of a model, the properties to check, and the condition for passing.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use fencepost_language::document::Override;
+use fencepost_language::pace::lockstep_hides_orders;
+use fencepost_loader::{Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError};
+use fencepost_search::Hints;
+use fencepost_semantics::property::PropertyId;
+
+use super::clients::ClientFamily;
+use super::search::{Method, Query};
+use crate::search::QueryExt;
+
+/// What to check in one variant with its overrides.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct CheckPlan {
+    /// The name of the model.
+    pub name: String,
+    /// The model's one-line summary.
+    pub summary: String,
+    /// Where the model was read from.
+    pub origin: String,
+    /// The command-line argument that selects the model.
+    pub argument: String,
+    /// The variant, if one was chosen.
+    pub variant: Option<String>,
+    pub(crate) variant_summary: Option<String>,
+    /// The 1-based line of the variant in the model file, or 1 without a variant.
+    pub line: usize,
+    /// The 1-based column in that line.
+    pub column: usize,
+    /// Command-line overrides, in order.
+    pub overrides: Vec<Override>,
+    /// The variant's settings, for comparing variants. Empty unless expectations are checked.
+    pub settings: Settings,
+    /// The model with the variant and overrides applied.
+    pub model: Model,
+    /// The properties to check. If there is none, the check is reported as empty.
+    pub properties: Vec<PropertyId>,
+    /// Whether the properties were selected by name.
+    pub asked_by_name: bool,
+    pub(crate) criterion: Criterion,
+    /// The properties for which the variant expects a verdict; empty if anything is overridden.
+    pub(crate) expected: BTreeSet<PropertyId>,
+    /// Likewise, those that it expects to be unknown.
+    pub(crate) expected_unknown: BTreeSet<PropertyId>,
+    /// Likewise, those whose proof it expects to be vacuous.
+    pub(crate) expected_vacuous: BTreeSet<PropertyId>,
+    /// The properties of `--accept`.
+    pub(crate) accepted: Vec<PropertyId>,
+    /// Whether a warning fails the check.
+    pub(crate) denies_warnings: bool,
+    /// Present if the proofs are to hold for any number of clients.
+    pub(crate) any_clients: Option<Arc<ClientFamily>>,
+    /// The file, if its variants may supply candidates for a fix.
+    pub(crate) file: Option<Arc<ModelFile>>,
+    /// The variant of `--compare`, which suggested commands repeat.
+    pub(crate) compare: Option<String>,
+    /// Whether a proof in lockstep is enough.
+    pub(super) assumes_lockstep: bool,
+    /// How the built-in properties are decided.
+    pub(super) method: Method,
+}
+
+/// The condition under which a check passes.
+#[derive(Clone, Debug)]
+pub(crate) enum Criterion {
+    /// Every verdict matches the model file's expectation.
+    Expectations(BTreeMap<PropertyId, Expected>),
+    /// None of these is violated: the properties selected by name, otherwise those that the model requires.
+    Deciding(BTreeSet<PropertyId>),
+}
+
+impl CheckPlan {
+    /// The searches that the check takes. There is at least one.
+    #[must_use]
+    pub fn queries(&self) -> Vec<Query> {
+        let mut queries = Query::all(&self.model, &self.properties);
+        for query in &mut queries {
+            let is_built_in = query.model.program.properties.selected.is_none();
+            if is_built_in || matches!(self.method, Method::Local) {
+                query.method = self.method.clone();
+            }
+        }
+        queries
+    }
+
+    /// Whether its proofs of safety need the search with faster steps.
+    pub(super) fn needs_second_search(&self) -> bool {
+        !self.assumes_lockstep && lockstep_hides_orders(&self.model.program)
+    }
+
+    /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
+    /// clients counts as one more, and so do faster steps.
+    pub(super) fn search_count(&self) -> usize {
+        let others = self
+            .properties
+            .iter()
+            .filter(|it| !Query::is_in_first(&self.model, &self.properties, **it));
+        let others = others.count();
+        others
+            + usize::from(others == 0 || others < self.properties.len())
+            + usize::from(self.any_clients.is_some())
+            + usize::from(self.needs_second_search())
+    }
+
+    /// Tolerates violations of these properties, unless expectations are checked.
+    pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
+        if let Criterion::Deciding(deciding) = &mut self.criterion {
+            deciding.retain(|id| !accepted.contains(id));
+            self.accepted.extend(accepted);
+        }
+    }
+
+    /// Whether the check needs a proof of a property that a variant need not mention.
+    pub(super) fn must_hold(&self, id: PropertyId) -> bool {
+        match self.expectation(id) {
+            Some(expected) => expected.verdict != ExpectedVerdict::Violated,
+            None if self.checks_expectations() => {
+                self.model.requires(id) && !self.expected_unknown.contains(&id)
+            }
+            None => self.requires(id),
+        }
+    }
+
+    /// The same check with this many clients.
+    pub(super) fn with_clients(
+        &self,
+        family: &ClientFamily,
+        count: usize,
+    ) -> Result<CheckPlan, SpecError> {
+        let (model, overrides) = family.member(count)?;
+        Ok(CheckPlan {
+            model,
+            overrides,
+            any_clients: None,
+            ..self.clone()
+        })
+    }
+
+    /// The model, with this many clients if the plan asks for any number.
+    pub(crate) fn model_for(&self, clients: usize) -> Model {
+        let member = self.any_clients.as_ref().map(|it| it.member(clients));
+        let member = member.and_then(Result::ok);
+        member.map_or_else(|| self.model.clone(), |it| it.0)
+    }
+}
+
+#[easy_ext::ext(CheckPlanExt)]
+pub impl CheckPlan {
+    fn accepted(&self) -> &[PropertyId] {
+        &self.accepted
+    }
+
+    fn compare(&self) -> Option<&str> {
+        self.compare.as_deref()
+    }
+
+    fn denies_warnings(&self) -> bool {
+        self.denies_warnings
+    }
+
+    fn expected(&self) -> &BTreeSet<PropertyId> {
+        &self.expected
+    }
+
+    fn expected_unknown(&self) -> &BTreeSet<PropertyId> {
+        &self.expected_unknown
+    }
+
+    fn variant_summary(&self) -> Option<&str> {
+        self.variant_summary.as_deref()
+    }
+
+    /// The same check, without the search with faster steps.
+    fn in_lockstep(self) -> CheckPlan {
+        CheckPlan {
+            assumes_lockstep: true,
+            ..self
+        }
+    }
+
+    /// The same check, for a caller to whom one violation is answer enough.
+    fn refuting(self, hints: Hints) -> CheckPlan {
+        CheckPlan {
+            method: Method::Refuting(hints),
+            ..self
+        }
+    }
+
+    fn checks_expectations(&self) -> bool {
+        matches!(self.criterion, Criterion::Expectations(_))
+    }
+
+    /// Whether expectations are checked, and the variant has none.
+    fn lacks_expect(&self) -> bool {
+        self.checks_expectations() && self.expected.is_empty() && self.expected_unknown.is_empty()
+    }
+
+    /// Whether the check fails if the property is violated.
+    fn requires(&self, id: PropertyId) -> bool {
+        match &self.criterion {
+            Criterion::Deciding(deciding) => deciding.contains(&id),
+            Criterion::Expectations(_) => false,
+        }
+    }
+
+    /// The properties, if they were selected by name.
+    fn named_properties(&self) -> &[PropertyId] {
+        if self.asked_by_name {
+            &self.properties
+        } else {
+            &[]
+        }
+    }
+
+    /// The verdict that a property must have, if expectations are checked and there is one.
+    fn expectation(&self, id: PropertyId) -> Option<Expected> {
+        match &self.criterion {
+            Criterion::Expectations(expected) => expected.get(&id).copied(),
+            Criterion::Deciding(_) => None,
+        }
+    }
+
+    /// "redlock, variant forgetful-restart, ttl=4".
+    fn configuration_name(&self) -> String {
+        let variant = self.variant.as_ref();
+        let variant = variant.map(|name| format!("variant {name}"));
+        let set = self.overrides.iter().map(Override::argument);
+        let parts = std::iter::once(self.name.clone()).chain(variant).chain(set);
+        parts.collect::<Vec<_>>().join(", ")
+    }
+
+    fn has_any_clients(&self) -> bool {
+        self.any_clients.is_some()
+    }
+}

@@ -1,0 +1,96 @@
+//! Derives fixes for a violation from variants that differ in exactly one setting, faults excluded.
+
+use std::collections::BTreeMap;
+
+use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
+
+use super::result::CheckResult;
+use crate::result::CheckResultExt;
+
+/// A setting that fixes a violation.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Fix {
+    /// Properties that hold before the change and are violated after it.
+    pub price: Vec<PropertyId>,
+    pub change: Change,
+}
+
+/// A variant's settings and verdicts.
+pub struct Verdicts<'a> {
+    pub(super) settings: &'a Settings,
+    /// Whether each applicable property holds; `None` if it is unknown or a reached note.
+    pub(super) holds: BTreeMap<PropertyId, Option<bool>>,
+}
+
+impl<'a> Verdicts<'a> {
+    pub(crate) fn found(check: &'a CheckResult) -> Verdicts<'a> {
+        let holds = check.rows().map(|row| {
+            let is_goal = row.info().is_goal();
+            let holds = match row.verdict {
+                Verdict::Proved | Verdict::ProvedWithin(_) => Some(!is_goal),
+                Verdict::Violated(_) => Some(false),
+                Verdict::Reached(_) => is_goal.then_some(true),
+                Verdict::Unknown(_) => None,
+            };
+            (row.id, holds)
+        });
+        Verdicts {
+            settings: &check.plan.settings,
+            holds: holds.collect(),
+        }
+    }
+
+    pub fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
+        let holds = variant.expectations.iter().map(|(id, it)| {
+            let holds = it.expected.and_then(|expected| match expected.verdict {
+                ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => Some(!it.is_goal),
+                ExpectedVerdict::Violated => Some(false),
+                ExpectedVerdict::Reached => it.is_goal.then_some(true),
+            });
+            (*id, holds)
+        });
+        Verdicts {
+            settings,
+            holds: holds.collect(),
+        }
+    }
+
+    pub fn holds(&self, id: PropertyId) -> Option<bool> {
+        *self.holds.get(&id)?
+    }
+
+    pub(crate) fn violated(&self) -> impl Iterator<Item = PropertyId> {
+        self.holds
+            .keys()
+            .copied()
+            .filter(|id| self.holds(*id) == Some(false))
+    }
+
+    /// Single-setting changes that lead to a variant with the same faults and without the violation.
+    /// Only changes that break the fewest other properties are returned.
+    pub fn fixes(&self, id: PropertyId, others: &[Verdicts]) -> Vec<Fix> {
+        let is_fixed = |other: &&Verdicts| match other.holds.get(&id) {
+            Some(holds) => *holds == Some(true),
+            // Nothing can violate a missing built-in property. Any other was just not checked.
+            None => id.built_in().is_some(),
+        };
+        let fix = |other: &Verdicts| {
+            let mut changes = self.settings.changes_to(other.settings);
+            let change = changes.pop_if(|change| !change.is_of_faults())?;
+            let price = other
+                .violated()
+                .filter(|it| self.holds(*it) == Some(true))
+                .collect();
+            changes.is_empty().then_some(Fix { price, change })
+        };
+        let mut fixes: Vec<_> = others.iter().filter(is_fixed).filter_map(fix).collect();
+        fixes.sort();
+        fixes.dedup();
+        let prices = fixes.iter().map(|fix| &fix.price);
+        let lowest = prices.min_by_key(|price| price.len()).cloned();
+        fixes.retain(|fix| Some(&fix.price) == lowest.as_ref());
+        fixes
+    }
+}

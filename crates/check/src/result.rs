@@ -1,0 +1,332 @@
+//! [`CheckResult`]: the verdicts of one configuration, by property.
+
+use std::sync::Arc;
+
+use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
+use fencepost_search::views::ViewFindings;
+use fencepost_search::{Limit, Statistics, Verdict};
+use fencepost_semantics::property::blind_writes::Unfenced;
+use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
+use fencepost_trace::Trace;
+use indexmap::{IndexMap, IndexSet};
+
+use super::clients::ClientScope;
+use super::evidence::Evidence;
+use super::fault_table::FaultTable;
+use super::fix::Advice;
+use super::plan::CheckPlan;
+use super::runtime_error::RuntimeError;
+use super::search::{Query, Search};
+use super::status::Waiver;
+use super::status::{Conclusion, Status};
+use crate::search::SearchExt;
+use crate::status::StatusExt;
+
+/// The result of one query; a model error ends only the check that it belongs to.
+pub type Answer = Result<Search, RuntimeError>;
+
+/// The result of a [`CheckPlan`].
+#[derive(Debug)]
+pub struct CheckResult {
+    pub(crate) plan: Arc<CheckPlan>,
+    pub(crate) searches: Vec<Arc<Search>>,
+    /// In report order.
+    pub(crate) properties: IndexMap<PropertyId, PropertyResult>,
+    /// A model error. There are then no searches and no properties.
+    pub(crate) error: Option<RuntimeError>,
+    /// The further searches of a plan that asks for any number of clients.
+    pub(crate) any_clients: Option<AnyClients>,
+    /// The second check, without lockstep. The verdicts that it changes are in `properties` too.
+    pub(crate) with_fast_steps: Option<Box<CheckResult>>,
+    /// Empty unless a fix was searched for.
+    pub(crate) advice: Advice,
+    /// The check of the variant that `--compare` names, for the properties with a counterexample here.
+    pub(crate) compared: Option<Box<CheckResult>>,
+    /// The result of `--try-faults`.
+    pub(crate) fault_table: Option<FaultTable>,
+}
+
+/// The searches beyond the configured number of clients.
+#[derive(Debug, Default)]
+pub struct AnyClients {
+    pub views: ViewFindings,
+    /// The ordinary searches, each with its number of clients.
+    pub searches: Vec<(usize, Arc<Search>)>,
+    /// The sum over the abstraction and the ordinary searches.
+    pub statistics: Statistics,
+    /// The user's limit, if it stopped one of them.
+    pub limit: Option<Limit>,
+    /// The bounds of the proofs, beyond those of the configured number.
+    pub bounds: IndexSet<String>,
+}
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub struct PropertyResult {
+    pub id: PropertyId,
+    pub verdict: Verdict,
+    pub status: Status,
+    pub plan: Arc<CheckPlan>,
+    /// The search that decided it.
+    pub search: Arc<Search>,
+    /// Present if the plan asks for any number of clients.
+    pub clients: Option<ClientScope>,
+    /// Why it passes, if its strict status does not.
+    pub waiver: Option<Waiver>,
+}
+
+/// A sort key that puts damaged data and repeated effects before the violations that lead to them.
+pub fn harm_first(id: PropertyId) -> impl Ord {
+    !id.built_in().is_some_and(|it| Model::HARM.contains(&it))
+}
+
+impl CheckResult {
+    pub(super) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> CheckResult {
+        let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
+        let results = searches.iter().flat_map(|search| {
+            search
+                .properties()
+                .map(move |id| (id, PropertyResult::new(plan, search, id)))
+        });
+        CheckResult {
+            plan: Arc::clone(plan),
+            properties: results.collect(),
+            searches,
+            error: None,
+            any_clients: None,
+            with_fast_steps: None,
+            advice: Advice::default(),
+            compared: None,
+            fault_table: None,
+        }
+    }
+
+    /// Narrows the plan to the query that met the error.
+    pub(super) fn failed(plan: &CheckPlan, query: &Query, error: RuntimeError) -> CheckResult {
+        let plan = CheckPlan {
+            model: query.model.clone(),
+            properties: query.properties.clone(),
+            ..plan.clone()
+        };
+        CheckResult {
+            error: Some(error),
+            ..CheckResult::new(&Arc::new(plan), Vec::new())
+        }
+    }
+
+    /// What was checked.
+    #[must_use]
+    pub fn plan(&self) -> &CheckPlan {
+        &self.plan
+    }
+
+    /// The model error that ended the check, if any.
+    #[must_use]
+    pub fn model_error(&self) -> Option<&RuntimeError> {
+        self.error.as_ref()
+    }
+
+    /// The first search that a limit stopped.
+    #[must_use]
+    pub fn stopped_search(&self) -> Option<&Search> {
+        let mut searches = self.searches.iter().map(Arc::as_ref);
+        let own = searches.find(|it| it.found.limit().is_some());
+        own.or_else(|| self.with_fast_steps.as_ref()?.stopped_search())
+    }
+
+    /// Whether Ctrl-C stopped a search.
+    #[must_use]
+    pub fn was_interrupted(&self) -> bool {
+        self.limits().any(|it| it == Limit::Interrupted)
+            || self.with_fast_steps.iter().any(|it| it.was_interrupted())
+    }
+
+    /// The limits that stopped searches.
+    fn limits(&self) -> impl Iterator<Item = Limit> {
+        let own = self.searches.iter().map(|it| it.found.limit());
+        let undecided = self.rows().filter(|it| it.status == Status::Unknown);
+        let assumed = undecided.map(|it| it.search.assumed.as_ref()?.found.limit());
+        own.chain(assumed)
+            .chain(self.any_clients.iter().map(|it| it.limit))
+            .chain(self.with_fast_steps.iter().map(|it| it.cut_off()))
+            .flatten()
+    }
+}
+
+#[easy_ext::ext(CheckResultExt)]
+pub impl CheckResult {
+    fn advice(&self) -> &Advice {
+        &self.advice
+    }
+
+    fn any_clients(&self) -> Option<&AnyClients> {
+        self.any_clients.as_ref()
+    }
+
+    fn fault_table(&self) -> Option<&FaultTable> {
+        self.fault_table.as_ref()
+    }
+
+    fn properties(&self) -> &IndexMap<PropertyId, PropertyResult> {
+        &self.properties
+    }
+
+    fn searches(&self) -> &[Arc<Search>] {
+        &self.searches
+    }
+
+    fn with_fast_steps(&self) -> Option<&CheckResult> {
+        self.with_fast_steps.as_deref()
+    }
+
+    fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
+        self.properties.values()
+    }
+
+    /// Failures first and notes last, each group in the order of [`harm_first`].
+    fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
+        let mut rows: Vec<_> = self.rows().collect();
+        rows.sort_by_key(|it| {
+            let status = it.status;
+            (
+                !status.is_failure(),
+                status == Status::Note,
+                harm_first(it.id),
+            )
+        });
+        rows.into_iter()
+    }
+
+    fn cut_off(&self) -> Option<Limit> {
+        self.limits().next()
+    }
+
+    /// The sum over all searches, except those with faster steps.
+    fn statistics(&self) -> Statistics {
+        let each = self.searches.iter().map(|it| it.found.statistics);
+        let further = self.any_clients.iter().map(|it| it.statistics);
+        each.chain(further)
+            .fold(Statistics::default(), Statistics::plus)
+    }
+
+    /// Whether it passes, and its model allows no fault.
+    fn passes_without_faults(&self) -> bool {
+        self.conclusion() == Conclusion::Holds && super::faults::are_off(&self.plan.model.program)
+    }
+
+    /// The bounds of all searches.
+    fn bounds(&self) -> Vec<String> {
+        let searched = self.searches.iter().flat_map(|it| it.bounds());
+        let bounds = self.plan.model.bounds().into_iter().chain(searched);
+        let bounds = bounds.chain(self.any_clients.iter().flat_map(|it| it.bounds.clone()));
+        let bounds = bounds.chain(self.with_fast_steps.iter().flat_map(|it| it.bounds()));
+        bounds.collect::<IndexSet<_>>().into_iter().collect()
+    }
+}
+
+impl PropertyResult {
+    fn new(plan: &Arc<CheckPlan>, search: &Arc<Search>, id: PropertyId) -> PropertyResult {
+        let mut row = PropertyResult {
+            id,
+            verdict: search.verdict(id),
+            status: Status::Unknown,
+            waiver: None,
+            plan: Arc::clone(plan),
+            search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
+            clients: None,
+        };
+        let assumed = search.assumed_verdict(id);
+        let mut evidence = Evidence {
+            assumed: assumed.as_ref(),
+            ..row.evidence()
+        };
+        evidence.verdict = evidence.reported();
+        ((row.status, row.waiver), row.verdict) = (evidence.decide(), evidence.verdict.clone());
+        row
+    }
+
+    pub(super) fn evidence(&self) -> Evidence<'_> {
+        Evidence {
+            plan: &self.plan,
+            search: &self.search,
+            id: self.id,
+            verdict: &self.verdict,
+            assumed: None,
+            has_older_proof: false,
+        }
+    }
+
+    pub fn info(&self) -> PropertyInfo<'_> {
+        self.search.info(self.id)
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.id.name()
+    }
+
+    /// The verdict, as reports spell it.
+    pub fn word(&self) -> &'static str {
+        self.info().word(self.verdict.word())
+    }
+
+    /// The value of `expect` that it meets without a warning; `None` if it is unknown.
+    pub fn word_to_expect(&self) -> Option<&'static str> {
+        // A search without coverage cannot tell that a proof has ceased to be vacuous.
+        let stays_vacuous =
+            self.search.found.coverage.is_none() && self.plan.expected_vacuous.contains(&self.id);
+        let is_vacuous = stays_vacuous || self.vacuity().is_some();
+        match self.verdict {
+            Verdict::Unknown(_) => None,
+            Verdict::Proved if is_vacuous => vacuous_word(ExpectedVerdict::Proved),
+            Verdict::ProvedWithin(_) if is_vacuous => {
+                vacuous_word(ExpectedVerdict::ProvedWithinBounds)
+            }
+            _ => Some(self.word()),
+        }
+    }
+
+    /// The model in which the counterexample replays.
+    pub fn model(&self) -> &Model {
+        &self.search.query.model
+    }
+
+    /// Its key in searches and traces.
+    pub fn check(&self) -> CheckId {
+        self.search.query.check(self.id)
+    }
+
+    /// The replayed counterexample or example, if there is one.
+    pub fn trace(&self) -> Option<Trace> {
+        Some(self.search.trace(self.verdict.counterexample()?))
+    }
+
+    /// Why a violation of `belief-overlap` counts although the data is checked.
+    pub fn unfenced(&self) -> Option<Unfenced> {
+        self.evidence().unfenced()
+    }
+
+    /// Whether it would fail the check, but the format of the model file is too old for that.
+    pub fn is_warning(&self) -> bool {
+        self.waiver.is_some_and(Waiver::is_warning)
+    }
+
+    /// The number of clients, if it is proved for that alone although any number was asked for.
+    pub fn only_proved_for(&self) -> Option<usize> {
+        match self.clients {
+            Some(ClientScope::Exactly(count)) if self.verdict.is_proof() => Some(count),
+            _ => None,
+        }
+    }
+
+    /// Why it is a vacuous proof, if it is one.
+    pub fn vacuity(&self) -> Option<String> {
+        let never = self.search.vacuity(self.id);
+        let never = never.filter(|_| self.verdict.is_proof() && !self.info().is_goal())?;
+        Some(format!("{never} in this model"))
+    }
+
+    /// What prevents a proof, apart from a limit.
+    pub fn obstacle(&self) -> Option<&'static str> {
+        self.search.obstacle(self.id)?.reason()
+    }
+}

@@ -1,0 +1,336 @@
+//! [`Search`]: runs the driver on a model, has the oracle confirm the counterexamples, and answers by [`PropertyId`].
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
+
+use fencepost_loader::Model;
+use fencepost_oracle::Witness;
+use fencepost_search::views::ViewFindings;
+use fencepost_search::{
+    Abort, Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Pass, Stop,
+    Task, Undecided, Verdict,
+};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
+use fencepost_trace::Trace;
+
+use super::clients::ClientFamily;
+
+/// Properties that can be searched together: built-in ones, or a single other one.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Query {
+    /// The model, specialised for the property unless that is built in.
+    pub model: Model,
+    /// The properties.
+    pub properties: Vec<PropertyId>,
+    pub(super) method: Method,
+}
+
+/// How a [`Query`] is answered.
+#[derive(Clone, Debug)]
+pub(super) enum Method {
+    /// By the driver, with the engine that was asked for.
+    Ordinary,
+    /// Likewise, but in one process, because the query follows from results that the others of a cluster lack.
+    Local,
+    /// Like `Ordinary`, but a large search may end at its first violation, and leave out the other properties.
+    Refuting(Hints),
+    /// By view abstraction, for any number of clients.
+    Views(Arc<ClientFamily>),
+}
+
+impl Query {
+    /// One query for the built-in properties, then one for each other property that the model has. Without any
+    /// property there is one empty query.
+    pub(crate) fn all(model: &Model, properties: &[PropertyId]) -> Vec<Query> {
+        let (built_in, others): (Vec<_>, Vec<_>) = properties
+            .iter()
+            .partition(|it| Query::is_in_first(model, properties, **it));
+        let first = (!built_in.is_empty() || others.is_empty())
+            .then(|| Query::new(model.clone(), built_in));
+        let others = others
+            .into_iter()
+            .filter_map(|id: PropertyId| Some(Query::new(model.select(id)?, vec![id])));
+        first.into_iter().chain(others).collect()
+    }
+
+    /// The key of a property in this search.
+    pub(crate) fn check(&self, id: PropertyId) -> CheckId {
+        CheckId::of(&self.model.program, id)
+    }
+
+    /// Decides the properties, as far as the limits allow.
+    ///
+    /// # Errors
+    /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
+    pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
+        let limits = &limits.begun();
+        let engine = match &self.method {
+            Method::Ordinary | Method::Refuting(_) => engine,
+            Method::Local => &Local(engine),
+            Method::Views(family) => return self.search_views(family, limits),
+        };
+        self.search_with_guesses(engine, limits)
+    }
+
+    /// The findings have only the size of the search and its limit.
+    fn search_views(&self, family: &ClientFamily, limits: &Limits) -> Result<Search, Failure> {
+        let begin = Instant::now();
+        let views = family.prove(self.checks(), limits)?;
+        let mut findings = Findings::default();
+        findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
+        findings.statistics.time = begin.elapsed();
+        findings.stop = views.limit.map_or(Stop::Complete, Stop::Limit);
+        Ok(Search {
+            views: Some(views),
+            ..Search::new(self.clone(), findings)
+        })
+    }
+
+    pub(super) fn search_as_written(
+        &self,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Search, Failure> {
+        let Method::Refuting(hints) = &self.method else {
+            return self.confirmed(
+                fencepost_search::check(engine, &self.keyed_task(), limits)?,
+                limits,
+            );
+        };
+        let checked = fencepost_search::driver::refute(engine, &self.keyed_task(), hints, limits)?;
+        let mut search = self.confirmed(checked, limits)?;
+        if search.found.limit().is_none() && !search.found.violations.is_empty() {
+            let open = search.found.open();
+            search
+                .query
+                .properties
+                .retain(|it| !open.contains(self.check(*it)));
+        }
+        Ok(search)
+    }
+
+    fn confirmed(&self, checked: Checked, limits: &Limits) -> Result<Search, Failure> {
+        let Checked {
+            mut program,
+            mut findings,
+            earlier,
+        } = checked;
+        fencepost_search::confirm_in_time(&mut findings, limits, |property, found| {
+            let Counterexample { choices, loop_from } = found;
+            let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
+            confirmed.map_err(|why| Failure {
+                cause: Cause::World,
+                message: format!(
+                    "concrete replay does not confirm the counterexample to `{}`: {why}",
+                    property.id(&program)
+                ),
+                choices: choices.clone(),
+            })
+        })?;
+        if program.keyed_classes().next().is_some() {
+            Arc::make_mut(&mut program).remove_counter_keys();
+        }
+        let mut query = self.clone();
+        query.model.program = program;
+        // These are never dropped, because the last search may have a proof within smaller bounds.
+        let earlier = earlier
+            .into_iter()
+            .map(|it| self.confirmed(it, &Limits::default()).map(Arc::new));
+        Ok(Search {
+            earlier: earlier.collect::<Result<_, _>>()?,
+            ..Search::new(query, findings)
+        })
+    }
+}
+
+#[easy_ext::ext(QueryExt)]
+pub impl Query {
+    fn new(model: Model, properties: Vec<PropertyId>) -> Query {
+        Query {
+            model,
+            properties,
+            method: Method::Ordinary,
+        }
+    }
+
+    fn checks(&self) -> CheckSet {
+        self.properties.iter().map(|it| self.check(*it)).collect()
+    }
+
+    /// What to ask of the driver.
+    fn keyed_task(&self) -> Task {
+        Task {
+            program: Arc::clone(&self.model.program),
+            asked: self.checks().into(),
+        }
+    }
+
+    /// Whether one of these properties is searched with the built-in ones.
+    fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
+        id.built_in().is_some()
+            || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
+    }
+}
+
+/// The answer to a [`Query`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Search {
+    /// The query, with the program in which the counterexamples replay.
+    pub query: Query,
+    /// What the driver established.
+    pub(crate) found: Findings,
+    /// What the driver established, in the released types. Our own code reads `found`.
+    pub findings: super::released::findings::Findings,
+    /// See [`Checked::earlier`].
+    pub(crate) earlier: Vec<Arc<Search>>,
+    /// For an older file, the search with the annotations that it is assumed to mean.
+    pub(crate) assumed: Option<Arc<Search>>,
+    /// For an older file, the search that finds which thread is at work without the lock.
+    pub(crate) enforced: Option<Arc<Search>>,
+    /// For an older file, whether its property has another verdict if locals outlive their threads.
+    pub(super) depends_on_reset: bool,
+    /// The answer to [`Method::Views`].
+    pub(super) views: Option<ViewFindings>,
+    pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
+}
+
+impl Search {
+    pub(crate) fn new(query: Query, findings: Findings) -> Search {
+        Search {
+            query,
+            findings: super::released::findings::Findings::of(&findings),
+            found: findings,
+            earlier: Vec::new(),
+            assumed: None,
+            enforced: None,
+            depends_on_reset: false,
+            views: None,
+            witnesses: OnceLock::new(),
+        }
+    }
+
+    pub(crate) fn info(&self, id: PropertyId) -> PropertyInfo<'_> {
+        PropertyInfo::new(&self.query.model.program, id)
+    }
+
+    /// The event that never happens, if that would make a proof of the property vacuous.
+    pub(crate) fn vacuity(&self, id: PropertyId) -> Option<&'static str> {
+        match self.query.check(id) {
+            check if check.is_user() => self.found.selected_vacuity(&self.query.model.program),
+            check => self.found.vacuity(check),
+        }
+    }
+}
+
+#[easy_ext::ext(SearchExt)]
+pub impl Search {
+    fn found(&self) -> &Findings {
+        &self.found
+    }
+
+    fn earlier(&self) -> &[Arc<Search>] {
+        &self.earlier
+    }
+
+    fn assumed(&self) -> Option<&Search> {
+        self.assumed.as_deref()
+    }
+
+    fn enforced(&self) -> Option<&Search> {
+        self.enforced.as_deref()
+    }
+
+    /// The properties, each once and in report order.
+    fn properties(&self) -> impl Iterator<Item = PropertyId> {
+        let program = &self.query.model.program;
+        self.query.checks().iter().map(|it| it.id(program))
+    }
+
+    fn verdict(&self, id: PropertyId) -> Verdict {
+        let findings = self.earlier_with(id).map_or(&self.found, |it| &it.found);
+        match findings.verdict(self.query.check(id), &self.query.model.bounds()) {
+            Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
+            verdict => verdict,
+        }
+    }
+
+    /// The bounds within which the proofs hold.
+    fn bounds(&self) -> Vec<String> {
+        self.found.all_bounds(&self.query.model.bounds())
+    }
+
+    /// The earlier search that has the counterexample to a property, if this one lacks it.
+    fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
+        let property = self.query.check(id);
+        let mut earlier = self.earlier.iter();
+        earlier.find(|it| it.found.violations.contains_key(&property))
+    }
+
+    /// The oracle's witness for a counterexample of this search. Only the first call replays the counterexamples.
+    fn witness(&self, id: PropertyId) -> Option<&Witness> {
+        let replay = |(&check, found): (&CheckId, &Counterexample)| {
+            let events = self.trace(found).steps.into_iter().map(|it| it.event);
+            let program = &self.query.model.program;
+            let witness =
+                fencepost_oracle::witness(program, check, events.collect(), found.loop_from);
+            Some((check, witness.ok()?))
+        };
+        let all = || self.found.violations.iter().filter_map(replay).collect();
+        self.witnesses.get_or_init(all).get(&self.query.check(id))
+    }
+
+    /// Replays one of the counterexamples.
+    fn trace(&self, found: &Counterexample) -> Trace {
+        Trace::of_choices(&self.product(), &found.choices, found.loop_from)
+    }
+
+    /// The verdict with the assumed annotations, if the property needed them.
+    fn assumed_verdict(&self, id: PropertyId) -> Option<Verdict> {
+        let assumed = self
+            .assumed
+            .as_ref()
+            .filter(|it| it.query.properties.contains(&id))?;
+        Some(assumed.verdict(id))
+    }
+
+    /// The model with the monitors of the properties.
+    fn product(&self) -> Product {
+        Product::new(&self.query.model.program, self.query.checks().into())
+    }
+
+    /// What prevents a proof of the property, apart from a limit.
+    fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
+        self.found.obstacle(self.query.check(id))
+    }
+}
+
+/// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
+pub(super) struct Local<'a>(pub &'a dyn Engine);
+
+impl Engine for Local<'_> {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        self.0.search(
+            &Pass {
+                is_local: true,
+                ..pass.clone()
+            },
+            limits,
+        )
+    }
+
+    fn threads(&self) -> usize {
+        self.0.threads()
+    }
+}
+
+/// Whether the property is about getting the lock or getting work done.
+pub fn is_progress(id: PropertyId) -> bool {
+    id == PropertyId::Starvation
+        || id
+            .built_in()
+            .is_some_and(|it| it.level() == Level::Progress)
+}

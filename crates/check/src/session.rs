@@ -1,0 +1,188 @@
+//! The searches of one command: their engine, their shared limits, and the cluster connection if there is one.
+
+use std::any::Any;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use fencepost_loader::Model;
+use fencepost_search::fast::Distributed;
+use fencepost_search::parallel::cluster::ClusterSession;
+use fencepost_search::{Abort, Engine, Failure, Fast, Findings, Limits, Pass};
+
+use crate::budget::{Budget, limited};
+use crate::plan::CheckPlan;
+use crate::result::{Answer, CheckResult};
+use crate::runtime_error::RuntimeError;
+use crate::search::Query;
+
+/// Runs checks with one engine, under shared limits.
+pub struct Session {
+    /// The engine.
+    pub backend: Backend,
+    /// Ctrl-C, in any process of a cluster, makes all remaining verdicts unknown.
+    pub budget: Budget,
+    /// Called as each search begins. What it returns is dropped when the search ends.
+    pub show_progress: ShowProgress,
+    /// If present, each check gets these limits anew, and each search the whole limit on states.
+    pub limits_per_check: Option<Limits>,
+}
+
+type ShowProgress = fn(&Limits) -> Box<dyn Any>;
+
+/// What runs the searches.
+pub enum Backend {
+    /// The default engine.
+    Fast(Fast),
+    /// An engine on the interpreter, for comparisons.
+    Interpreted(Box<dyn Engine>),
+    /// The default engine, in several processes.
+    Cluster(Fast, ClusterSession),
+}
+
+/// A search that has failed, with its model. It ends the whole command.
+pub type SearchError = Box<(Failure, Model)>;
+
+impl Backend {
+    fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
+        match self {
+            Backend::Fast(engine) => answer(engine, query, limits),
+            Backend::Interpreted(engine) => answer(&**engine, query, limits),
+            &Backend::Cluster(engine, ref session) => {
+                answer(&Distributed { engine, session }, query, limits)
+            }
+        }
+    }
+}
+
+/// Keeps a model error as the answer, so that other checks still run. A cluster aborts instead.
+fn answer(engine: &dyn Engine, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
+    query.search(engine, limits).map(Ok).or_else(|failure| {
+        match RuntimeError::of(&failure, &query.model) {
+            Some(error) if !engine.is_distributed() => Ok(Err(error)),
+            _ => Err(Box::new((failure, query.model.clone()))),
+        }
+    })
+}
+
+/// The default engine for queries that run at once. Each pass gets an equal share of the threads when it begins.
+struct SharedThreads {
+    engine: Fast,
+    queries: AtomicUsize,
+    show_progress: ShowProgress,
+}
+
+impl SharedThreads {
+    fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
+        let limits = Limits {
+            watch: Some(Arc::default()),
+            ..limits.clone()
+        };
+        let _progress = (self.show_progress)(&limits);
+        self.queries.fetch_add(1, Ordering::Relaxed);
+        let answer = answer(self, query, &limits);
+        self.queries.fetch_sub(1, Ordering::Relaxed);
+        answer
+    }
+}
+
+impl Engine for SharedThreads {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let mut engine = self.engine;
+        engine.threads = self.threads();
+        engine.search(pass, limits)
+    }
+
+    fn threads(&self) -> usize {
+        let queries = self.queries.load(Ordering::Relaxed);
+        self.engine.threads.div_ceil(queries)
+    }
+
+    fn allows_splitting(&self) -> bool {
+        self.engine.allows_splitting()
+    }
+}
+
+impl Session {
+    /// The timeout starts now, unless it is running.
+    pub fn new(backend: Backend, limits: &Limits) -> Session {
+        let budget = match backend {
+            Backend::Fast(_) | Backend::Interpreted(_) => Budget::new(limits),
+            Backend::Cluster(..) => Budget::new(limits).without_repeats(),
+        };
+        Session {
+            backend,
+            budget,
+            show_progress: |_| Box::new(()),
+            limits_per_check: None,
+        }
+    }
+
+    /// Checks plans for which the budget has [reserved](Budget::reserve_for) time.
+    pub fn check(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, SearchError> {
+        if let Some(limits) = self.limits_per_check.clone() {
+            let check = |plan: &Arc<CheckPlan>| {
+                self.budget = Budget::new(&limits).with_states_per_search();
+                self.check_one(CheckPlan::clone(plan), None)
+            };
+            return plans.iter().map(check).collect();
+        }
+        let Backend::Fast(engine) = self.backend else {
+            return self.budget.run(plans, |query, limits| {
+                let _progress = (self.show_progress)(limits);
+                self.backend.answer(query, limits)
+            });
+        };
+        let shared = SharedThreads {
+            engine,
+            queries: AtomicUsize::new(0),
+            show_progress: self.show_progress,
+        };
+        let search = |query: &_, limits: &_| shared.answer(query, limits);
+        self.budget.run_concurrently(plans, engine.threads, search)
+    }
+
+    /// Checks one plan with all the time that is left. Each search also stops beyond `max_states`.
+    pub fn check_one(
+        &mut self,
+        plan: CheckPlan,
+        max_states: Option<usize>,
+    ) -> Result<CheckResult, SearchError> {
+        self.budget.run_one(plan, |query, limits| {
+            let limits = max_states.map_or_else(|| limits.clone(), |it| limited(limits, it));
+            let _progress = (self.show_progress)(&limits);
+            self.backend.answer(query, &limits)
+        })
+    }
+
+    /// Checks one plan in this process. `max_states` gets each query, its limits, and the states of the plan's earlier searches. That
+    /// limit must always stop a search at the same point, so a model in ticks gets one thread.
+    pub(crate) fn check_repeatably(
+        &mut self,
+        plan: CheckPlan,
+        max_states: &dyn Fn(&Query, &Limits, usize) -> usize,
+    ) -> Result<CheckResult, SearchError> {
+        let mut engine = match self.backend {
+            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine,
+            Backend::Interpreted(_) => Fast::default(),
+        };
+        if plan.model.program.timing.is_none() {
+            engine.threads = 1;
+        }
+        let mut spent = 0;
+        self.budget.run_one(plan, |query, limits| {
+            let _progress = (self.show_progress)(limits);
+            let answer = answer(
+                &engine,
+                query,
+                &limited(limits, max_states(query, limits, spent)),
+            )?;
+            spent += answer.as_ref().map_or(0, |it| it.found.statistics.states);
+            Ok(answer)
+        })
+    }
+
+    /// Whether another process of the cluster has the results.
+    pub fn is_worker(&self) -> bool {
+        matches!(&self.backend, Backend::Cluster(_, session) if !session.reports())
+    }
+}

@@ -1,0 +1,336 @@
+//! `--try-faults`: checks a passing configuration again, with one more kind of fault at a time.
+
+mod kinds;
+
+use std::sync::Arc;
+
+use fencepost_language::pace::measures_time;
+use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
+use fencepost_loader::{ModelFile, Override};
+use fencepost_search::{Limit, Limits, Verdict};
+use fencepost_semantics::coverage::UncoveredKind;
+use fencepost_semantics::property::blind_writes::has_blind_write;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
+use super::fix::Assessment;
+use super::plan::CheckPlan;
+use super::request::Request;
+use super::result::{CheckResult, PropertyResult};
+use super::search::Query;
+use super::search::is_progress;
+use super::session::Session;
+use crate::plan::CheckPlanExt;
+use crate::result::CheckResultExt;
+use kinds::{Fault, Kind};
+
+/// Each search gets this many times the states of the check itself, within the limits below. With a limit of the user's,
+/// the faults share that instead.
+const GROWTH: usize = 12;
+const STATES: (usize, usize) = (25_000, 1_000_000);
+const ZONES: (usize, usize) = (5_000, 50_000);
+
+/// Gives one of a model's checks its [`FaultTable`]: the first of those that pass with the fewest violations.
+pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
+    let has_variants = checks.len() > 1;
+    let rank = |check: &&mut CheckResult| {
+        let violated = check
+            .rows()
+            .filter(|it| matches!(it.verdict, Verdict::Violated(_)));
+        (why_not_passing(check).is_some(), violated.count())
+    };
+    let Some(check) = checks.iter_mut().min_by_key(rank) else {
+        return;
+    };
+    check.fault_table = Some(match why_not_passing(check) {
+        Some(_) if has_variants => Err("no variant proves all its required properties".to_owned()),
+        Some(reason) => Err(reason),
+        None => table(check, session),
+    });
+}
+
+/// An expected or waived violation is no pass here: every fault would seem to cause it.
+fn why_not_passing(check: &CheckResult) -> Option<String> {
+    if check.error.is_some() || check.empty_check().is_some() {
+        return Some("nothing was checked".to_owned());
+    }
+    let plan = &check.plan;
+    let is_required = |id| match plan.checks_expectations() {
+        true => plan.asked_by_name || plan.model.requires(id),
+        false => plan.requires(id),
+    };
+    let mut required = check
+        .rows_by_weight()
+        .filter(|it| is_required(it.id) || it.unfenced().is_some());
+    let row = required.find(|it| match assessment(it) {
+        Assessment::Undecided => it.waiver.is_none(),
+        other => other == Assessment::Violated,
+    })?;
+    Some(format!("{} is already {}", row.id, row.word()))
+}
+
+fn assessment(row: &PropertyResult) -> Assessment {
+    Assessment::of(row, false)
+}
+
+fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
+    let plan = &base.plan;
+    let file = plan.file.as_ref().ok_or("the model has no file")?;
+    let states = base.statistics().states.saturating_mul(GROWTH);
+    let (least, most) = plan.model.program.timing.as_ref().map_or(STATES, |_| ZONES);
+    let states = states.clamp(least, most);
+    let faults = kinds::all(&plan.model.program, file.is_short());
+    let faults_left = (1..=faults.len()).rev();
+    let row = |(fault, faults_left): (Fault, usize)| {
+        let max_states = |_: &Query, limits: &Limits, _| match limits.states {
+            Some(most) => most.saturating_sub(limits.spent.states) / faults_left,
+            None => states / fault.kind.servers(&plan.model.program),
+        };
+        let row = with_fault(base, file, &fault).and_then(|(plan, excused)| {
+            let check = session.check_repeatably(plan, &max_states);
+            let check = check.map_err(|_| undecided("the search had an internal error"))?;
+            Ok(judge(base, &fault, &check, &excused))
+        });
+        row.unwrap_or_else(|(outcome, reason)| FaultRow {
+            fault: fault.name,
+            outcome,
+            notes: vec![reason],
+            trial: None,
+        })
+    };
+    Ok(faults.into_iter().zip(faults_left).map(row).collect())
+}
+
+/// An outcome without a search, and its reason.
+type Untried = (FaultOutcome, String);
+
+fn undecided(reason: &str) -> Untried {
+    (FaultOutcome::Undecided, reason.to_owned())
+}
+
+/// The check with the fault, and the required properties that it leaves out because the fault excuses them.
+fn with_fault(
+    base: &CheckResult,
+    file: &ModelFile,
+    fault: &Fault,
+) -> Result<(CheckPlan, Vec<PropertyId>), Untried> {
+    let not_applicable = |reason: &str| Err((FaultOutcome::NotApplicable, reason.to_owned()));
+    if !has_messages(base, &fault.kind) {
+        return not_applicable("no such message is sent");
+    }
+    let mut plan = with_settings(&base.plan, file, &fault.settings).map_err(|it| undecided(&it))?;
+    let program = &plan.model.program;
+    match fault.kind.extent(program) {
+        0 => return not_applicable(fault.kind.why_absent()),
+        extent if extent <= fault.kind.extent(&base.plan.model.program) => {
+            return Err((FaultOutcome::Enabled, "not searched again".to_owned()));
+        }
+        _ => {}
+    }
+    plan.accept(&base.plan.accepted);
+    let required = plan
+        .properties
+        .iter()
+        .copied()
+        .filter(|it| plan.requires(*it));
+    let (excused, mut properties): (_, Vec<_>) =
+        required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
+    if properties.is_empty() {
+        return not_applicable("no design could keep a required property under it");
+    }
+    // Only the search tells whether two holders fail a check with blind writes.
+    let overlap = Property::BeliefOverlap.into();
+    if plan.properties.contains(&overlap)
+        && !plan.requires(overlap)
+        && has_blind_write(&plan.model.program)
+    {
+        properties.push(overlap);
+    }
+    Ok((CheckPlan { properties, ..plan }, excused))
+}
+
+/// It has the configured number of clients. The error is the title of the loader's.
+fn with_settings(
+    base: &CheckPlan,
+    file: &ModelFile,
+    settings: &[String],
+) -> Result<CheckPlan, String> {
+    let title = |error: fencepost_loader::SpecError| error.title().to_owned();
+    let mut overrides = match &base.any_clients {
+        Some(family) => {
+            family
+                .member(base.model.program.clients.len())
+                .map_err(title)?
+                .1
+        }
+        None => base.overrides.clone(),
+    };
+    for setting in settings {
+        let setting = Override::parse(setting).map_err(title)?;
+        overrides.retain(|it| it.key() != setting.key());
+        overrides.push(setting);
+    }
+    let (variant, named) = (base.variant.as_deref(), base.named_properties());
+    let model = file
+        .model(variant, &overrides)
+        .map_err(|it| title(fencepost_loader::first(it)))?;
+    let variant = variant.and_then(|it| file.variant(it).ok());
+    Ok(Request::new(file, &overrides, named).plan_for(variant, model))
+}
+
+/// Whether the check has sent a message that the fault can affect, if it is a fault of messages.
+fn has_messages(base: &CheckResult, kind: &Kind) -> bool {
+    let (service, needs_answer) = match *kind {
+        Kind::Message(service, kind) => (service, kind == LossKind::Answer),
+        Kind::Delay(service) => (service, false),
+        _ => return true,
+    };
+    let program = &base.plan.model.program;
+    let coverage = base
+        .searches
+        .iter()
+        .find_map(|it| it.found.coverage.as_ref());
+    let runs = |code| {
+        let mut never = coverage.iter().flat_map(|it| &it.never);
+        !never.any(|it| it.code == code && it.what == UncoveredKind::Code)
+    };
+    let mut senders = program.reachable_codes();
+    // An instant message between servers is never lost.
+    if matches!(kind, Kind::Message(_, LossKind::Request))
+        && program.network.delay(service).is_none()
+    {
+        senders = program.threads.iter().map(|it| it.code).collect();
+        senders.extend(program.kinds.iter().flat_map(ClientKind::other_codes));
+    }
+    let mut lines = senders
+        .iter()
+        .flat_map(|it| &program.codes[usize::from(*it)].lines);
+    lines.any(|line| match line {
+        Instruction::Send(_) if needs_answer => false,
+        Instruction::Call(call) | Instruction::Send(call) => {
+            call.service == service && runs(program.callee(call).code)
+        }
+        _ => false,
+    })
+}
+
+fn judge(
+    base: &CheckResult,
+    fault: &Fault,
+    check: &CheckResult,
+    excused: &[PropertyId],
+) -> FaultRow {
+    let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
+    let counts = |row: &&PropertyResult| check.plan.requires(row.id) || row.unfenced().is_some();
+    for row in check.rows_by_weight().filter(counts) {
+        let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
+        let reason = match (assessment(row), &row.verdict) {
+            (_, Verdict::Unknown(why)) if why.is_limit() => Some(stopped(check, &fault.kind)),
+            (_, Verdict::Unknown(why)) => Some(format!("{}: {why}", row.id)),
+            (Assessment::Vacuous, _) if was_proved => row.vacuity(),
+            (Assessment::Violated, _) if lacks_duplicate(&fault.kind, row) => {
+                Some(format!("the delay alone breaks {}", row.id))
+            }
+            _ => None,
+        };
+        match assessment(row) {
+            _ if reason.is_some() => open.push(row.id),
+            Assessment::Violated => broken.push(row.id),
+            Assessment::Holds => proved.push(row.id),
+            _ => {}
+        }
+        doubt = doubt.or(reason);
+    }
+    let is_waived = broken.iter().any(|it| check.properties[it].is_warning());
+    let (outcome, properties, notes) = if !broken.is_empty() {
+        let note = doubt.map(|_| "others undecided".to_owned());
+        (FaultOutcome::Breaks, broken, Vec::from_iter(note))
+    } else if let Some(reason) = doubt {
+        (FaultOutcome::Undecided, open, vec![reason])
+    } else if proved.is_empty() {
+        let error = check
+            .error
+            .as_ref()
+            .map(|it| format!("model error: {}", it.error.title()));
+        let reason = error.unwrap_or("every proof is vacuous".to_owned());
+        (
+            FaultOutcome::Undecided,
+            check.plan.properties.clone(),
+            vec![reason],
+        )
+    } else {
+        (
+            FaultOutcome::Survives,
+            proved,
+            caveats(base, &fault.kind, check, excused),
+        )
+    };
+    let trial = FaultTrial {
+        plan: Arc::clone(&check.plan),
+        properties,
+        is_waived,
+        states: check.statistics().states,
+    };
+    FaultRow {
+        fault: fault.name.clone(),
+        outcome,
+        notes,
+        trial: Some(trial),
+    }
+}
+
+/// The number in a limit on states includes those of earlier searches.
+fn stopped(check: &CheckResult, kind: &Kind) -> String {
+    match check.cut_off() {
+        Some(Limit::States(_)) | None => match kind.servers(&check.plan.model.program) {
+            1 => "too many states".to_owned(),
+            servers => format!("too many states with {servers} servers"),
+        },
+        Some(limit) => format!("cut off by {limit}"),
+    }
+}
+
+/// A duplicate needs a delay, which can be the real cause.
+fn lacks_duplicate(kind: &Kind, row: &PropertyResult) -> bool {
+    matches!(kind, Kind::Message(_, LossKind::Nothing))
+        && row
+            .trace()
+            .is_none_or(|it| it.faults().doubled_requests == 0)
+}
+
+/// What surviving leaves out or rests on, beyond the size of the fault and the bounds of the check itself.
+fn caveats(
+    base: &CheckResult,
+    kind: &Kind,
+    check: &CheckResult,
+    excused: &[PropertyId],
+) -> Vec<String> {
+    let model = &check.plan.model;
+    let mut notes = match excused {
+        [] => Vec::new(),
+        _ if check.rows().all(|it| !it.id.is_liveness(&model.program)) => {
+            vec!["safety only".to_owned()]
+        }
+        _ if check.rows().all(|it| !is_progress(it.id)) => {
+            vec!["progress not judged".to_owned()]
+        }
+        _ => Vec::from_iter(excused.iter().map(|it| format!("{it} not judged"))),
+    };
+    if let Kind::Crash(of) | Kind::Restart(of) = kind
+        && let [Machine::Server(service, _), ..] = of[..]
+        && let service = &model.program.services[usize::from(service)]
+        && service.on_restart.is_none()
+        && service.state.iter().all(|it| it.survives)
+    {
+        notes.push("all its state is durable".to_owned());
+    }
+    if base.with_fast_steps.is_some()
+        && check.with_fast_steps.is_none()
+        && measures_time(&model.program)
+    {
+        notes.push("if a step takes at least one tick".to_owned());
+    }
+    let known = [base.bounds(), model.bounds()].concat();
+    notes.extend(check.bounds().into_iter().filter(|it| !known.contains(it)));
+    notes
+}

@@ -1,0 +1,67 @@
+//! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
+
+use super::result::{CheckResult, PropertyResult};
+use super::status::Status;
+use crate::result::CheckResultExt;
+
+/// Something that needs attention, and fails a check only if its plan denies warnings.
+#[derive(Clone, Copy, Debug)]
+pub enum Warning<'a> {
+    /// About the code or the parameters of the model.
+    Code(&'a fencepost_loader::Warning),
+    /// A verdict that passes only because the file has an older format.
+    Waived(&'a PropertyResult),
+    /// A vacuous proof that the variant does not expect to be vacuous.
+    Vacuous(&'a PropertyResult),
+}
+
+impl<'a> Warning<'a> {
+    /// The verdict that it is about.
+    pub fn row(self) -> Option<&'a PropertyResult> {
+        match self {
+            Warning::Code(_) => None,
+            Warning::Waived(row) | Warning::Vacuous(row) => Some(row),
+        }
+    }
+}
+
+impl PropertyResult {
+    /// Whether it has the wanted verdict only because its format resets the locals of an ended thread.
+    pub fn relies_on_reset(&self) -> bool {
+        self.search.depends_on_reset && self.status == Status::Good
+    }
+
+    /// Whether it has a [`Warning::Waived`].
+    pub fn passes_by_format(&self) -> bool {
+        self.is_warning() || self.relies_on_reset()
+    }
+}
+
+#[easy_ext::ext(Warnings)]
+pub impl CheckResult {
+    /// Whether it has warnings, and the plan denies them.
+    fn has_denied_warnings(&self) -> bool {
+        self.plan.denies_warnings && self.warnings().next().is_some()
+    }
+
+    /// Those about the code first. A vacuous proof that fails the check anyway has none.
+    fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
+        let is_empty = self.empty_check().is_some();
+        let of_rows = self.rows().filter_map(move |row| {
+            if row.passes_by_format() {
+                return Some(Warning::Waived(row));
+            }
+            let is_reported = is_empty || !row.status.passes();
+            let is_intended = self.plan.expected_vacuous.contains(&row.id);
+            (row.vacuity().is_some() && !is_reported && !is_intended)
+                .then_some(Warning::Vacuous(row))
+        });
+        let of_code = self.plan.model.warnings().iter().map(Warning::Code);
+        of_code.chain(of_rows)
+    }
+
+    /// Whether it fails, and its verdicts alone would not.
+    fn fails_by_warnings(&self) -> bool {
+        self.conclusion() != self.conclusion_of_verdicts()
+    }
+}

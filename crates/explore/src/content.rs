@@ -1,0 +1,382 @@
+//! What both pages show: one state space, and the verdicts of all searches of a configuration.
+//!
+//! The first search defines the states and action indices. Every other one is an *observer*: it follows the same
+//! events in its own product, to tell where its property is violated.
+
+use std::collections::{HashMap, HashSet};
+use std::ops::Range;
+use std::sync::Arc;
+
+use fencepost_check::prelude::*;
+use fencepost_loader::Source;
+use fencepost_search::{Counterexample, Verdict};
+use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo, PropertySet};
+use fencepost_trace::Trace;
+use fencepost_trace::details::StepDetails;
+use fencepost_trace::escape::json_in_html;
+use fencepost_trace::rounding::Rounding;
+use serde::Serialize;
+
+use super::position::{Action, Observed, Position};
+use fencepost_check::compare::Comparison;
+use fencepost_check::{CheckResult, PropertyResult, Search};
+use fencepost_report::address::fragment;
+use fencepost_report::explanation::explain_row;
+use fencepost_report::html::overview;
+
+/// The most states of a check whose model counts as small.
+const SMALL: usize = 20_000;
+
+/// The timeline page's script depends on the serialised field names.
+#[derive(Debug, Serialize)]
+pub(super) struct Content {
+    /// The model, variant and overrides; empty if they are not known.
+    name: String,
+    world: String,
+    /// The closing block and the verdicts, as HTML.
+    #[serde(skip)]
+    pub overview: String,
+    /// Whether stateright's search is likely to end soon, and to agree with the check.
+    #[serde(skip)]
+    pub is_small: bool,
+    /// The model file.
+    #[serde(skip)]
+    pub origin: String,
+    #[serde(skip)]
+    pub sources: Arc<[Source]>,
+    pub findings: Vec<Entry>,
+    #[serde(skip)]
+    pub product: Product,
+    #[serde(skip)]
+    observers: Vec<Product>,
+    #[serde(skip)]
+    pub shortcuts: HashMap<Position, Vec<Action>>,
+    /// The empty trace and the timed counterexamples, in `product`.
+    #[serde(skip)]
+    pub replays: Vec<Arc<Trace>>,
+    #[serde(skip)]
+    pub rounding: Rounding,
+}
+
+/// The verdict on one property.
+#[derive(Debug, Serialize)]
+pub(super) struct Entry {
+    pub property: &'static str,
+    pub verdict: &'static str,
+    meaning: String,
+    violation: String,
+    pub address: Option<String>,
+    steps: usize,
+    pub explanation: Option<String>,
+    /// The counterexample, in the action indices of the first search.
+    #[serde(skip)]
+    pub path: Option<Counterexample>,
+    /// The counterexample, replayed in the search that found it.
+    #[serde(skip)]
+    pub trace: Option<Arc<Trace>>,
+    /// The property under which that search marks the violation.
+    #[serde(skip)]
+    pub check: CheckId,
+    /// Its place among the findings by weight.
+    #[serde(skip)]
+    pub rank: usize,
+    #[serde(skip)]
+    pub comparison: Option<Comparison>,
+}
+
+/// A verdict to show.
+pub(super) struct Item {
+    pub id: PropertyId,
+    pub verdict: Verdict,
+    /// The counterexample in words, or why the verdict is unknown.
+    pub explanation: Option<String>,
+}
+
+/// The state space of one search, and its verdicts.
+type Listed = (Product, Vec<Item>);
+
+impl Content {
+    pub(super) fn new(world: String, (product, items): Listed, others: &[Listed]) -> Content {
+        let mut content = Content {
+            name: String::new(),
+            world,
+            overview: String::new(),
+            is_small: false,
+            origin: String::new(),
+            sources: Arc::new([]),
+            findings: Vec::new(),
+            product: product.clone(),
+            observers: Vec::new(),
+            shortcuts: HashMap::new(),
+            rounding: Rounding::default(),
+            replays: vec![Arc::new(Trace::beginning(&product))],
+        };
+        content.add(&product, &items);
+        for (product, items) in others {
+            let first = content.findings.len();
+            content.add(product, items);
+            // stateright would claim that a property holds if its counterexample is not a path here.
+            let can_follow = content.findings[first..]
+                .iter()
+                .all(|it| it.path.is_some() == it.trace.is_some());
+            if can_follow && product.asked.checks().iter().any(|it| !it.is_liveness()) {
+                content.observers.push(product.clone());
+            }
+        }
+        content.rounding = Rounding::of_all(content.replays.iter().map(|it| &**it));
+        content
+    }
+
+    fn add(&mut self, searched: &Product, items: &[Item]) {
+        let is_first = Arc::ptr_eq(&searched.world.program, &self.product.world.program);
+        for finding in items {
+            let trace = finding
+                .verdict
+                .counterexample()
+                .map(|it| Arc::new(Trace::of_choices(searched, &it.choices, it.loop_from)));
+            let path = trace.as_ref().and_then(|it| self.add_path(it));
+            match &trace {
+                Some(trace) if path.is_none() || trace.program().timing.is_none() => {}
+                Some(trace) if is_first => self.replays.push(Arc::clone(trace)),
+                Some(trace) => self
+                    .replays
+                    .extend(self.replay(trace.steps.iter().map(|it| &it.event))),
+                None => {}
+            }
+            self.findings
+                .push(Entry::new(finding, searched, trace, path));
+        }
+    }
+
+    pub(super) fn replay<'a>(&self, events: impl Iterator<Item = &'a Event>) -> Option<Arc<Trace>> {
+        let events: Vec<_> = events.cloned().collect();
+        Trace::replay(&self.product, &events, None)
+            .ok()
+            .map(Arc::new)
+    }
+
+    /// `None` if there is no search.
+    pub(super) fn of(check: &CheckResult) -> Option<Content> {
+        let mut listed = searches(check).into_iter().map(|search| {
+            let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));
+            let item = |row: &PropertyResult| Item {
+                id: row.id,
+                verdict: row.verdict.clone(),
+                explanation: match row.trace() {
+                    Some(trace) => Some(explain_row(row, &trace)),
+                    None => fencepost_report::annotations::obstacle(row),
+                },
+            };
+            // A property that was searched at both paces belongs to the search that has decided it.
+            let product = match check.with_fast_steps() {
+                Some(_) => {
+                    let decided = CheckSet::from_iter(rows.clone().map(PropertyResult::check));
+                    Product::new(&search.query.model.program, decided.into())
+                }
+                None => search.product(),
+            };
+            (product, rows.map(item).collect())
+        });
+        let first = listed.next()?;
+        let model = &check.plan().model;
+        let mut content = Content::new(model.line(), first, &listed.collect::<Vec<_>>());
+        content
+            .findings
+            .sort_by_key(|entry| check.rows().position(|it| it.name() == entry.property));
+        for (rank, row) in check.rows_by_weight().enumerate() {
+            let mut entries = content.findings.iter_mut();
+            if let Some(entry) = entries.find(|it| it.property == row.name()) {
+                let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
+                entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
+                entry.rank = rank;
+            }
+        }
+        let address = |row: &PropertyResult| content.entry(row.name())?.address.clone();
+        // A counterexample without a path has no comparison yet.
+        let compare = |row: &PropertyResult| {
+            let known = content
+                .entry(row.name())
+                .and_then(|it| it.comparison.clone());
+            known.or_else(|| Comparison::of_row(check, row))
+        };
+        let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
+        Some(Content {
+            name: check.plan().configuration_name(),
+            overview: overview::of_check(check, &address, compare),
+            is_small: model.program.timing.is_none()
+                && check.cut_off().is_none()
+                && check.rows().all(is_decided)
+                && check.statistics().states <= SMALL,
+            origin: check.plan().origin.clone(),
+            sources: Arc::clone(&model.sources),
+            ..content
+        })
+    }
+
+    /// Escaped so that text from the model cannot close the enclosing `<script>` element.
+    pub(super) fn json(&self) -> serde_json::Result<String> {
+        Ok(json_in_html(&serde_json::to_string(self)?))
+    }
+
+    pub(super) fn entry(&self, property: &str) -> Option<&Entry> {
+        self.findings.iter().find(|it| it.property == property)
+    }
+
+    /// The code and data of an action's last step; empty if it has no steps.
+    pub(super) fn details(&self, trace: &Trace, mut steps: Range<usize>) -> StepDetails {
+        let details = |last| trace.details(last, &self.sources);
+        steps.next_back().map(details).unwrap_or_default()
+    }
+
+    /// The findings whose counterexample is this path.
+    pub(super) fn ending_at(&self, choices: &[usize]) -> impl Iterator<Item = &Entry> {
+        self.findings
+            .iter()
+            .filter(move |it| it.path.as_ref().is_some_and(|path| path.choices == choices))
+    }
+
+    /// The counterexample with this path, which has its loop, its mark and the variables that its property reads.
+    pub(super) fn counterexample(&self, choices: &[usize]) -> Option<Arc<Trace>> {
+        let known = self.ending_at(choices).filter_map(|it| it.trace.as_ref());
+        known.min_by_key(|trace| trace.loop_from.is_none()).cloned()
+    }
+
+    /// The properties that a single step can violate or reach.
+    pub(super) fn safety_properties(&self) -> impl Iterator<Item = PropertyInfo<'_>> {
+        self.products().flat_map(safety_properties)
+    }
+
+    /// The product that monitors one of those.
+    pub(super) fn monitor_of(&self, id: PropertyId) -> Option<&Product> {
+        self.products()
+            .find(|product| safety_properties(product).any(|it| it.id == id))
+    }
+
+    fn products(&self) -> impl Iterator<Item = &Product> {
+        [&self.product].into_iter().chain(&self.observers)
+    }
+
+    pub(super) fn observe_start(&self) -> Observed {
+        self.observers.iter().map(|it| Some(it.initial())).collect()
+    }
+
+    pub(super) fn observe(&self, before: &Observed, event: &Event) -> Observed {
+        let step = |(product, state): (&Product, &Option<ProductState>)| {
+            let state = state
+                .as_ref()
+                .filter(|it| product.choice(it, event).is_some())?;
+            product.step(state, event).ok()
+        };
+        self.observers.iter().zip(before).map(step).collect()
+    }
+
+    /// What the last step violated or reached: `first` in the first search, and the rest according to the observers.
+    pub(super) fn violated(
+        &self,
+        first: PropertySet,
+        observed: &Observed,
+    ) -> Vec<PropertyInfo<'_>> {
+        let others = self
+            .observers
+            .iter()
+            .zip(observed)
+            .filter_map(|(product, state)| Some(resolve(product, state.as_ref()?.violated)));
+        resolve(&self.product, first)
+            .chain(others.flatten())
+            .collect()
+    }
+}
+
+/// The searches of a check. One with a counterexample that needs faster steps is first, because it has the most paths.
+fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
+    let fast = check.rows().filter(|it| it.needs_fast_steps());
+    let own = check.searches().iter();
+    let own = own.flat_map(|it| [it].into_iter().chain(it.earlier()));
+    let all = fast.map(|it| &it.search).chain(own);
+    let mut all = Vec::from_iter(all.chain(check.rows().map(|it| &it.search)));
+    let mut seen = HashSet::new();
+    all.retain(|it| seen.insert(Arc::as_ptr(it)));
+    all
+}
+
+fn safety_properties(product: &Product) -> impl Iterator<Item = PropertyInfo<'_>> {
+    let safety = product.asked.checks().iter().filter(|it| !it.is_liveness());
+    resolve(product, safety.collect::<CheckSet>().into())
+}
+
+fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = PropertyInfo<'_>> {
+    properties
+        .checks()
+        .iter()
+        .map(|it| PropertyInfo::of(&product.world.program, it))
+}
+
+impl Entry {
+    fn new(
+        finding: &Item,
+        searched: &Product,
+        trace: Option<Arc<Trace>>,
+        path: Option<Counterexample>,
+    ) -> Entry {
+        let info = PropertyInfo::new(&searched.world.program, finding.id);
+        let meaning = match &finding.verdict {
+            Verdict::Proved => info.meaning(false),
+            Verdict::ProvedWithin(bounds) => format!(
+                "{}, within bounds: {}",
+                info.meaning(false),
+                bounds.join("; ")
+            ),
+            Verdict::Violated(_) | Verdict::Reached(_) if path.is_some() => info.meaning(true),
+            Verdict::Violated(_) | Verdict::Reached(_) => format!(
+                "{}; to see the path, explore with --property {}",
+                info.meaning(true),
+                info.id
+            ),
+            Verdict::Unknown(why) => finding
+                .explanation
+                .clone()
+                .unwrap_or_else(|| format!("{why} before a verdict")),
+        };
+        Entry {
+            property: info.name(),
+            verdict: info.word(finding.verdict.word()),
+            meaning,
+            violation: info.meaning(true),
+            address: path.as_ref().map(fragment),
+            steps: trace.as_ref().map_or(0, |it| it.steps.len()),
+            explanation: finding.explanation.clone(),
+            path,
+            trace,
+            check: CheckId::of(&searched.world.program, finding.id),
+            rank: 0,
+            comparison: None,
+        }
+    }
+
+    /// Where the loop of its counterexample starts, as a number of actions.
+    pub(super) fn loop_from(&self) -> Option<usize> {
+        self.path.as_ref()?.loop_from
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// The study guide's state space under this description, without verdicts.
+    pub(crate) fn content(world: &str) -> Content {
+        let file = fencepost_catalogue::get("study-guide").unwrap();
+        let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
+        Content::new(world.to_owned(), (product, Vec::new()), &[])
+    }
+
+    #[test]
+    fn model_text_cannot_close_the_script_element() {
+        let world = "</script><script>alert('&')</script>";
+        let json = content(world).json().unwrap();
+        assert!(!json.contains(['<', '>', '&']), "{json}");
+        let view: serde_json::Value = serde_json::from_str(&json).unwrap();
+        assert_eq!(view["world"], world);
+    }
+}

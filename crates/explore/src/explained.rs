@@ -1,0 +1,130 @@
+//! A path as both pages explain it: what it violates, why, and its panels.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use fencepost_semantics::property::{CheckId, PropertyId};
+use fencepost_trace::Trace;
+use fencepost_trace::explanation::Explanation;
+use fencepost_trace::svg::Diagram;
+use fencepost_trace::timeline::View;
+use serde::Serialize;
+
+use super::content::Content;
+use super::position::{Action, Position};
+use fencepost_check::compare::Comparison;
+use fencepost_check::harm_first;
+use fencepost_report::html::figure::Steps;
+use fencepost_report::html::panels::Panels;
+
+/// Two drawings of this width stay legible beside stateright's lists.
+const WIDTH: f64 = 600.0;
+
+pub(super) struct Explained<'a> {
+    content: &'a Content,
+    /// A replay in the search of the first violation, which has the variables that its property reads.
+    pub trace: Arc<Trace>,
+    pub diagram: Diagram,
+    /// The weightiest first.
+    pub violations: Vec<Violation>,
+    /// Where the loop starts, as a number of actions.
+    pub loop_from: Option<usize>,
+    pub comparison: Option<&'a Comparison>,
+    /// The steps of each action.
+    ranges: Vec<Range<usize>>,
+}
+
+/// A property that the path violates, or a note or goal of which it is the check's example.
+#[derive(Debug, Serialize)]
+pub(super) struct Violation {
+    pub property: &'static str,
+    pub verdict: &'static str,
+    pub cause: String,
+    #[serde(skip)]
+    check: CheckId,
+}
+
+impl Content {
+    /// `at` is where the path ends. `None` on a model error.
+    pub(super) fn explain(
+        &self,
+        choices: &[usize],
+        path: &[Action],
+        at: &Position,
+    ) -> Option<Explained<'_>> {
+        let mut known = Vec::from_iter(self.ending_at(choices));
+        known.sort_by_key(|it| (it.loop_from().is_none(), it.rank));
+        let mut violations = Vec::from_iter(known.iter().map(|it| Violation {
+            property: it.property,
+            verdict: it.verdict,
+            cause: it.explanation.clone().unwrap_or_default(),
+            check: it.check,
+        }));
+        let mut trace = known.first().and_then(|it| it.trace.clone());
+
+        let violated = self.violated(at.node.violated, &at.observed).into_iter();
+        let mut others = Vec::from_iter(violated.filter(|it| !it.has_examples()).map(|it| it.id));
+        others.retain(|id| known.iter().all(|it| it.property != id.name()));
+        others.sort_by_key(|id| harm_first(*id));
+        for id in others {
+            let (replay, violation) = self.violation(id, path)?;
+            trace.get_or_insert(replay);
+            violations.push(violation);
+        }
+
+        let trace = trace.or_else(|| self.replay(path.iter().flat_map(|it| it.events.iter())))?;
+        let mut end = 0;
+        let range = |action: &Action| {
+            end += action.events.len();
+            end - action.events.len()..end
+        };
+        Some(Explained {
+            content: self,
+            diagram: Diagram::with_width(&trace, violations.first().map(|it| it.check), "", WIDTH),
+            trace,
+            violations,
+            loop_from: known.first().and_then(|it| it.loop_from()),
+            comparison: known.first().and_then(|it| it.comparison.as_ref()),
+            ranges: path.iter().map(range).collect(),
+        })
+    }
+
+    /// Explains a path that the user has chosen.
+    fn violation(&self, id: PropertyId, path: &[Action]) -> Option<(Arc<Trace>, Violation)> {
+        let product = self.monitor_of(id)?;
+        let events = Vec::from_iter(path.iter().flat_map(|it| it.events.iter().cloned()));
+        let trace = Trace::replay(product, &events, None).ok()?;
+        let check = CheckId::of(&product.world.program, id);
+        let view = View {
+            sources: &self.sources,
+            file: &self.origin,
+            verbose: false,
+        };
+        let violation = Violation {
+            property: id.name(),
+            verdict: "violated",
+            cause: Explanation::of(&trace, check, view).paragraph(),
+            check,
+        };
+        Some((Arc::new(trace), violation))
+    }
+}
+
+impl Explained<'_> {
+    /// `link` gives the address of the state after so many actions.
+    pub(super) fn panels<'a>(&'a self, link: &'a dyn Fn(usize) -> String) -> Panels<'a> {
+        let first = self.violations.first();
+        Panels {
+            id: first.map_or("path", |it| it.property),
+            trace: &self.trace,
+            diagram: &self.diagram,
+            violated: first.map(|it| it.check),
+            sources: &self.content.sources,
+            steps: Steps {
+                ranges: &self.ranges,
+                link,
+            },
+            comparison: self.comparison,
+        }
+    }
+}

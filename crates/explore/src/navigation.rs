@@ -1,0 +1,89 @@
+//! Answers the timeline page's path queries with the steps so far, the enabled actions and a drawing.
+//!
+//! A path is a list of indices into each state's actions. Every request replays it from the
+//! initial state to recover real token values, which the search normalises away.
+
+use std::sync::Arc;
+
+use fencepost_search::Counterexample;
+use serde::Serialize;
+
+use super::content::Content;
+use super::explained::Violation;
+use super::labels::Choice;
+use super::path_view::{PathView, Step};
+use fencepost_report::address::fragment;
+
+pub(super) struct Navigator {
+    pub content: Arc<Content>,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Response {
+    account: PathView,
+    moves: Vec<Move>,
+    drawing: String,
+    /// The top of the drawing, with the lane names.
+    lanes: String,
+    /// The drawing with a link on each row, and the code, as HTML.
+    figure: String,
+    code: String,
+    violations: Vec<Violation>,
+    /// Where the same schedule differs with a fix.
+    difference: Option<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct Move {
+    /// Index among the actions.
+    choice: usize,
+    #[serde(flatten)]
+    step: Step,
+}
+
+impl Navigator {
+    /// Returns `None` if a choice is out of range or its step fails.
+    pub(super) fn view(&self, choices: &[usize]) -> Option<Response> {
+        let content = &*self.content;
+        let (mut path, mut positions) = (Vec::new(), vec![content.start()]);
+        for choice in choices {
+            let at = positions.last()?;
+            let delay = || content.product.event(&at.node, *choice).map(Into::into);
+            let action = content
+                .actions(at)
+                .into_iter()
+                .nth(*choice)
+                .or_else(delay)?;
+            positions.push(content.take(at, &action)?);
+            path.push(action);
+        }
+        let at = positions.last()?;
+        let actions = content.actions(at);
+        let tried = actions.iter().zip(content.choices(&path, &actions));
+        let moves = (0..).zip(tried).filter_map(|(choice, (action, tried))| {
+            let (target, Choice { trace, label }) = (content.take(at, action)?, tried?);
+            let steps = &trace.steps[trace.steps.len() - action.events.len()..];
+            let step = Step::new(content, label, steps, &target);
+            Some(Move { choice, step })
+        });
+        let explained = content.explain(choices, &path, at)?;
+        let address = fragment(&Counterexample {
+            choices: choices.to_vec(),
+            loop_from: None,
+        });
+        let repeats = explained.loop_from.map(|from| format!("&loop={from}"));
+        let link = |taken| format!("{address}?at={taken}{}", repeats.as_deref().unwrap_or(""));
+        let panels = explained.panels(&link);
+        Some(Response {
+            account: PathView::of(content, &path, &positions, panels.trace, panels.diagram),
+            moves: moves.collect(),
+            figure: panels.figure().html(),
+            code: panels.code(),
+            difference: (explained.comparison)
+                .map(|it| format!("Replay: {} {}", it.sentence, it.verdict)),
+            violations: explained.violations,
+            drawing: explained.diagram.svg,
+            lanes: explained.diagram.header,
+        })
+    }
+}

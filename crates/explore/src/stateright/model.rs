@@ -1,0 +1,181 @@
+//! The [`stateright::Model`] behind the Explorer. It has the action indices of the first search.
+
+use std::fmt;
+use std::sync::{Arc, OnceLock, Weak};
+
+use fencepost_search::memory::{self, MemoryGuard};
+use fencepost_semantics::property::PropertyId;
+use stateright::{Model, Path};
+
+use super::allowance::Allowance;
+use super::failure::Failure;
+use super::state::State;
+use super::view;
+use crate::content::Content;
+
+/// stateright shows this type's name as the name of the model.
+pub(super) struct Fencepost {
+    initial: Arc<State>,
+    /// Liveness is left out: stateright's `eventually` does not detect cycles.
+    properties: Vec<Safety>,
+    memory: MemoryGuard,
+    allowance: Allowance,
+    failure: Failure,
+}
+
+struct Safety {
+    id: PropertyId,
+    has_examples: bool,
+    /// The first state that stateright found to violate or reach it.
+    first: OnceLock<Arc<State>>,
+}
+
+/// An action refers to its state because `format_action` is not given one.
+#[derive(Clone)]
+pub(super) struct Action {
+    index: usize,
+    /// Weak, because stateright's timer thread never ends and keeps the actions of a recent path.
+    from: Weak<State>,
+}
+
+/// Only actions of one state are compared.
+impl PartialEq for Action {
+    fn eq(&self, other: &Action) -> bool {
+        self.index == other.index
+    }
+}
+
+impl fmt::Debug for Action {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.index)
+    }
+}
+
+type Condition = fn(&Fencepost, &Arc<State>) -> bool;
+
+macro_rules! conditions {
+    ($($index:literal)*) => { &[$(|model, state| model.condition($index, state)),*] };
+}
+
+/// stateright takes conditions as function pointers, so each property index needs its own.
+const CONDITIONS: &[Condition] = conditions!(
+    0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29 30 31
+    32 33 34 35 36 37 38 39 40 41 42 43 44 45 46 47 48 49 50 51 52 53 54 55 56 57 58 59 60 61 62 63
+);
+pub(super) const MAX_PROPERTIES: usize = CONDITIONS.len();
+
+impl Fencepost {
+    pub(super) fn new(content: Arc<Content>, allowance: Allowance, failure: Failure) -> Fencepost {
+        let safety = content.safety_properties().map(|it| Safety {
+            id: it.id,
+            has_examples: it.has_examples(),
+            first: OnceLock::new(),
+        });
+        Fencepost {
+            properties: safety.collect(),
+            initial: State::initial(content),
+            memory: MemoryGuard::default(),
+            allowance,
+            failure,
+        }
+    }
+
+    /// Reports only the first violation: stateright would replace it with each later, longer one.
+    fn condition(&self, index: usize, state: &Arc<State>) -> bool {
+        let property = &self.properties[index];
+        let discovered = state.violated().iter().any(|it| it.id == property.id)
+            && property.first.get_or_init(|| Arc::clone(state)) == state;
+        // A `sometimes` property is discovered by `true`, an `always` property by `false`.
+        discovered == property.has_examples
+    }
+}
+
+impl Model for Fencepost {
+    type State = Arc<State>;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<Arc<State>> {
+        vec![Arc::clone(&self.initial)]
+    }
+
+    fn actions(&self, state: &Arc<State>, actions: &mut Vec<Action>) {
+        let count = self.failure.guard(|| state.action_count());
+        actions.extend((0..count).map(|index| Action {
+            index,
+            from: Arc::downgrade(state),
+        }));
+    }
+
+    fn next_state(&self, state: &Arc<State>, action: Action) -> Option<Arc<State>> {
+        Some(self.failure.guard(|| state.successor(action.index)))
+    }
+
+    /// Excludes nothing, but watches the search's size: stateright calls this for each state it generates.
+    fn within_boundary(&self, _: &Arc<State>) -> bool {
+        self.allowance.spend(&self.failure);
+        if self
+            .memory
+            .limit(|| memory::resident().unwrap_or(0) / 2)
+            .is_some()
+        {
+            self.failure.raise(
+                "\"Run to completion\" ran out of memory\n  run the command again and open the \
+                 printed links, which do not need it",
+            );
+        }
+        true
+    }
+
+    fn properties(&self) -> Vec<stateright::Property<Fencepost>> {
+        let asked = self.properties.iter().enumerate().map(|(index, property)| {
+            match property.has_examples {
+                true => stateright::Property::sometimes(property.id.name(), CONDITIONS[index]),
+                false => stateright::Property::always(property.id.name(), CONDITIONS[index]),
+            }
+        });
+        let no_error: Condition = |_, state| state.error.is_none();
+        let all = asked.chain([stateright::Property::always("no-model-error", no_error)]);
+        // The guard ends a stopped server, which would otherwise report that these hold.
+        self.failure.guard(|| all.collect())
+    }
+
+    fn format_action(&self, action: &Action) -> String {
+        self.failure.guard(|| {
+            let from = action.from.upgrade();
+            let from = from.expect("stateright holds a state while it lists its actions");
+            view::label(&from, action.index, &from.successor(action.index))
+        })
+    }
+
+    fn format_step(&self, state: &Arc<State>, action: Action) -> Option<String> {
+        Some(
+            self.failure
+                .guard(|| view::text(&state.successor(action.index))),
+        )
+    }
+
+    fn as_svg(&self, path: Path<Arc<State>, Action>) -> Option<String> {
+        Some(self.failure.guard(|| view::panel(path.last_state())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::content::tests::content;
+
+    #[test]
+    fn an_action_does_not_keep_its_model_in_memory() {
+        let content = Arc::new(content(""));
+        let model = Fencepost::new(
+            Arc::clone(&content),
+            Allowance::default(),
+            Failure::default(),
+        );
+        let mut actions = Vec::new();
+        model.actions(&model.initial, &mut actions);
+        assert!(!model.format_action(&actions[0]).is_empty());
+        drop(model);
+        assert_eq!(Arc::strong_count(&content), 1);
+    }
+}

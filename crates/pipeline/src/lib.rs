@@ -1,0 +1,69 @@
+//! [`check`] leads from models to their [`Reports`]. The commands `check` and `explore` and the library's `Checker` call it.
+//!
+//! Nothing here or below needs a terminal, a server or the harness.
+
+mod reports;
+
+use std::sync::Arc;
+
+use fencepost_check::{
+    CheckPlan, CheckResult, Options, RequestError, SearchError, Session, advise, check_compared,
+    try_faults,
+};
+use fencepost_loader::ModelFile;
+pub use reports::Reports;
+
+/// Why there are no reports.
+#[derive(Debug)]
+pub enum Error<E> {
+    /// The options do not fit the model with this origin.
+    Plan((String, RequestError)),
+    /// A search has failed. A model error is no such failure, but the result of its check.
+    Search(SearchError),
+    /// From `start` or `show`.
+    Caller(E),
+}
+
+/// Checks models, whose text [`ModelFile::parse`] has read.
+///
+/// `start` gets the plans before any search, and chooses the engine and the limits. `show` gets the results of each model as
+/// soon as they are final. The session is returned, because a cluster stays connected until the reports are written.
+pub fn check<E>(
+    files: &[&ModelFile],
+    options: &Options,
+    start: impl FnOnce(&[Arc<CheckPlan>]) -> Result<Session, E>,
+    mut show: impl FnMut(&[CheckResult]) -> Result<(), E>,
+) -> Result<(Reports, Session), Error<E>> {
+    let mut plans = options.plan(files).map_err(Error::Plan)?;
+    let mut session = start(&plans.all).map_err(Error::Caller)?;
+    session.budget.reserve_for(&plans.all);
+
+    let mut models = Vec::new();
+    for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
+        // Search, confirm, decide, and pass or fail. The later steps change no verdict.
+        let mut checks = session.check(model).map_err(Error::Search)?;
+        if session.is_worker() {
+            continue;
+        }
+        let is_only_model = model.len() == plans.all.len();
+        advise(&mut checks, options.fixes, is_only_model, &mut session);
+        if let Some(variant) = plans.compared.take() {
+            check_compared(&mut checks[0], variant, &mut session).map_err(Error::Search)?;
+        }
+        if !options.try_faults {
+            show(&checks).map_err(Error::Caller)?;
+        }
+        models.push(checks);
+    }
+
+    // After all checks, so that it takes nothing of the limits that a verdict needs.
+    if options.try_faults {
+        for checks in &mut models {
+            try_faults(checks, &mut session);
+            show(checks).map_err(Error::Caller)?;
+        }
+    }
+
+    let (checks, notes) = (models.into_iter().flatten().collect(), plans.notes);
+    Ok((Reports { checks, notes }, session))
+}

@@ -1,0 +1,217 @@
+//! The closing block of `check`, `margin`, `test` and `audit`, as text, as a JUnit outcome and as a GitHub annotation.
+
+use fencepost_trace::escape::printable;
+
+use super::colour::Paint;
+use super::formats::annotation::{Annotation, Severity};
+use super::formats::test_suite::{Outcome, Problem};
+use super::options::{WIDTH, wrapped};
+use fencepost_check::Conclusion;
+
+/// The label of a result that neither passes nor fails.
+pub const MEASURED: &str = "MARGIN";
+
+const MAX_ROWS: usize = 14;
+const INDENT: &str = "        ";
+const OMISSION: &str = "… (--verbose shows the rest)";
+
+/// The answer of a whole command, or for one property in a CI report.
+///
+/// Each item of a field starts a row, and an empty field is left out. The renderers escape all texts.
+#[derive(Clone, Debug)]
+pub struct Block {
+    pub conclusion: Conclusion,
+    /// The first word, such as `FAILED`.
+    pub label: &'static str,
+    pub result: String,
+    pub cause: Vec<String>,
+    /// Only a checked remedy, or a defect's usual repair.
+    pub fix: Vec<String>,
+    /// What the counterexample's schedule does with the fix, or in another variant.
+    pub replay: Vec<String>,
+    pub warnings: Vec<String>,
+    /// What the result covers, the most important first.
+    pub scope: Vec<String>,
+    /// Commands, which are never wrapped or cut.
+    pub next: Vec<String>,
+}
+
+impl Block {
+    pub fn new(conclusion: Conclusion, result: impl Into<String>) -> Block {
+        Block {
+            conclusion,
+            label: match conclusion {
+                Conclusion::Holds => "PASSED",
+                Conclusion::Fails => "FAILED",
+                Conclusion::Unknown => "UNKNOWN",
+                Conclusion::Mistaken => "ERROR",
+            },
+            result: result.into(),
+            cause: Vec::new(),
+            fix: Vec::new(),
+            replay: Vec::new(),
+            warnings: Vec::new(),
+            scope: Vec::new(),
+            next: Vec::new(),
+        }
+    }
+
+    /// Unless `verbose`, the longest fields are cut until the block has 14 rows.
+    pub fn text(&self, color: bool, verbose: bool) -> String {
+        let paint = Paint { color };
+        let mut fields = [
+            rows_after(&format!("{:7} ", self.label), &self.result),
+            rows(&self.cause),
+            rows(&self.fix),
+            rows(&self.replay),
+            rows(&self.warnings),
+            rows(&self.scope),
+        ];
+        let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
+        if !verbose {
+            let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
+            let taken = next.iter().map(height).sum();
+            shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
+        }
+        let mut text = String::new();
+        let labels = [
+            self.label, "Cause", "Fix", "Replay", "Warning", "Scope", "Next",
+        ];
+        for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
+            if rows.is_empty() {
+                continue;
+            }
+            text += &match label == self.label && label != MEASURED {
+                true => paint.by_result(self.conclusion, label),
+                false => paint.strong(label),
+            };
+            text += &INDENT[label.len().min(INDENT.len() - 1)..];
+            text += &(rows.join(&format!("\n{INDENT}")) + "\n");
+        }
+        text
+    }
+
+    /// For a JUnit case. `verdict` is a word or two, and `evidence` is a timeline or empty.
+    pub fn outcome(&self, verdict: &str, evidence: &str) -> Outcome {
+        let problem = || Problem {
+            kind: verdict.to_owned(),
+            message: self.result.clone(),
+            details: Some(paragraphs([evidence, &self.text(false, true)]) + "\n"),
+        };
+        match self.conclusion {
+            Conclusion::Holds => {
+                let next = self.next.join("\n");
+                Outcome::Passed(paragraphs([&self.result, &self.fields(), evidence, &next]) + "\n")
+            }
+            Conclusion::Fails => Outcome::Failure(problem()),
+            Conclusion::Unknown | Conclusion::Mistaken => Outcome::Error(problem()),
+        }
+    }
+
+    /// An error for a failure, and otherwise a warning. The evidence comes last, because GitHub cuts long messages.
+    pub fn annotation<'a>(
+        &self,
+        title: String,
+        place: (&'a str, usize, usize),
+        evidence: &str,
+    ) -> Annotation<'a> {
+        Annotation {
+            severity: match self.conclusion {
+                Conclusion::Fails | Conclusion::Mistaken => Severity::Error,
+                Conclusion::Holds | Conclusion::Unknown => Severity::Warning,
+            },
+            place,
+            title,
+            message: paragraphs([&self.result, &self.fields(), evidence]),
+            command: self.next.first().cloned(),
+        }
+    }
+
+    /// One unwrapped line for each field of prose.
+    fn fields(&self) -> String {
+        let fields = [
+            ("Cause", &self.cause),
+            ("Fix", &self.fix),
+            ("Replay", &self.replay),
+            ("Scope", &self.scope),
+        ];
+        let filled = fields.into_iter().filter(|(_, items)| !items.is_empty());
+        filled
+            .map(|(label, items)| format!("{label}: {}\n", items.join(" ")))
+            .collect()
+    }
+}
+
+fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
+    let texts = texts.into_iter().map(str::trim_end);
+    let filled: Vec<_> = texts.filter(|it| !it.is_empty()).collect();
+    filled.join("\n\n")
+}
+
+/// Wrapped to fit beside the labels.
+fn rows(items: &[String]) -> Vec<String> {
+    Vec::from_iter(items.iter().flat_map(|it| rows_after(INDENT, it)))
+}
+
+fn rows_after(label: &str, item: &str) -> Vec<String> {
+    let text = wrapped(&printable(item), &" ".repeat(label.len()), INDENT);
+    let lines = text.lines().map(str::trim_start);
+    Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
+}
+
+/// Each field keeps at least its first row, and says that it was cut.
+fn shorten(fields: &mut [Vec<String>], room: usize) {
+    while fields.iter().map(Vec::len).sum::<usize>() > room {
+        let longest = fields.iter_mut().max_by_key(|it| it.len());
+        let Some(rows) = longest.filter(|it| it.len() > 2) else {
+            return;
+        };
+        rows.truncate(rows.len() - 2);
+        rows.push(OMISSION.to_owned());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn failure() -> Block {
+        Block {
+            cause: vec!["A pauses.".to_owned(), "B\u{1b} writes.".to_owned()],
+            scope: vec!["2 clients".to_owned()],
+            next: vec!["fencepost explore".to_owned()],
+            ..Block::new(Conclusion::Fails, "lost-update")
+        }
+    }
+
+    #[test]
+    fn fields_are_aligned_and_empty_ones_are_left_out() {
+        assert_eq!(
+            failure().text(false, false),
+            "FAILED  lost-update\nCause   A pauses.\n        B\u{fffd} writes.\nScope   2 clients\nNext    fencepost explore\n"
+        );
+    }
+
+    #[test]
+    fn a_long_block_is_cut_visibly_unless_verbose() {
+        let mut block = failure();
+        block.cause = vec!["word ".repeat(500)];
+        let text = block.text(false, false);
+        assert_eq!(text.lines().count(), MAX_ROWS);
+        assert!(text.ends_with("the rest)\nScope   2 clients\nNext    fencepost explore\n"));
+        assert_eq!(block.text(false, true).matches("word").count(), 500);
+    }
+
+    #[test]
+    fn ci_reports_have_the_same_fields() {
+        let Outcome::Failure(problem) = failure().outcome("violated", "timeline\n") else {
+            panic!("not a failure");
+        };
+        let text = failure().text(false, true);
+        assert_eq!(problem.details.unwrap(), format!("timeline\n\n{text}"));
+        let annotation = failure().annotation(String::new(), ("a", 1, 1), "timeline");
+        assert_eq!(annotation.severity, Severity::Error);
+        assert!(annotation.message.ends_with("Scope: 2 clients\n\ntimeline"));
+        assert_eq!(annotation.command.unwrap(), "fencepost explore");
+    }
+}

@@ -1,0 +1,194 @@
+//! The catalogue in Markdown: as one document, or as the pages in `models/`.
+
+use std::fmt::Write as _;
+
+use fencepost_loader::{ModelFile, Variant, path_of};
+
+use super::cell::{item, line, paragraph, wrapped};
+use super::{comparison, overview, replayed};
+use crate::symbol_table::{self, legend, symbol};
+
+/// The directory under `models/` and the heading of each group of models.
+const GROUPS: [(&str, &str); 3] = [
+    ("", "Systems"),
+    ("study/", "Variations on the study guide's lock"),
+    ("cases/", "Reported bugs and their fixes"),
+];
+
+const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\n\n";
+
+const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
+
+const LEGEND: &str = "\n## Reading the verdicts\n\n\
+    The tables have the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
+    executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
+    variant. A property without an expectation is not checked, except that `leaked-lock` must then hold. \
+    This command prints a counterexample:\n\n\
+    ```sh\nfencepost check MODEL --variant VARIANT --property PROPERTY\n```\n\n\
+    | Kind of variant | Describes |\n|---|---|\n\
+    | as-shipped | The system as released, with no option beyond what turns the lock on |\n\
+    | configurable | The system as released, with other options or added application code |\n\
+    | historical | An earlier release |\n\
+    | hypothetical | A repair or a defect that no release has |\n\n\
+    A system's results by fault summarise its as-shipped and configurable variants. Each line has the worst \
+    verdict among the variants with the same faults and kind.\n\n\
+    - *Prevented by* names one setting with which another variant proves the property, within that variant's bounds.\n";
+
+/// Renders an index of the models, followed by their expected verdicts.
+#[must_use]
+pub fn markdown(models: &[ModelFile]) -> String {
+    let mut text = String::from(
+        "# Model catalogue\n\n\
+         Run a model with `fencepost check NAME`, or follow its link for the verdicts and fixes.\n",
+    );
+    for (path, heading) in GROUPS {
+        let group = group(models, path);
+        if !group.is_empty() {
+            let _ = write!(text, "\n## {heading}\n\n{}", index(&group, anchor));
+        }
+    }
+    text.push_str(LEGEND);
+    text.push_str("\n## Verdicts\n");
+    for model in models {
+        let path = directory(model);
+        let _ = write!(
+            text,
+            "\n### {}\n\n{}",
+            model.name,
+            introduction(model, path)
+        );
+        if path.is_empty() {
+            text += &replayed::paragraphs(&model.name);
+            let _ = writeln!(text, "{}", overview::list(model));
+        }
+        text += &verdicts(model);
+    }
+    text
+}
+
+/// The pages of `models/`, each with its path in that directory: a comparison of the systems, a page for each of
+/// them, and one for each other group.
+///
+/// # Errors
+/// If the built-in data of the comparison is malformed, which the tests exclude.
+pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::Error> {
+    let [(path, heading), others @ ..] = GROUPS;
+    let systems = group(models, path);
+    let mut front = format!(
+        "{GENERATED}# Model catalogue\n\n{}\n## {heading}\n\n\
+         Run a model with `fencepost check NAME`, or follow its link for all verdicts.\n\n{}\n## Other models\n\n",
+        comparison::section(models)?,
+        index(&systems, |name| format!("{name}.md"))
+    );
+    let mut pages = Vec::new();
+    for model in systems {
+        pages.push((format!("{}.md", model.name), system_page(model)?));
+    }
+    for (path, heading) in others {
+        let group = group(models, path);
+        let _ = writeln!(
+            front,
+            "- [{heading}]({path}README.md): {} models",
+            group.len()
+        );
+        let mut text = format!(
+            "{GENERATED}# {heading}\n\n[How to read these tables](../README.md#reading-the-verdicts)\n\n{}",
+            index(&group, anchor)
+        );
+        for model in group {
+            let _ = write!(text, "\n## {}\n\n{}", model.name, introduction(model, ""));
+            text += &verdicts(model);
+        }
+        pages.push((format!("{path}README.md"), text));
+    }
+    pages.push(("README.md".to_string(), front + &wrapped(LEGEND, "", "")));
+    Ok(pages)
+}
+
+fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
+    Ok(format!(
+        "{GENERATED}# {}\n\n{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
+         [How to read the verdicts](README.md#reading-the-verdicts)\n",
+        model.name,
+        introduction(model, ""),
+        comparison::claims(model)?,
+        overview::list(model),
+        verdicts(model),
+        replayed::paragraphs(&model.name)
+    ))
+}
+
+fn group<'a>(models: &'a [ModelFile], path: &str) -> Vec<&'a ModelFile> {
+    models.iter().filter(|it| directory(it) == path).collect()
+}
+
+fn anchor(name: &str) -> String {
+    format!("#{name}")
+}
+
+/// A model's directory under `models/`.
+fn directory(model: &ModelFile) -> &str {
+    let path = path_of(&model.origin);
+    let path = path.strip_prefix("models/").unwrap_or(path);
+    path.rfind('/').map_or("", |slash| &path[..=slash])
+}
+
+fn index(models: &[&ModelFile], link: impl Fn(&str) -> String) -> String {
+    let entry = |it: &&ModelFile| format!("[`{}`]({}): {}", it.name, link(&it.name), it.summary);
+    models.iter().map(|it| item(0, &entry(it))).collect()
+}
+
+/// `path` leads from the page to the directory of the model.
+fn introduction(model: &ModelFile, path: &str) -> String {
+    paragraph(&format!(
+        "{1}.\nSource: {2}. File: [`{0}.toml`]({path}{0}.toml).",
+        model.name,
+        line(&model.summary),
+        line(&model.source),
+    ))
+}
+
+/// The expected verdicts, laid out as `check` prints them, and a description of each variant.
+fn verdicts(model: &ModelFile) -> String {
+    let variants = &model.variants;
+    let names = Vec::from_iter(variants.iter().map(|it| line(&it.name)));
+    let properties = variants.iter().flat_map(|it| it.expectations.keys());
+    let mut used = String::new();
+    let table = symbol_table::render(&names, properties.copied().collect(), |row, id| {
+        let expected = variants[row].expectations.get(&id);
+        let symbol = expected.map_or_else(|| NO_EXPECTATION.1.into(), |it| symbol(it.word));
+        used += &symbol;
+        symbol + " "
+    });
+    let legend = legend(&used, &[NO_EXPECTATION]);
+    format!("```text\n{table}{legend}\n```\n\n{}", descriptions(model))
+}
+
+/// Each variant's kind, summary and bounds. The bounds that all variants share are stated once.
+fn descriptions(model: &ModelFile) -> String {
+    let bounds_of = |variant: &Variant| {
+        let loaded = model.model(Some(&variant.name), &[]);
+        loaded.map_or_else(|_| Vec::new(), |it| it.bounds())
+    };
+    let bounds = Vec::from_iter(model.variants.iter().map(bounds_of));
+    let mut shared = bounds.first().cloned().unwrap_or_default();
+    shared.retain(|bound| bounds.iter().all(|it| it.contains(bound)));
+    let mut text = match shared.is_empty() {
+        true => String::new(),
+        false => paragraph(&format!(
+            "Bounds of all variants: {}.",
+            line(&shared.join("; "))
+        )),
+    };
+    for (variant, mut own) in model.variants.iter().zip(bounds) {
+        own.retain(|it| !shared.contains(it));
+        let mut entry = format!("`{}`", variant.name);
+        entry.extend(variant.kind.map(|it| format!(" ({})", it.word())));
+        entry.extend(variant.summary.iter().map(|it| format!(": {it}")));
+        if !own.is_empty() {
+            let _ = write!(entry, ". Bounds: {}", own.join("; "));
+        }
+        text += &item(0, &entry);
+    }
+    text
+}

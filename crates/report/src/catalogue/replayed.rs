@@ -1,0 +1,47 @@
+//! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers, and those that the tests of
+//! `fencepost-harness` confirm on real libraries.
+
+use super::cell::wrapped;
+
+use fencepost_catalogue::CONFIRMED;
+use fencepost_catalogue::REPLAYED;
+
+/// One paragraph for each reproduced or confirmed counterexample of a model.
+pub(super) fn paragraphs(model: &str) -> String {
+    let paragraph = |row: &str| match row.split(',').collect::<Vec<_>>()[..] {
+        [name, variant, property, repair, server] if name == model => Some(format!(
+            "[**Reproduced**](../docs/reference/replay.md) on {server}: `{property}` in `{variant}`. \
+             With `{repair}`, the same schedule is refused.\n\n"
+        )),
+        _ => None,
+    };
+    let confirmed = CONFIRMED
+        .lines()
+        .skip(1)
+        .filter_map(|row| confirmation(model, row));
+    REPLAYED
+        .lines()
+        .skip(1)
+        .filter_map(paragraph)
+        .chain(confirmed)
+        .map(|it| wrapped(&it, "", ""))
+        .collect()
+}
+
+fn confirmation(model: &str, row: &str) -> Option<String> {
+    let [name, variant, property, repair, library, ..] = row.split(',').collect::<Vec<_>>()[..]
+    else {
+        return None;
+    };
+    let claim = match (variant, repair) {
+        ("", _) => format!(
+            "as in `{repair}`, the fence prevents the `{property}` that a program without it suffers."
+        ),
+        (_, "") => format!("`{property}` in `{variant}`."),
+        _ => format!(
+            "`{property}` in `{variant}`. Used as in `{repair}`, it withstands the same fault."
+        ),
+    };
+    let link = "../docs/results/libraries.md#the-catalogue-on-real-code";
+    (name == model).then(|| format!("[**Confirmed**]({link}) on {library}: {claim}\n\n"))
+}

@@ -1,0 +1,297 @@
+//! Fills the closing block for one configuration, and for one property in a CI report.
+
+use fencepost_check::prelude::*;
+use fencepost_search::{Stop, Verdict};
+use indexmap::IndexMap;
+
+use super::block::Block;
+use super::command::Invocation;
+use super::{assumptions, explanation, finding, fix, harm, pace, semantic_rules, verdict, warning};
+use crate::command::InvocationExt;
+use fencepost_check::compare::Comparison;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+
+/// Where the block of a configuration is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Medium {
+    Text,
+    VerboseText,
+    /// It has all assumptions elsewhere, and no options to refer to.
+    Page,
+}
+
+pub(super) fn of_configuration(
+    check: &CheckResult,
+    invocation: &Invocation,
+    verbose: bool,
+) -> Block {
+    let medium = if verbose {
+        Medium::VerboseText
+    } else {
+        Medium::Text
+    };
+    let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
+    if check.model_error().is_none() {
+        block.next = commands(check, invocation, verbose);
+    }
+    block
+}
+
+/// The block for a page, which shows no commands. `compare` gives the comparison of the counterexample that it explains.
+pub(super) fn on_page(
+    check: &CheckResult,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
+    without_commands(check, Medium::Page, compare)
+}
+
+fn without_commands(
+    check: &CheckResult,
+    medium: Medium,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
+    let mut block = Block::new(check.conclusion(), result(check));
+    if check.model_error().is_some() {
+        return block;
+    }
+    block.warnings = warning::in_brief(std::slice::from_ref(check));
+    block.scope = scope(check, medium);
+    fix::add_to(&mut block, check, None);
+    match finding::first_drawn(check) {
+        Some(row) => {
+            block.cause.extend(explanation::cause(row));
+            block.replay.extend(compare(row).map(replay));
+        }
+        None => block.replay.extend(nothing_to_compare(check)),
+    }
+    // The user has not written the built-in store, whose code the cause quotes.
+    let quotes_bar = |it: &&mut String| it.contains(" bar`");
+    if check.plan().model.fencing().is_some()
+        && let Some(cause) = block.cause.iter_mut().find(quotes_bar)
+    {
+        *cause += " `bar` is the highest token that the store has seen.";
+    }
+    block
+}
+
+fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
+    let mut scope = Vec::new();
+    let mut assumed = vec![assumptions::in_brief(check)];
+    if has_bounds(check) {
+        scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
+        assumed.extend(semantic_rules::annotated(&check.plan().model));
+    } else if let Some(limit) = check.cut_off() {
+        scope.push(format!("Other properties may fail too, beyond {limit}."));
+    }
+    if check.plan().asked_by_name && check.conclusion() == Conclusion::Holds {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        scope.push(format!("Checked only {}.", names.join(", ")));
+    }
+    scope.extend(harm::unexcused_overlap(check));
+    let hint = match medium {
+        Medium::Text => " (--verbose lists all assumptions)",
+        Medium::VerboseText | Medium::Page => "",
+    };
+    let paces = pace::assumed(check).join("; ");
+    if has_bounds(check) && !paces.is_empty() {
+        scope.push(format!("Assumed pace: {paces}."));
+    }
+    scope.push(assumed.join("; ") + hint);
+    scope
+}
+
+fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<String> {
+    let mut commands = Vec::new();
+    // The command has no limits, and gives all its time to this property.
+    if check.conclusion() == Conclusion::Unknown
+        && let Some(row) = check
+            .rows_by_weight()
+            .find(|it| it.status == Status::Unknown)
+    {
+        let details = check.cut_off().map_or(" --verbose", |_| "");
+        commands.push(invocation.recheck(&row.plan, row.id) + details);
+    }
+    if check.passes_without_faults() && check.fault_table().is_none() {
+        commands.push(invocation.try_faults(check.plan()));
+    }
+    commands.extend(fix::commands(check, None, invocation));
+    let shown = finding::first_drawn(check).map(|it| it.id);
+    if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
+        commands.push(format!("{} explain {id}", invocation.program));
+    }
+    if !verbose && !check.plan().asked_by_name {
+        let mut others = check.rows_by_weight().filter(|it| shown != Some(it.id));
+        let other = others.find(|it| it.verdict.counterexample().is_some());
+        commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
+    }
+    commands
+}
+
+/// Whether the block states the bounds. That of a failure claims no proof, so they stay beside the verdicts.
+pub(super) fn has_bounds(check: &CheckResult) -> bool {
+    check.conclusion() != Conclusion::Fails
+}
+
+pub(super) fn of_property(
+    check: &CheckResult,
+    row: &PropertyResult,
+    invocation: &Invocation,
+) -> Block {
+    let mut block = Block::new(row.status.conclusion(), verdict::sentence(row));
+    if block.conclusion == Conclusion::Holds && !row.is_warning() {
+        return block;
+    }
+    block.cause.extend(explanation::cause(row));
+    block
+        .replay
+        .extend(Comparison::of_row(check, row).map(replay));
+    block.next.push(invocation.recheck(&row.plan, row.id));
+    block
+        .next
+        .extend(fix::commands(check, Some(row.id), invocation));
+    fix::add_to(&mut block, check, Some(row.id));
+    block
+}
+
+/// The field `Fix` has the verdict of a fix, so only that of a variant is added.
+fn replay(comparison: Comparison) -> String {
+    match comparison.is_fix {
+        true => comparison.sentence,
+        false => format!("{} {}", comparison.sentence, comparison.verdict),
+    }
+}
+
+/// For a check with `--compare` that draws no counterexample.
+fn nothing_to_compare(check: &CheckResult) -> Option<String> {
+    let variant = check.plan().compare()?;
+    let mut rows = check.rows_by_weight();
+    Some(
+        match rows.find(|it| it.verdict.counterexample().is_some()) {
+            Some(row) => format!(
+                "Nothing is replayed in variant {variant}; --property {} replays the schedule of that property.",
+                row.id
+            ),
+            None => format!("There is no counterexample to replay in variant {variant}."),
+        },
+    )
+}
+
+fn result(check: &CheckResult) -> String {
+    if check.model_error().is_some() {
+        return "The model has an error, so no property has a verdict.".to_owned();
+    }
+    if check.empty_check().is_some() {
+        return "Nothing was checked.".to_owned();
+    }
+    if check.fails_by_warnings() {
+        return warning::denied(std::slice::from_ref(check));
+    }
+    if check.conclusion() != Conclusion::Holds {
+        let deciding = check
+            .rows_by_weight()
+            .filter(|it| it.status.conclusion() == check.conclusion());
+        return Vec::from_iter(deciding.map(PropertyResult::name)).join(", ");
+    }
+    let undecided = check
+        .rows()
+        .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
+    let tolerated = check
+        .rows_by_weight()
+        .filter(|it| it.status == Status::Finding);
+    let possible: IndexMap<_, _> = tolerated
+        .map(|it| (it.id, it.name()))
+        .chain(harm::found(check))
+        .collect();
+    let lists = [
+        ("STILL POSSIBLE", possible.into_values().collect()),
+        ("Ruled out", harm::ruled_out(check)),
+        ("Not checked", harm::unchecked(check)),
+        (
+            "No evidence for",
+            undecided.map(PropertyResult::name).collect(),
+        ),
+    ];
+    let mut text = match check.rows().any(pace::is_waived_violation) {
+        true => "No required property fails in lockstep.".to_owned(),
+        false => "No required property fails.".to_owned(),
+    };
+    for (label, items) in lists.iter().filter(|(_, items)| !items.is_empty()) {
+        text += &format!(" {label}: {}.", items.join(", "));
+    }
+    text
+}
+
+/// The scope of the search and hence of its verdicts, without a full stop.
+pub(super) fn covered(check: &CheckResult) -> String {
+    if let Some(error) = check.model_error() {
+        return format!("Model error: {}", error.error.title());
+    }
+    let bounds = check.bounds();
+    let is_first_complete = check
+        .searches()
+        .iter()
+        .all(|it| it.found().limit().is_none());
+    let second = check.with_fast_steps().filter(|_| is_first_complete);
+    if let Some(limit) = second.and_then(|it| it.cut_off()) {
+        return format!(
+            "Every schedule in lockstep was explored, but the search with faster steps was CUT OFF by {limit}"
+        );
+    }
+    if let Some(error) = second.and_then(|it| it.model_error()) {
+        return format!(
+            "Every schedule in lockstep was explored, but the search with faster steps ends in a model error: {}",
+            error.error.title()
+        );
+    }
+    match check.cut_off() {
+        Some(limit)
+            if check
+                .searches()
+                .iter()
+                .any(|it| !it.found().finished.is_empty() && it.found().limit().is_some()) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{}",
+                within.collect::<String>()
+            )
+        }
+        Some(limit) => format!(
+            "CUT OFF by {limit}: some states were not visited, so properties without a \
+             counterexample are unknown"
+        ),
+
+        None if check.rows().next().is_none() => "No property was checked".to_string(),
+
+        None if check
+            .rows()
+            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "The search finished, but cannot decide the properties marked unknown{}",
+                within.collect::<String>()
+            )
+        }
+
+        None if check
+            .searches()
+            .iter()
+            .all(|it| it.found().stop == Stop::Answered) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "The search stopped when every property had its answer{}",
+                within.collect::<String>()
+            )
+        }
+        None if bounds.is_empty() => {
+            "Every schedule was explored; the verdicts hold for executions of any length"
+                .to_string()
+        }
+        None => format!(
+            "Every schedule within the bounds was explored: {}; the verdicts hold within them",
+            bounds.join("; ")
+        ),
+    }
+}

@@ -1,0 +1,166 @@
+//! Words the advice of a check: its checked fix, or else the commands that may lead to one.
+
+use fencepost_check::prelude::*;
+use fencepost_loader::{Change, Fencing};
+use fencepost_semantics::property::PropertyId;
+
+use super::block::Block;
+use super::command::Invocation;
+use super::property_table::brief_violation;
+use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
+
+/// Adds the advice about all violations of the check, or about one.
+pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
+    let advice = check.advice();
+    let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
+    if !is_about(&advice.violated) {
+        return;
+    }
+    if let Some(fix) = advice.fix.as_ref().filter(|it| is_about(&it.effect.proved)) {
+        let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
+        block.fix.push(format!("{action}: {checked}"));
+    }
+    if let Some(candidate) = &advice.unchecked {
+        block.scope.push(format!(
+            "Not checked within the limits: whether `{}` helps.",
+            candidate.arguments()
+        ));
+    }
+}
+
+/// The commands that may lead to a fix of all violations of the check, or of one.
+pub(super) fn commands(
+    check: &CheckResult,
+    only: Option<PropertyId>,
+    invocation: &Invocation,
+) -> Vec<String> {
+    let (advice, mut commands) = (check.advice(), Vec::new());
+    if only.is_some_and(|id| !advice.violated.contains(&id)) {
+        return commands;
+    }
+    if let Some(candidate) = &advice.unchecked {
+        let named = match check.plan().asked_by_name {
+            true => &check.plan().properties[..],
+            false => &[],
+        };
+        let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
+        let named = Vec::from_iter(named.iter().copied().filter(applies));
+        commands.push(invocation.command("check", &candidate.plan, &named));
+    }
+    if let Some(key) = &advice.margin_key {
+        let plan = &check.properties()[&advice.violated[0]].plan;
+        commands.push(invocation.margin(plan, key, &advice.violated));
+    }
+    commands
+}
+
+/// The fix of a variant, for a list of several.
+pub(super) fn in_brief(check: &CheckResult) -> Option<String> {
+    Some(checked(check.advice().fix.as_ref()?, None))
+}
+
+/// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".
+fn action(candidate: &Candidate) -> String {
+    if candidate.options.is_empty() {
+        let keys = candidate.changes.iter().map(|it| it.key.clone());
+        return format!("Take {} from another variant", and(keys));
+    }
+    let phrase = |Change { key, value }: &Change| {
+        let value = value.as_deref().unwrap_or_default().trim_matches('"');
+        // A parameter of the model's own means whatever its code says.
+        let rule = Fencing::named(value).filter(|_| key.ends_with(".fencing"));
+        match (rule, value) {
+            (Some(rule), _) => rule_in_words(rule).to_owned(),
+            (_, "true") => format!("turn on {key}"),
+            (_, "false") => format!("turn off {key}"),
+            _ if value.starts_with('[') => format!("change {key}"),
+            _ => format!("set {key} to {value}"),
+        }
+    };
+    let phrases = Vec::from_iter(candidate.changes.iter().map(phrase));
+    fencepost_trace::capital(&phrases.join(", and "))
+}
+
+fn rule_in_words(rule: Fencing) -> &'static str {
+    match rule {
+        Fencing::Off => "accept every write",
+        Fencing::On => "check tokens on writes",
+        Fencing::Reads => "check tokens on reads and writes",
+        Fencing::Strict => "accept each token for one write only",
+        Fencing::Cas => "compare versions on writes",
+        Fencing::Owner => "check the lock in the same step as the write",
+        Fencing::Ask => "ask the lock service before each write",
+    }
+}
+
+/// "`--fencing reads` (checked). It proves lost-update. Nothing gets worse." With `explained`, the check that it fixes,
+/// it also explains violations and bounds.
+///
+/// The price comes first, because a long field is cut at its end.
+fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
+    let (candidate, effect) = (&fix.candidate, &fix.effect);
+    let release = match candidate.is_hypothetical {
+        true => ", but in no release",
+        false => "",
+    };
+    let mut text = format!("`{}` (checked{release}).", candidate.arguments());
+    if !effect.worse.is_empty() {
+        text += &format!(" The price: {}.", price(fix, explained.is_some()));
+    }
+    text += &format!(" It proves {}", names(&effect.proved));
+    match explained {
+        _ if effect.bounds.is_empty() => {}
+        Some(check) if effect.bounds == check.bounds() => text += " within the same bounds",
+        Some(_) => text += &format!(" within bounds ({})", effect.bounds.join("; ")),
+        None => text += " within bounds",
+    }
+    text += match effect.worse.is_empty() {
+        true => ", and nothing gets worse.",
+        false => ".",
+    };
+    for (label, properties) in [
+        ("Not fixed", &effect.remaining),
+        ("No longer checked", &effect.lapsed),
+    ] {
+        if explained.is_some() && !properties.is_empty() {
+            text += &format!(" {label}: {}.", names(properties));
+        }
+    }
+    text
+}
+
+/// "it violates stuck-lock and work-done; token-order no longer applies".
+fn price(fix: &CheckedFix, explains: bool) -> String {
+    let program = &fix.candidate.plan.model.program;
+    let (mut violated, mut losses) = (Vec::new(), Vec::new());
+    for &(id, assessment) in &fix.effect.worse {
+        match assessment {
+            Assessment::Violated if id.is_goal(program) => {
+                losses.push(format!("{id} becomes unreachable"));
+            }
+            Assessment::Violated if explains => {
+                violated.push(format!("{id} ({})", brief_violation(id, program)));
+            }
+            Assessment::Violated => violated.push(id.to_string()),
+            Assessment::Vacuous => losses.push(format!("the proof of {id} becomes vacuous")),
+            Assessment::Inapplicable => losses.push(format!("{id} no longer applies")),
+            _ => losses.push(format!("{id} becomes unknown")),
+        }
+    }
+    if !violated.is_empty() {
+        losses.insert(0, format!("it violates {}", and(violated.into_iter())));
+    }
+    losses.join("; ")
+}
+
+fn names(properties: &[PropertyId]) -> String {
+    and(properties.iter().map(ToString::to_string))
+}
+
+/// "a, b and c".
+fn and(items: impl Iterator<Item = String>) -> String {
+    match &Vec::from_iter(items)[..] {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        all => all.concat(),
+    }
+}

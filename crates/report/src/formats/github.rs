@@ -1,0 +1,150 @@
+//! The GitHub Actions annotations of a check, each placed at the relevant line of the model file.
+
+use std::path::Path;
+
+use fencepost_check::prelude::*;
+use fencepost_trace::Trace;
+
+use super::annotation::{Annotation, Severity, is_option};
+use crate::warning::WarningText as _;
+use crate::{Invocation, closing, explanation, threads, warning};
+use fencepost_check::LoadError;
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status, Warning};
+
+/// A file, a line and a column.
+type Place<'a> = (&'a str, usize, usize);
+
+/// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks.
+///
+/// Paths under `base` are made relative to it, as GitHub requires.
+#[must_use]
+pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> String {
+    let errors = checks.iter().filter_map(|it| runtime_error(it, invocation));
+    let empty = checks.iter().filter_map(empty_check);
+    let rows = checks.iter().flat_map(|check| {
+        let rows = check.rows();
+        rows.filter(|row| row.status.conclusion() != Conclusion::Holds)
+            .flat_map(move |row| {
+                let places = places(row).into_iter();
+                places.map(move |place| of_row(check, row, place, invocation))
+            })
+    });
+    let warnings = warning::distinct(checks).into_iter();
+    let warnings = warnings.map(|(check, it)| of_warning(check, it, invocation));
+    let all = errors.chain(empty).chain(rows).chain(warnings);
+    all.map(|it| it.render(base)).collect()
+}
+
+/// Emits each error of the inputs that could not be loaded.
+#[must_use]
+pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
+    let annotations = failures.iter().flat_map(|failure| {
+        let start = (failure.origin.as_str(), 1, 1);
+        let errors = failure.errors.iter();
+        errors.map(move |error| Annotation::of_error(error, error.title().to_string(), start))
+    });
+    annotations.map(|it| it.render(base)).collect()
+}
+
+fn of_warning<'a>(
+    check: &CheckResult,
+    warning: Warning<'a>,
+    invocation: &Invocation,
+) -> Annotation<'a> {
+    let plain = |subject: &str| Annotation {
+        severity: Severity::Warning,
+        place: warning.place(),
+        title: title(check.plan(), subject),
+        message: format!("{}.", warning.message()),
+        command: None,
+    };
+    let mut annotation = match warning {
+        Warning::Code(_) => plain("a warning about the model"),
+        Warning::Vacuous(row) => plain(&format!("the proof of {} is vacuous", row.name())),
+        Warning::Waived(row) => of_row(check, row, warning.place(), invocation),
+    };
+    if check.plan().denies_warnings() {
+        annotation.severity = Severity::Error;
+    }
+    annotation
+}
+
+fn empty_check(check: &CheckResult) -> Option<Annotation<'_>> {
+    Some(Annotation {
+        severity: Severity::Error,
+        place: variant_place(check.plan()),
+        title: check.plan().name.clone(),
+        message: check.empty_check()?.to_string(),
+        command: None,
+    })
+}
+
+fn runtime_error<'a>(check: &'a CheckResult, invocation: &Invocation) -> Option<Annotation<'a>> {
+    let (error, plan) = (check.model_error()?, check.plan());
+    Some(Annotation {
+        message: error.render(false),
+        command: Some(invocation.repeat("check", plan, &plan.properties)),
+        ..Annotation::of_error(
+            &error.error,
+            title(plan, "model error"),
+            variant_place(plan),
+        )
+    })
+}
+
+fn of_row<'a>(
+    check: &CheckResult,
+    row: &PropertyResult,
+    place: Place<'a>,
+    invocation: &Invocation,
+) -> Annotation<'a> {
+    let title = title(&row.plan, &format!("{} is {}", row.name(), row.word()));
+    let notes = row
+        .trace()
+        .map(|it| explanation::notes(row, &it))
+        .unwrap_or_default();
+    let block = closing::of_property(check, row, invocation);
+    block.annotation(title, place, notes.trim_start_matches('\n'))
+}
+
+/// The unmet expectation or the violated condition, and the code of the violating step. Without these, the variant.
+fn places(row: &PropertyResult) -> Vec<Place<'_>> {
+    let (plan, trace) = (&row.plan, row.trace());
+    let step = || violating_step(row, trace.as_ref()?);
+    let condition = || explanation::condition(row.model(), trace.as_ref()?);
+    let places = match row.status {
+        Status::Unexpected(it) => [Some((&*plan.origin, it.line, it.column)), step()],
+        Status::Violated => [condition(), step()],
+        _ => [threads::place_of(row), None],
+    };
+    let mut places = Vec::from_iter(places.into_iter().flatten());
+    places.retain(|(origin, ..)| !is_option(origin));
+    places.dedup_by_key(|(origin, line, _)| (*origin, *line));
+    if places.is_empty() {
+        places.push(variant_place(plan));
+    }
+    places
+}
+
+/// The last line that runs up to the violation, or to the end of the loop. Library code and the expansion of a short
+/// form are in no file, and do not count.
+fn violating_step<'a>(row: &'a PropertyResult, trace: &Trace) -> Option<Place<'a>> {
+    let sources = &row.model().sources;
+    let violation = trace.violation(row.check());
+    let length = violation.map_or(trace.steps.len(), |it| it + 1);
+    let steps = (0..length).rev().map(|it| trace.details(it, sources));
+    steps
+        .flat_map(|it| it.line.into_iter().chain(it.lines.into_iter().rev()))
+        .map(|it| (sources[usize::from(it.source)].origin(), it.line, 1))
+        .find(|(origin, ..)| Path::new(origin).is_file())
+}
+
+fn variant_place(plan: &CheckPlan) -> Place<'_> {
+    (&plan.origin, plan.line, plan.column)
+}
+
+/// "study-guide, fenced: lost-update is violated"
+fn title(plan: &CheckPlan, result: &str) -> String {
+    let variant = plan.variant.as_ref().map(|name| format!(", {name}"));
+    format!("{}{}: {result}", plan.name, variant.unwrap_or_default())
+}

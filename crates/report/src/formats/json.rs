@@ -1,0 +1,329 @@
+//! The JSON report of `check`, specified in `docs/reference/json.md`. Field names are part of the format.
+
+use std::collections::BTreeMap;
+
+use fencepost_check::prelude::*;
+use fencepost_semantics::property::{Level, PropertyId};
+use fencepost_trace::view::{self, LeaseView, StepWithTime};
+use serde::Serialize;
+
+use crate::address;
+use crate::assumptions::Assumptions;
+use crate::command::InvocationExt;
+use crate::fault_table::Table;
+use crate::warning::WarningText as _;
+use crate::{Invocation, Replayed, clients, coverage, warning};
+use fencepost_check::compare::Comparison;
+use fencepost_check::{
+    CheckResult, CheckedFix, Conclusion, PropertyResult, RuntimeError, Status, Warning,
+};
+
+/// The format version. It increases when a field changes meaning or is removed, not when one is added.
+pub const FORMAT: u32 = 1;
+
+/// Renders the report as indented JSON with a trailing newline.
+///
+/// # Errors
+/// If JSON serialisation fails.
+pub fn report(
+    checks: &[CheckResult],
+    conclusion: Conclusion,
+    invocation: &Invocation,
+) -> Result<String, serde_json::Error> {
+    let report = Report {
+        format: FORMAT,
+        fencepost: env!("CARGO_PKG_VERSION"),
+        exit_code: conclusion.exit_code(),
+        runs: checks.iter().map(|it| run_view(it, invocation)).collect(),
+    };
+    serde_json::to_string_pretty(&report).map(|text| text + "\n")
+}
+
+#[derive(Serialize)]
+struct Report<'a> {
+    format: u32,
+    fencepost: &'static str,
+    exit_code: u8,
+    runs: Vec<RunView<'a>>,
+}
+
+#[derive(Serialize)]
+struct RunView<'a> {
+    model: &'a str,
+    origin: &'a str,
+    variant: Option<&'a str>,
+    set: Vec<String>,
+    world: String,
+    bounds: Vec<String>,
+    assumptions: Assumptions,
+    judged_by: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    time_unit: Option<&'static str>,
+    states: usize,
+    transitions: usize,
+    depth: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    views: Option<u64>,
+    seconds: f64,
+    complete: bool,
+    cut_off: Option<String>,
+    /// A model error; `properties` is then empty.
+    mistake: Option<ErrorView<'a>>,
+    empty_check: Option<&'static str>,
+    never_taken: Vec<String>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    rounded: &'a [String],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<serde_json::Value>,
+    properties: Vec<PropertyView<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fix: Option<FixView<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tried_faults: Option<Table<'a>>,
+}
+
+#[derive(Serialize)]
+struct FixView<'a> {
+    options: String,
+    hypothetical: bool,
+    proves: Vec<&'static str>,
+    bounds: &'a [String],
+    worse: Vec<&'static str>,
+    not_fixed: Vec<&'static str>,
+    no_longer_checked: Vec<&'static str>,
+}
+
+#[derive(Serialize)]
+struct ComparisonView {
+    options: String,
+    is_fix: bool,
+    sentence: String,
+    verdict: String,
+    original_step: Option<usize>,
+    step: Option<usize>,
+    loop_from: Option<usize>,
+    steps: Vec<StepWithTime>,
+}
+
+#[derive(Serialize)]
+struct ErrorView<'a> {
+    message: &'a str,
+    file: Option<&'a str>,
+    line: Option<usize>,
+    column: Option<usize>,
+    path: &'a [String],
+}
+
+#[derive(Serialize)]
+struct PropertyView<'a> {
+    name: &'static str,
+    level: &'static str,
+    verdict: &'static str,
+    /// "any number of clients" or "2 clients", if any number was asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scope: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    proved_up_to_clients: Option<usize>,
+    standing: &'static str,
+    expected: Option<&'static str>,
+    expected_line: Option<usize>,
+    promise: String,
+    violation: String,
+    /// Why the proof is vacuous.
+    hollow: Option<String>,
+    /// Set if the property is newer than the file format and would otherwise fail the check.
+    warning: Option<String>,
+    /// The limit of the checker, or the bound, that leaves the verdict unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    undecided: Option<String>,
+    counterexample: Option<CounterexampleView<'a>>,
+}
+
+#[derive(Serialize)]
+struct CounterexampleView<'a> {
+    explanation: String,
+    /// What the condition of a user property read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    values: Option<BTreeMap<String, String>>,
+    faults: String,
+    loop_from: Option<usize>,
+    choices: &'a [usize],
+    steps: Vec<StepWithTime>,
+    leases: Vec<LeaseView>,
+    command: String,
+    explorer: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    comparison: Option<ComparisonView>,
+}
+
+fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
+    let statistics = check.statistics();
+    RunView {
+        model: &check.plan().name,
+        origin: &check.plan().origin,
+        variant: check.plan().variant.as_deref(),
+        set: check
+            .plan()
+            .overrides
+            .iter()
+            .map(fencepost_language::document::Override::argument)
+            .collect(),
+        world: check.plan().model.line(),
+        bounds: check.bounds(),
+        assumptions: Assumptions::of_configuration(check),
+        judged_by: match check.plan().checks_expectations() {
+            true => "expectations",
+            false => "properties",
+        },
+        time_unit: fencepost_trace::time::unit(&check.plan().model.program),
+        states: statistics.states,
+        transitions: statistics.transitions,
+        depth: statistics.depth,
+        views: check.any_clients().map(|it| it.views.views),
+        seconds: statistics.time.as_secs_f64(),
+        complete: check.cut_off().is_none() && check.model_error().is_none(),
+        cut_off: check.cut_off().map(|limit| limit.to_string()),
+        mistake: check.model_error().map(error_view),
+        empty_check: check.empty_check(),
+        never_taken: coverage::lines(check),
+        rounded: check.plan().model.rounded(),
+        warnings: check.warnings().map(warning_view).collect(),
+        properties: check
+            .rows()
+            .map(|row| property_view(check, row, invocation))
+            .collect(),
+        fix: advice(check, || check.advice().fix.as_ref().map(fix_view)),
+        tried_faults: Table::of(check, invocation),
+    }
+}
+
+/// A check of all variants has advice only if another report asks for it, which must not change this one.
+fn advice<T>(check: &CheckResult, view: impl FnOnce() -> Option<T>) -> Option<T> {
+    (!check.plan().checks_expectations()).then(view)?
+}
+
+fn fix_view(fix: &CheckedFix) -> FixView<'_> {
+    let names = |properties: &[PropertyId]| properties.iter().map(|it| it.name()).collect();
+    let effect = &fix.effect;
+    FixView {
+        options: fix.candidate.arguments(),
+        hypothetical: fix.candidate.is_hypothetical,
+        proves: names(&effect.proved),
+        bounds: &effect.bounds,
+        worse: effect.worse.iter().map(|it| it.0.name()).collect(),
+        not_fixed: names(&effect.remaining),
+        no_longer_checked: names(&effect.lapsed),
+    }
+}
+
+fn comparison_view(case: &Replayed) -> Option<ComparisonView> {
+    let comparison = Comparison::of(case.check, case.row, &case.trace)?;
+    Some(ComparisonView {
+        options: comparison.options,
+        is_fix: comparison.is_fix,
+        sentence: comparison.sentence,
+        verdict: comparison.verdict,
+        original_step: comparison.original_step,
+        step: comparison.step,
+        loop_from: comparison.trace.loop_from,
+        steps: view::steps_with_times(&comparison.trace),
+    })
+}
+
+fn warning_view(it: Warning<'_>) -> serde_json::Value {
+    let (file, line, column) = it.place();
+    serde_json::json!({
+        "kind": match it {
+            Warning::Code(_) => "code",
+            Warning::Waived(_) => "older-format",
+            Warning::Vacuous(_) => "vacuous",
+        },
+        "property": it.row().map(PropertyResult::name),
+        "message": it.message(),
+        "file": file,
+        "line": line,
+        "column": column,
+    })
+}
+
+fn error_view(error: &RuntimeError) -> ErrorView<'_> {
+    let place = error.error.line_and_column();
+    ErrorView {
+        message: error.error.title(),
+        file: error.error.origin(),
+        line: place.map(|(line, _)| line),
+        column: place.map(|(_, column)| column),
+        path: &error.path,
+    }
+}
+
+fn property_view<'a>(
+    check: &'a CheckResult,
+    row: &'a PropertyResult,
+    invocation: &Invocation,
+) -> PropertyView<'a> {
+    let (info, expected) = (row.info(), row.plan.expectation(row.id));
+    PropertyView {
+        name: info.name(),
+        level: match info.id {
+            PropertyId::BuiltIn(property) => match property.level() {
+                Level::Grants => "grants",
+                Level::Beliefs => "beliefs",
+                Level::Effects => "effects",
+                Level::Progress => "progress",
+            },
+            PropertyId::Starvation => "progress",
+            id if id.is_leak(&row.model().program) => "progress",
+            _ => "user",
+        },
+        verdict: row.word(),
+        scope: clients::scope(row),
+        proved_up_to_clients: clients::largest_proved(row),
+        standing: standing(row.status),
+        expected: expected
+            .map(|expected| row.info().word(expected.verdict.word()))
+            .or_else(|| {
+                (row.plan.checks_expectations() && row.plan.expected_unknown().contains(&row.id))
+                    .then_some("unknown")
+            }),
+        expected_line: expected.map(|expected| expected.line),
+        promise: info.promise(),
+        violation: info.violation(),
+        hollow: row.vacuity(),
+        warning: warning::of_row(row),
+        undecided: crate::annotations::obstacle(row)
+            .filter(|_| row.verdict.counterexample().is_none()),
+        counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
+    }
+}
+
+fn standing(standing: Status) -> &'static str {
+    match standing {
+        Status::Good => "good",
+        Status::Violated => "violated",
+        Status::Finding => "finding",
+        Status::Note => "note",
+        Status::Unknown => "unknown",
+        Status::Unexpected(_) => "unexpected",
+        Status::NoExpectation => "no-expectation",
+    }
+}
+
+fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
+    let [explorer, _] = address::links(invocation.explorer, case.check, case.row, case.found);
+    CounterexampleView {
+        explanation: case.explanation(),
+        values: case
+            .trace
+            .evidence()
+            .map(|it| it.values.into_iter().collect()),
+        faults: case.trace.faults().to_string(),
+        loop_from: case.found.loop_from,
+        choices: &case.found.choices,
+        steps: view::steps_with_times(&case.trace),
+        leases: view::leases(&case.trace),
+        command: invocation.recheck(&case.row.plan, case.row.id),
+        explorer,
+        comparison: advice(case.check, || comparison_view(case)),
+    }
+}

@@ -1,0 +1,158 @@
+//! The JUnit XML report of a check: one suite per model, one test case per configuration and property.
+
+use std::path::Path;
+use std::time::Duration;
+
+use fencepost_check::prelude::*;
+use fencepost_loader::path_of;
+use fencepost_trace::escape::printable;
+use quick_junit::SerializeError;
+
+use super::test_suite::{Case, Outcome, Problem, Suite, xml};
+use crate::warning::WarningText as _;
+use crate::{Invocation, closing, finding, warning, wrapped};
+use fencepost_check::LoadError;
+use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
+
+/// Renders the report, with a trailing newline.
+///
+/// # Errors
+/// If XML serialisation fails.
+pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
+    let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
+    let suites = models.map(|model| suite(suite_name(&model[0].plan(), checks), model, invocation));
+    xml(&suites.collect::<Vec<_>>())
+}
+
+/// A report with one case for each input that could not be loaded.
+///
+/// # Errors
+/// If XML serialisation fails.
+pub fn load_errors(failures: &[LoadError]) -> Result<String, SerializeError> {
+    let suite = |failure: &LoadError| {
+        let first = failure.errors.first();
+        let case = Case {
+            class: without_extension(&failure.origin),
+            name: "load".to_string(),
+            time: None,
+            outcome: Outcome::Error(Problem {
+                kind: "invalid input".to_string(),
+                message: first.map_or("", |it| it.title()).to_string(),
+                details: Some(rendered(&failure.errors, false)),
+            }),
+        };
+        Suite {
+            name: failure.origin.clone(),
+            time: Duration::ZERO,
+            cases: vec![case],
+        }
+    };
+    xml(&failures.iter().map(suite).collect::<Vec<_>>())
+}
+
+/// The model's name, and its path if another file has the same name.
+fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
+    let mut plans = all.iter().map(|it| it.plan());
+    match plans.any(|other| other.name == plan.name && other.origin != plan.origin) {
+        true => format!("{} ({})", plan.name, without_extension(&plan.origin)),
+        false => plan.name.clone(),
+    }
+}
+
+/// CI systems would split a class name at the dot.
+fn without_extension(origin: &str) -> String {
+    let path = Path::new(path_of(origin));
+    let path = path.strip_prefix(".").unwrap_or(path);
+    path.with_extension("").display().to_string()
+}
+
+fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite {
+    let of_model = |check: &CheckResult, case: &str, outcome| Case {
+        class: class(&name, check.plan()),
+        name: case.to_string(),
+        time: None,
+        outcome,
+    };
+    let mut cases = Vec::new();
+    for check in checks {
+        cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
+        cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
+        cases.extend(warnings(check).map(|it| of_model(check, "warnings", it)));
+    }
+    for check in checks {
+        cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));
+    }
+    Suite {
+        name,
+        time: checks.iter().map(|it| it.statistics().time).sum(),
+        cases,
+    }
+}
+
+fn empty_check(check: &CheckResult) -> Option<Outcome> {
+    Some(Outcome::Failure(Problem {
+        kind: "empty check".to_string(),
+        message: check.empty_check()?.to_string(),
+        details: None,
+    }))
+}
+
+fn warnings(check: &CheckResult) -> Option<Outcome> {
+    let lines = check.warnings().map(|it| printable(&it.located()));
+    let text: String = lines.map(|it| format!("warning: {it}\n")).collect();
+    if check.has_denied_warnings() {
+        return Some(Outcome::Failure(Problem {
+            kind: "warning".to_string(),
+            message: warning::denied(std::slice::from_ref(check)),
+            details: Some(text),
+        }));
+    }
+    (!text.is_empty()).then_some(Outcome::Passed(text))
+}
+
+fn model_error(check: &CheckResult) -> Option<Outcome> {
+    let error = check.model_error()?;
+    Some(Outcome::Error(Problem {
+        kind: "mistake".to_string(),
+        message: error.error.title().to_string(),
+        details: Some(error.render(false)),
+    }))
+}
+
+/// The time of a search is split evenly among its properties.
+fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Invocation) -> Case {
+    let share = u32::try_from(row.search.properties().count()).unwrap_or(u32::MAX);
+    Case {
+        class: class(suite, &row.plan),
+        name: row.name().to_string(),
+        time: Some(row.search.found().statistics.time / share.max(1)),
+        outcome: closing::of_property(check, row, invocation).outcome(row.word(), &evidence(row)),
+    }
+}
+
+/// "study-guide.fenced", followed by overrides.
+fn class(suite: &str, plan: &CheckPlan) -> String {
+    let variant = plan.variant.as_ref().map(|name| format!(".{name}"));
+    let set: String = plan
+        .overrides
+        .iter()
+        .map(|set| format!(" {}", set.argument()))
+        .collect();
+    format!("{suite}{}{set}", variant.unwrap_or_default())
+}
+
+/// The place, the model and the timeline, unless the property passes.
+fn evidence(row: &PropertyResult) -> String {
+    let line = match row.status {
+        Status::Good | Status::Finding | Status::Note => return String::new(),
+        Status::Unexpected(expected) => format!(":{}", expected.line),
+        Status::NoExpectation => format!(":{}", row.plan.line),
+        Status::Violated | Status::Unknown => String::new(),
+    };
+    format!(
+        "{}{line}\n{}\n\n{}",
+        printable(&row.plan.origin),
+        wrapped(&row.plan.model.line(), "", ""),
+        finding::evidence(row).unwrap_or_default()
+    )
+}

@@ -1,0 +1,41 @@
+//! The links that `explore` prints once it is serving.
+
+use std::fmt::Write as _;
+
+use fencepost_search::Counterexample;
+
+use crate::address;
+use crate::options::ReportOptions;
+
+/// Links to both Explorer pages, and to the path of each of these properties.
+#[must_use]
+pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> String {
+    let addr = options.invocation.explorer;
+    let paths = paths.iter().map(|(name, found)| {
+        (
+            *name,
+            [
+                address::address(addr, found),
+                address::stateright_address(addr, found),
+            ],
+        )
+    });
+    link_list(&paths.collect::<Vec<_>>(), options)
+}
+
+pub(crate) fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {
+    let addr = options.invocation.explorer;
+    let mut text = format!(
+        "Open {} in a browser. Ctrl-C ends it.\n",
+        address::stateright_start(addr)
+    );
+    let links = |text: &mut String, page: usize| {
+        for (name, links) in paths {
+            let _ = writeln!(text, "  {name:<16}  {}", links[page]);
+        }
+    };
+    links(&mut text, 1);
+    let _ = writeln!(text, "\nOn the timeline page: {}", address::start(addr));
+    links(&mut text, 0);
+    text
+}

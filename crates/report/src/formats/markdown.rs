@@ -1,0 +1,151 @@
+//! The Markdown report of a check, for a job summary or a pull request.
+
+use std::fmt::Write as _;
+
+use fencepost_check::prelude::*;
+use fencepost_trace::escape::printable;
+use fencepost_trace::mermaid;
+
+use super::text;
+use crate::fault_table::{TITLES, Table};
+use crate::warning::WarningText as _;
+use crate::{ReportOptions, closing, variant_table, verdict, warning};
+use fencepost_check::{CheckResult, Conclusion};
+
+/// The closing block, the warnings, and for each model its verdicts and what does not pass.
+pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
+    let block = match checks {
+        [only] if !only.plan().checks_expectations() => {
+            closing::of_configuration(only, &options.invocation, false).text(false, false)
+        }
+        _ => text::summary(checks, options),
+    };
+    let mut page = code_block(block.trim_start());
+    let warnings = warning::distinct(checks);
+    if !warnings.is_empty() {
+        page += "\n### Warnings\n\n";
+    }
+    for (_, warning) in warnings {
+        let _ = writeln!(page, "- At {}.", prose(&warning.located()));
+    }
+    for model in checks.chunk_by(|one, next| one.plan().origin == next.plan().origin) {
+        page += &verdicts(model);
+        let tables = model
+            .iter()
+            .filter_map(|it| Table::of(it, &options.invocation));
+        page.extend(tables.map(|it| tried_faults(&it)));
+        page.extend(model.iter().map(|it| problems(it, options)));
+    }
+    page
+}
+
+/// Indented, because no text can end such a block, as it could a fenced one.
+pub fn code_block(text: &str) -> String {
+    let lines = text.lines().map(|it| format!("    {}", printable(it)));
+    lines.map(|it| it.trim_end().to_owned() + "\n").collect()
+}
+
+fn verdicts(model: &[CheckResult]) -> String {
+    let plan = &model[0].plan();
+    let mut table = format!(
+        "\n### {}\n\n| Variant | Result | Verdicts |\n|---|---|---|\n",
+        escaped(&format!("{} ({})", plan.name, plan.origin))
+    );
+    for check in model {
+        let groups = verdict::names_by(check, |row| match row.vacuity() {
+            Some(_) => row.word_to_expect(),
+            None => Some(row.word()),
+        });
+        let _ = writeln!(
+            table,
+            "| {} | {} | {} |",
+            escaped(&variant_table::name(check)),
+            text::result_word(check),
+            Vec::from_iter(groups.iter().map(|it| escaped(it))).join("<br>")
+        );
+    }
+    table
+}
+
+fn tried_faults(table: &Table<'_>) -> String {
+    let mut text = format!("\n{}\n", escaped(&table.heading));
+    if !table.rows.is_empty() {
+        let _ = writeln!(text, "\n| {} |\n|---|---|---|---|", TITLES.join(" | "));
+    }
+    for row in &table.rows {
+        let _ = writeln!(
+            text,
+            "| {} |",
+            row.cells().map(|it| escaped(&it)).join(" | ")
+        );
+    }
+    text
+}
+
+/// Each verdict that does not pass with its cause, and a diagram of the first counterexample.
+fn problems(check: &CheckResult, options: &ReportOptions) -> String {
+    let mut text = String::new();
+    if let Some(error) = check.model_error() {
+        let _ = write!(text, "\n{}", code_block(&error.render(false)));
+    }
+    if let Some(message) = check.empty_check() {
+        let _ = writeln!(text, "\nError: {}.", prose(message));
+    }
+    let mut has_diagram = false;
+    let rows = check.rows_by_weight();
+    for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
+        let block = closing::of_property(check, row, &options.invocation);
+        let _ = writeln!(text, "\n**{}**", prose(&block.result));
+        for (label, items) in [("Cause", &block.cause), ("Fix", &block.fix)] {
+            text.extend(items.iter().map(|it| format!("\n{label}: {}\n", prose(it))));
+        }
+        let _ = write!(text, "\n{}", code_block(&block.next.join("\n")));
+        if !has_diagram && let Some(trace) = row.trace() {
+            has_diagram = true;
+            let diagram = mermaid::draw(&trace, row.check());
+            let _ = write!(text, "\n```mermaid\n{diagram}```\n");
+        }
+    }
+    if text.is_empty() {
+        return text;
+    }
+    format!(
+        "\n#### {}\n{text}",
+        escaped(&check.plan().configuration_name())
+    )
+}
+
+/// As [`escaped`], but quoted code stays code, if its backticks are in simple pairs. Not for a table.
+fn prose(text: &str) -> String {
+    if text.contains("``") || text.matches('`').count() % 2 == 1 {
+        return escaped(text);
+    }
+    let parts = text
+        .split('`')
+        .zip([escaped, printable].into_iter().cycle());
+    Vec::from_iter(parts.map(|(part, escape)| escape(part))).join("`")
+}
+
+/// For the middle of a line.
+fn escaped(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in printable(text).chars() {
+        if r"\`*_[]<>&|~$#".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
+}
+
+#[cfg(test)]
+mod tests {
+    use super::prose;
+
+    #[test]
+    fn only_paired_backticks_stay_markup() {
+        assert_eq!(prose("a < `b < c`"), r"a \< `b < c`");
+        assert_eq!(prose("`<b>"), r"\`\<b\>");
+        assert_eq!(prose("`<b>```"), r"\`\<b\>\`\`\`");
+    }
+}

@@ -1,0 +1,66 @@
+//! Counterexamples as schedule files that `fencepost run` executes.
+
+use std::path::{Component, Path, PathBuf};
+
+use super::files::{File, place};
+use crate::file_names::stems;
+use crate::{Replayed, finding};
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult};
+use fencepost_schedule::save;
+
+/// The extension of a schedule file.
+pub const EXTENSION: &str = ".toml";
+
+/// One file per counterexample, named after its property. The files are meant for `directory`, because a schedule
+/// refers to its model by a relative path.
+///
+/// # Errors
+/// If a counterexample is no path of its model, which is a defect of the checker.
+pub fn files(checks: &[CheckResult], directory: &Path) -> Result<Vec<File>, String> {
+    let mut files = Vec::new();
+    for (check, stems) in checks.iter().zip(stems(checks)) {
+        for case in check.rows().filter_map(|row| Replayed::of(check, row)) {
+            let summary = fencepost_trace::capital(&finding::title(case.row, &case.trace));
+            let plan = &case.row.plan;
+            files.push(File {
+                name: format!("{}{EXTENSION}", stems[&case.row.id]),
+                content: save::text(
+                    &plan.model,
+                    &model(plan, directory),
+                    plan.variant.as_deref(),
+                    &plan.overrides,
+                    &summary,
+                    &case.trace,
+                )?,
+            });
+        }
+    }
+    Ok(files)
+}
+
+/// The name of a built-in model, or the path of a file as seen from the directory.
+fn model(plan: &CheckPlan, directory: &Path) -> String {
+    if plan.argument != plan.origin {
+        return plan.argument.clone();
+    }
+    let (file, directory) = (place(Path::new(&plan.origin)), place(directory));
+    let common = file
+        .components()
+        .zip(directory.components())
+        .take_while(|(a, b)| a == b)
+        .count();
+    let up = directory
+        .components()
+        .skip(common)
+        .map(|_| Component::ParentDir);
+    let path: PathBuf = match common {
+        // They share the root at most.
+        ..=1 => file,
+        _ if up.clone().next().is_none() => {
+            Path::new(".").join(file.components().skip(common).collect::<PathBuf>())
+        }
+        _ => up.chain(file.components().skip(common)).collect(),
+    };
+    path.display().to_string()
+}

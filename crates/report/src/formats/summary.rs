@@ -1,0 +1,240 @@
+//! The closing block about several checks: the variants of a model, or several models.
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::wording::counted;
+use fencepost_search::Verdict;
+use indexmap::IndexMap;
+
+use crate::block::Block;
+use crate::command::InvocationExt;
+use crate::options::ReportOptions;
+use crate::{fix, harm, variant_table, warning};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver, harm_first};
+
+/// The closing summary of a check. It is empty for a single configuration, whose report has its own.
+#[must_use]
+pub fn summary(checks: &[CheckResult], options: &ReportOptions) -> String {
+    summary_in_detail(checks, options, false)
+}
+
+pub fn summary_in_detail(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    let gap = match checks.last() {
+        Some(last) if !last.plan().checks_expectations() => "\n",
+        _ => "",
+    };
+    let text = |block: Block| gap.to_owned() + &block.text(options.color, verbose);
+    block(checks, options, verbose)
+        .map(text)
+        .unwrap_or_default()
+}
+
+/// `None` for a single configuration.
+pub(crate) fn block(
+    checks: &[CheckResult],
+    options: &ReportOptions,
+    verbose: bool,
+) -> Option<Block> {
+    let (variants, others): (Vec<_>, Vec<_>) = checks
+        .iter()
+        .partition(|it| it.plan().checks_expectations());
+    if variants.is_empty() && others.len() < 2 {
+        return None;
+    }
+    let conclusion = checks
+        .iter()
+        .map(CheckResult::conclusion)
+        .fold(Conclusion::Holds, Ord::max);
+    let is_one_model = checks
+        .iter()
+        .all(|it| it.plan().origin == checks[0].plan().origin);
+    let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
+    let violations = of_data(&variants, is_one_model);
+    let has_violations = !violations.is_empty();
+    let sentences = of_configurations(&others)
+        .into_iter()
+        .chain(of_expectations(&variants))
+        .chain(is_denied.then(|| warning::denied(checks)))
+        .chain(violations);
+    let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
+    // `PASSED` would read as "safe".
+    if has_violations && conclusion == Conclusion::Holds {
+        block.label = "AS EXPECTED";
+    }
+    block.cause = checks.iter().filter_map(problem).collect();
+    block.warnings = warning::in_brief(checks);
+    // With several models, only an HTML report has asked for fixes.
+    if is_one_model {
+        block.fix = fixes(&variants);
+    }
+    if !verbose && !variants.is_empty() {
+        block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
+    }
+    let unrecorded = checks.iter().find(|it| lacks_expect(it));
+    block
+        .next
+        .extend(unrecorded.map(|it| options.invocation.save_expect(it.plan())));
+    block
+        .next
+        .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
+    let is_untried = |it: &CheckResult| it.passes_without_faults() && it.fault_table().is_none();
+    if is_one_model && checks.iter().all(is_untried) {
+        let check = options
+            .invocation
+            .check_all(&checks[0].plan().argument, &checks[0].plan().overrides);
+        block.next.push(check + " --try-faults");
+    }
+    Some(block)
+}
+
+fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
+    let passed = checks
+        .iter()
+        .filter(|it| it.conclusion() == Conclusion::Holds);
+    (!checks.is_empty()).then(|| {
+        format!(
+            "{} of {} passed.",
+            passed.count(),
+            counted(checks.len(), "configuration")
+        )
+    })
+}
+
+fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
+    let (errors, variants): (Vec<&CheckResult>, Vec<_>) =
+        variants.iter().partition(|it| it.model_error().is_some());
+    let mut sentences = match errors.len() {
+        0 => Vec::new(),
+        1 => vec!["One variant ends with a model error.".to_owned()],
+        count => vec![format!("{count} variants end with a model error.")],
+    };
+    if variants.is_empty() {
+        return sentences;
+    }
+    let rows = || variants.iter().flat_map(|it| it.rows());
+    let unclear = rows()
+        .filter(|row| row.waiver == Some(Waiver::UnclearWork))
+        .count();
+    let verdicts = rows().filter(|row| !row.is_warning()).count();
+    let unexpected = rows().filter(|row| row.status.is_failure()).count();
+    let unrecorded = rows()
+        .filter(|row| row.status == Status::NoExpectation)
+        .count();
+    let unknown = rows().filter(|row| row.status == Status::Unknown).count() + unclear;
+    let empty = variants.iter().filter_map(|it| it.empty_check()).count();
+    let all = format!(
+        "{} in {}",
+        counted(verdicts, "verdict"),
+        counted(variants.len(), "variant")
+    );
+    let are = |number| if number == 1 { "is" } else { "are" };
+    sentences.push(match (unexpected, unknown) {
+        (0, _) if empty > 0 => format!("Nothing was checked in {}.", counted(empty, "variant")),
+        (0, 0) if verdicts == 1 => "The only verdict is as expected.".to_owned(),
+        (0, 0) => format!("All {all} are as expected."),
+        (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
+        _ if unexpected == unrecorded => {
+            format!("No expectation is recorded yet for {unrecorded} of {all}.")
+        }
+        _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
+    });
+    sentences
+}
+
+/// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
+fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
+    let mut by_harm = IndexMap::<&str, Vec<String>>::new();
+    for variant in variants {
+        if let Some((_, words)) = harm::found(variant).next() {
+            by_harm
+                .entry(words)
+                .or_default()
+                .push(variant_table::name(variant));
+        }
+    }
+    let sentence = |(words, names): (&str, Vec<String>)| {
+        let count = counted(names.len(), "variant");
+        let start = format!("{} can happen in {count}", fencepost_trace::capital(words));
+        match with_names {
+            true => format!("{start}: {}.", names.join(", ")),
+            false => start + ".",
+        }
+    };
+    let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
+    // A model without data can still show a bug.
+    if sentences.is_empty() && with_names {
+        let is_bug = |it: &PropertyResult| {
+            it.status == Status::Good
+                && matches!(it.verdict, Verdict::Violated(_))
+                && !it.plan.model.is_note(it.id)
+        };
+        let names = Vec::from_iter(
+            variants
+                .iter()
+                .filter(|it| it.rows().any(is_bug))
+                .map(|it| variant_table::name(it)),
+        );
+        sentences.extend(
+            (!names.is_empty())
+                .then(|| format!("Violations are expected in {}.", names.join(", "))),
+        );
+    }
+    sentences
+}
+
+/// Where a check that does not pass is, and which properties decide that.
+fn problem(check: &CheckResult) -> Option<String> {
+    let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
+    let deciding = check
+        .rows_by_weight()
+        .filter(|it| it.status.conclusion() == conclusion);
+    let what = match conclusion {
+        Conclusion::Mistaken => "model error".to_owned(),
+        _ if check.empty_check().is_some() => "empty check".to_owned(),
+        _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
+        _ if lacks_expect(check) => "it has no `expect`".to_owned(),
+        Conclusion::Unknown => match check.cut_off() {
+            Some(limit) => format!("unknown, cut off by {limit}"),
+            None => format!(
+                "unknown: {}",
+                Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
+            ),
+        },
+        _ => Vec::from_iter(deciding.map(PropertyResult::name)).join(", "),
+    };
+    Some(format!("{}: {what}", check.plan().configuration_name()))
+}
+
+/// Whether a variant fails because it has no `expect`.
+fn lacks_expect(check: &CheckResult) -> bool {
+    check.plan().lacks_expect() && check.rows().any(|it| it.status == Status::NoExpectation)
+}
+
+fn fixes(variants: &[&CheckResult]) -> Vec<String> {
+    let mut by_fix = IndexMap::<String, Vec<String>>::new();
+    for variant in variants {
+        if let Some(fix) = fix::in_brief(variant) {
+            by_fix
+                .entry(fix)
+                .or_default()
+                .push(variant_table::name(variant));
+        }
+    }
+    by_fix
+        .iter()
+        .map(|(fix, names)| format!("{}: {fix}", names.join(", ")))
+        .collect()
+}
+
+fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
+    let rows = checks.iter().flat_map(CheckResult::rows);
+    rows.filter(|it| {
+        it.status.conclusion() != Conclusion::Holds || matches!(it.verdict, Verdict::Violated(_))
+    })
+    .min_by_key(|it| {
+        (
+            std::cmp::Reverse(it.status.conclusion()),
+            harm_first(it.id),
+            it.plan.model.is_note(it.id),
+        )
+    })
+}

@@ -1,0 +1,429 @@
+//! The text report of `check`: verdicts, search statistics, assumptions and counterexamples.
+
+use std::fmt::Write as _;
+
+pub use super::summary::summary;
+pub use super::summary::summary_in_detail;
+use crate::assumptions::Assumptions;
+pub(crate) use crate::closing::covered;
+use crate::finding::{Detail, findings};
+pub(crate) use crate::property_table::{meaning, verdict_columns};
+use fencepost_check::prelude::*;
+use fencepost_language::document::wording::{counted, grouped};
+use fencepost_loader::Model;
+use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::PropertySet;
+use fencepost_trace::escape::printable;
+use fencepost_trace::{Trace, capital};
+use indexmap::IndexSet;
+
+use crate::fault_table::Table;
+use crate::options::{ReportOptions, wrapped};
+use crate::verdict::{VERDICTS, names_by};
+use crate::{
+    clients, closing, coverage, pace, property_table, searches, variant_list, variant_table,
+    verdict, warning,
+};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver};
+
+/// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
+/// warnings about its code are left to the caller.
+pub(crate) fn configuration(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
+    let has_block = !check.plan().checks_expectations();
+    let detail = match (verbose, has_block) {
+        (true, _) => Detail::Verbose,
+        (false, true) => Detail::BeforeBlock,
+        (false, false) => Detail::Standalone,
+    };
+    let mut text = body(check, options, detail);
+    if has_block {
+        if let Some(table) = Table::of(check, &options.invocation) {
+            let _ = write!(text, "\n{}", table.text(options));
+        }
+        let block = closing::of_configuration(check, &options.invocation, verbose);
+        let _ = write!(text, "\n{}", block.text(options.color, verbose));
+    }
+    text
+}
+
+/// [`configuration`] without its closing block.
+pub(crate) fn body(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
+    if let Some(error) = check.model_error() {
+        return model_error(check, error, options);
+    }
+    let (mut text, indent) = match check.plan().checks_expectations() {
+        true => (variant_report(check, options, detail), "    "),
+        false => (detailed_report(check, options, detail), ""),
+    };
+    if let Some(message) = check.empty_check() {
+        let message = wrapped(&format!("error: {message}"), indent, indent);
+        let _ = writeln!(text, "\n{}", options.paint().bad(&message));
+    }
+    text
+}
+
+/// Renders all checks and the summary.
+#[must_use]
+pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
+    models(checks, options, false) + &summary(checks, options)
+}
+
+/// Renders the checks model by model, without the summary.
+#[must_use]
+pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    let all: Vec<_> = checks.iter().collect();
+    let models = all.chunk_by(|one, next| {
+        one.plan().origin == next.plan().origin
+            && one.plan().checks_expectations()
+            && next.plan().checks_expectations()
+    });
+    let reports = models.map(|model| match model[0].plan().checks_expectations() {
+        true => variants(model, options, verbose),
+        false => configuration(model[0], options, verbose),
+    });
+    reports.collect::<Vec<_>>().join("\n")
+}
+
+/// The result, the table, and details of the variants that need attention.
+fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    let plan = &variants[0].plan();
+    let severity = |it: &CheckResult| (it.conclusion(), !it.fails_by_warnings());
+    let worst = variants.iter().max_by_key(|it| severity(it));
+    let worst = worst.unwrap_or(&variants[0]);
+    let count = variants
+        .iter()
+        .filter(|it| severity(it) == severity(worst))
+        .count();
+    let mut result = format!(
+        "{}: {} in {count} of {}",
+        plan.name,
+        result_word(worst),
+        counted(variants.len(), "variant")
+    );
+    if variants.iter().all(|it| it.passes_without_faults()) {
+        result += ", without faults";
+    }
+    let rows = variants.iter().flat_map(|it| it.rows());
+    let waived = IndexSet::<_>::from_iter(
+        rows.filter(|it| pace::is_waived_violation(it))
+            .map(PropertyResult::name),
+    );
+    if !waived.is_empty() {
+        let _ = write!(
+            result,
+            " ({}: {})",
+            pace::VIOLATED,
+            Vec::from_iter(waived).join(", ")
+        );
+    }
+    let mut text = options
+        .paint()
+        .by_result(worst.conclusion(), &wrapped(&printable(&result), "", "  "))
+        + "\n";
+    if !plan.summary.is_empty() {
+        let _ = writeln!(text, "{}", wrapped(&printable(&plan.summary), "", ""));
+    }
+    let _ = writeln!(
+        text,
+        "\n{}",
+        match verbose {
+            true => variant_table::render(variants, options.paint()),
+            false => variant_list::render(variants, options.paint()),
+        }
+    );
+    let table_end = text.len();
+    text += &warning::about_code(variants, options);
+    for variant in variants {
+        let has_warning = variant.rows().any(PropertyResult::passes_by_format);
+        if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
+            text += &configuration(variant, options, verbose);
+        }
+    }
+    if text.len() > table_end && !text.ends_with("\n\n") {
+        text.push('\n');
+    }
+    let tables = variants
+        .iter()
+        .filter_map(|it| Table::of(it, &options.invocation));
+    text.extend(tables.map(|it| it.text(options) + "\n"));
+    text
+}
+
+pub(crate) fn result_word(check: &CheckResult) -> &'static str {
+    match (check.conclusion(), check.plan().checks_expectations()) {
+        _ if check.fails_by_warnings() => "FAILED BY WARNINGS",
+        (Conclusion::Holds, true) => "as expected",
+        (Conclusion::Holds, false) => "passed",
+        (Conclusion::Fails, true) => "NOT AS EXPECTED",
+        (Conclusion::Fails, false) => "FAILED",
+        (Conclusion::Unknown, _) => "UNKNOWN",
+        (Conclusion::Mistaken, _) => "MODEL ERROR",
+    }
+}
+
+/// "FAILED (violated: lost-update)". A pass lists what qualifies it.
+pub(crate) fn result(check: &CheckResult) -> String {
+    let conclusion = check.conclusion();
+    let has_passed = conclusion == Conclusion::Holds;
+    let mut text = result_word(check).to_owned();
+    if check.empty_check().is_some() {
+        return text + " (empty check)";
+    }
+    if has_passed && !check.bounds().is_empty() {
+        text += " within bounds";
+    }
+    if check.passes_without_faults() {
+        text += " without faults";
+    }
+    let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
+        _ if pace::is_waived_violation(row) => Some(pace::VIOLATED),
+        (Status::Finding | Status::Note, Verdict::Violated(_)) => {
+            has_passed.then_some("tolerated violations")
+        }
+        (_, Verdict::Violated(_) | Verdict::Unknown(_)) => Some(row.word()),
+        (Status::Note, _) if row.verdict.is_proof() => has_passed.then_some(row.word()),
+        (status, _) if status.is_failure() => Some(row.word()),
+        _ => row.vacuity().map(|_| "vacuous"),
+    });
+    if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
+        reasons.push(format!(
+            "some proofs are only for {}",
+            counted(count, "client")
+        ));
+    }
+    if !reasons.is_empty() {
+        let _ = write!(text, " ({})", reasons.join("; "));
+    }
+    text
+}
+
+/// The message for a failed search, including the path to a model error or panic.
+#[must_use]
+pub fn failure(failure: &Failure, model: &Model) -> String {
+    match failure.cause {
+        Cause::World => format!(
+            "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in fencepost, not of the model; please report it with the model",
+            failure.message,
+            path(failure, model).join(", ")
+        ),
+        _ => match RuntimeError::of(failure, model) {
+            Some(error) => error.render(false),
+            None => format!("error: {failure}"),
+        },
+    }
+}
+
+fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOptions) -> String {
+    let paint = options.paint();
+    let heading = match check.plan().checks_expectations() {
+        true => {
+            let variant = check.plan().variant.as_deref().unwrap_or("as written");
+            let variant = paint.strong(&printable(variant));
+            format!("  {variant}: {}", paint.bad("MODEL ERROR"))
+        }
+        false => paint.bad(&format!("{}: MODEL ERROR", title(check))),
+    };
+    let pace = pace::needed(&check.plan().model.program).map(|it| format!("  {it}\n"));
+    format!(
+        "{heading}\n\n{}\n{}",
+        error.render(options.color),
+        pace.unwrap_or_default()
+    )
+}
+
+/// "study-guide, variant fenced".
+fn title(check: &CheckResult) -> String {
+    let variant = check.plan().variant.as_ref();
+    let variant = variant.map(|name| format!(", variant {name}"));
+    printable(&format!(
+        "{}{}",
+        check.plan().name,
+        variant.unwrap_or_default()
+    ))
+}
+
+fn path(failure: &Failure, model: &Model) -> Vec<String> {
+    let product = Product::new(&model.program, PropertySet::EMPTY);
+    let trace = Trace::of_choices(&product, &failure.choices, None);
+    trace
+        .episodes()
+        .into_iter()
+        .map(|it| trace.describe_with_time(it))
+        .collect()
+}
+
+fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
+    let (plan, conclusion) = (check.plan(), check.conclusion());
+    let variant = options
+        .paint()
+        .strong(&printable(plan.variant.as_deref().unwrap_or("as written")));
+    let mark = options.paint().by_result(conclusion, result_word(check));
+    let mut text = format!("  {variant}: {mark} ({})\n", statistics(check));
+    let mut lines = Vec::new();
+    if detail == Detail::Verbose {
+        for (word, _) in VERDICTS {
+            lines.extend(names_by(check, |row| {
+                (row.word() == word)
+                    .then(|| verdict::qualified(row).unwrap_or_else(|| word.to_owned()))
+            }));
+        }
+        lines.push(format!(
+            "assumptions: {}",
+            Assumptions::of_configuration(check)
+        ));
+        lines.extend(searches::lines(check));
+        lines.extend(coverage::lines(check));
+    }
+    if let Some(limit) = check.cut_off() {
+        lines.push(format!("cut off by {limit}"));
+    } else if check.rows().any(|row| row.status == Status::Unknown) {
+        lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
+    }
+    text.extend(
+        lines
+            .iter()
+            .map(|line| wrapped(line, "    ", "      ") + "\n"),
+    );
+    text.extend(
+        check
+            .rows()
+            .filter_map(|row| unexpected_verdict(row, options)),
+    );
+    let is_shown =
+        |row: &PropertyResult| row.status.is_failure() || row.waiver == Some(Waiver::Lockstep);
+    text += &findings(check, is_shown, options, detail);
+    text + &warning::section(check, options) + &missing_expectations(check, options)
+}
+
+/// A ready-to-paste `expect` table, if the variant's is incomplete.
+fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String {
+    if check.rows().all(|row| row.status != Status::NoExpectation) {
+        return String::new();
+    }
+    let paint = options.paint();
+    let missing = match check.plan().lacks_expect() {
+        true => "`expect`",
+        false => "expectation for some properties",
+    };
+    let sentence = format!(
+        "{}:{}: the variant has no {missing}. If the verdicts are right, run with --save-expect, or \
+         add this to the variant:",
+        printable(&check.plan().origin),
+        check.plan().line,
+    );
+    let rows = check.rows().filter(|row| !row.is_warning());
+    let lines = rows.filter_map(|row| {
+        Some(format!(
+            "{:<18} = \"{}\"\n",
+            row.name(),
+            row.word_to_expect()?
+        ))
+    });
+    format!(
+        "\n    {}\n\n[variant.expect]\n{}\n",
+        paint.bad(&wrapped(&sentence, "", "    ")),
+        lines.collect::<String>()
+    )
+}
+
+/// `missing_expectations` and the table report the other failures.
+fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<String> {
+    let Status::Unexpected(expected) = row.status else {
+        return None;
+    };
+    let origin = printable(&row.plan.origin);
+    let sentence = format!("{origin}:{}: {}", expected.line, verdict::sentence(row));
+    Some(format!(
+        "    {}\n",
+        options.paint().bad(&wrapped(&sentence, "", "    "))
+    ))
+}
+
+fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
+    let result = wrapped(&format!("{}: {}", title(check), result(check)), "", "  ");
+    let mut text = options.paint().by_result(check.conclusion(), &result) + "\n\n";
+    // An empty check has nothing else to show, and the details give its cause.
+    let verbose = detail == Detail::Verbose || check.empty_check().is_some();
+    text += &property_table::render(check, options.paint(), verbose);
+    text += &warning::about_code(&[check], options);
+    text += &warning::section(check, options);
+    let mut summary = search_summary(check);
+    if detail != Detail::BeforeBlock || !closing::has_bounds(check) {
+        summary = format!("{}.\n{summary}", covered(check));
+    }
+    let _ = writeln!(text, "\n{}", wrapped(&summary, "", ""));
+    text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
+    if verbose {
+        text.extend(
+            searches::lines(check)
+                .iter()
+                .map(|it| wrapped(it, "  ", "    ") + "\n"),
+        );
+        let model = format!("Model: {}.", check.plan().model.line());
+        let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
+        let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
+        let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
+    }
+    text += &never_taken(check, verbose);
+    text + &findings(check, |_| true, options, detail)
+}
+
+fn never_taken(check: &CheckResult, verbose: bool) -> String {
+    let lines = coverage::lines(check);
+    if lines.is_empty() {
+        return String::new();
+    }
+    let clients = counted(check.plan().model.program.clients.len(), "client");
+    let heading = match check.any_clients() {
+        Some(_) => format!("Never taken with {clients}"),
+        None => "Never taken in any schedule".to_owned(),
+    };
+    if !verbose {
+        return format!(
+            "{heading}: code on {} (--verbose shows where).\n",
+            counted(lines.len(), "line")
+        );
+    }
+    let lines = lines.iter().map(|line| wrapped(line, "  ", "    ") + "\n");
+    format!("{heading}:\n{}", lines.collect::<String>())
+}
+
+fn search_summary(check: &CheckResult) -> String {
+    let reduced = "Symmetry reduction: on; ";
+    let reduced = if check.statistics().is_reduced {
+        reduced
+    } else {
+        ""
+    };
+    capital(&format!("{reduced}{}.", statistics(check)))
+}
+
+/// Counts are approximate after a cut-off, because they depend on thread timing.
+fn statistics(check: &CheckResult) -> String {
+    let statistics = check.statistics();
+    let searches = match check.searches().len() {
+        _ if check.any_clients().is_some() => "in all, ".to_owned(),
+        1 => String::new(),
+        count => format!("{count} searches, "),
+    };
+    let about = if check.cut_off().is_some() {
+        "about "
+    } else {
+        ""
+    };
+    let depth = match statistics.depth {
+        0 if statistics.states > 1 => String::new(),
+        depth => format!(", depth {}", grouped(depth)),
+    };
+    let (engine, state) = match check.plan().model.program.timing {
+        Some(_) => ("zone engine: ", "zone"),
+        None => ("", "state"),
+    };
+    format!(
+        "{engine}{searches}{about}{}, {}{depth}, {:.2} s",
+        counted(grouped(statistics.states), state),
+        counted(grouped(statistics.transitions), "transition"),
+        statistics.time.as_secs_f64()
+    )
+}

@@ -1,0 +1,86 @@
+//! What the verdicts of a check say about the protected data.
+
+use fencepost_check::prelude::*;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
+use fencepost_semantics::property::{Property, PropertyId};
+
+use fencepost_check::{CheckResult, PropertyResult};
+
+/// What each violation does to the data, the worst first.
+const HARMS: [(Property, &str); 4] = [
+    (Property::LostUpdate, "lost updates"),
+    (Property::DuplicateEffect, "duplicate effects"),
+    (Property::StaleOverwrite, "stale writes"),
+    (Property::StaleRead, "stale reads"),
+];
+
+fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
+    HARMS.into_iter().filter_map(|(property, words)| {
+        Some((check.properties().get(&PropertyId::from(property))?, words))
+    })
+}
+
+/// The harms that can happen, the worst first.
+pub(super) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
+    let violated = rows(check).filter(|(row, _)| matches!(row.verdict, Verdict::Violated(_)));
+    violated.map(|(row, words)| (row.id, words))
+}
+
+/// The harms that have a proof which is not vacuous.
+pub(super) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
+    let proved = rows(check).filter(|(row, _)| row.verdict.is_proof() && row.vacuity().is_none());
+    let claim = |(row, words): (&PropertyResult, _)| match row.id.built_in() {
+        Some(Property::StaleOverwrite) if has_blind_write(&check.plan().model.program) => {
+            "stale writes under an older grant"
+        }
+        _ => words,
+    };
+    proved.map(claim).collect()
+}
+
+/// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
+pub(super) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
+    if ruled_out(check).is_empty() || !has_blind_write(&check.plan().model.program) {
+        return Vec::new();
+    }
+    let mut all = vec!["the order of a holder's own blind writes"];
+    let lacks_grant =
+        rows(check).any(|(row, _)| row.search.found().unfenced == Some(Unfenced::WithoutGrant));
+    all.extend(lacks_grant.then_some("blind writes without a grant"));
+    all
+}
+
+/// Why the checks of the data do not excuse two holders, and the way out.
+pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
+    let reason = match check.rows().find_map(PropertyResult::unfenced)? {
+        Unfenced::NeverRefused => "the store never refuses an earlier holder's write",
+        Unfenced::WithoutGrant => "the store accepts a blind write without a grant",
+    };
+    Some(format!(
+        "The proof of stale-overwrite does not show that two holders are harmless: {reason}. If they are, use \
+         --accept belief-overlap."
+    ))
+}
+
+/// "LOST UPDATES", or "safe" if every harm that applies to the model has a proof.
+pub(super) fn in_words(check: &CheckResult) -> String {
+    if let Some((_, words)) = found(check).next() {
+        return words.to_uppercase();
+    }
+    let applicable = HARMS
+        .iter()
+        .filter(|(it, _)| check.plan().model.why_inapplicable((*it).into()).is_none());
+    let words = if rows(check).any(|(row, _)| !row.verdict.is_proof()) {
+        "unknown"
+    } else if ruled_out(check).is_empty() {
+        "not checked"
+    } else if rows(check).count() < applicable.count() || !unchecked(check).is_empty() {
+        "partly checked"
+    } else if check.bounds().is_empty() {
+        "safe"
+    } else {
+        "safe (bounded)"
+    };
+    words.to_owned()
+}

@@ -1,0 +1,226 @@
+//! The HTML section for one counterexample: explanation, drawing, steps, and tables of writes and leases.
+
+use std::ops::Range;
+
+use fencepost_check::prelude::*;
+use fencepost_semantics::property::CheckSet;
+use fencepost_trace::escape::markup;
+use fencepost_trace::rounding::Rounding;
+use fencepost_trace::svg::Diagram;
+use fencepost_trace::timeline::{self, audit};
+use fencepost_trace::{capital, time};
+
+use super::figure::Steps;
+use super::moves::marks;
+use super::panels::{Panels, Tab};
+use super::parts::{cell, prose, table};
+use crate::command::InvocationExt;
+use crate::formats::text as report_text;
+use crate::{Invocation, Replayed, advice, explanation, finding};
+use fencepost_check::Status;
+use fencepost_check::compare::Comparison;
+
+/// With `is_in_block`, the closing block above it has its cause.
+pub(super) fn section(
+    case: &Replayed<'_>,
+    comparison: Option<&Comparison>,
+    id: &str,
+    is_in_block: bool,
+    invocation: &Invocation,
+) -> String {
+    let rounding = Rounding::of(&case.trace);
+    let [above, below] = match is_in_block {
+        true => [
+            String::new(),
+            story(case, &explanation::notes(case.row, &case.trace), invocation),
+        ],
+        false => [story(case, &case.explanation(), invocation), String::new()],
+    };
+    [
+        format!("<section class=\"case\" id=\"{id}\">\n"),
+        heading(case),
+        above,
+        BAR.to_owned(),
+        execution(case, comparison, id, rounding.apply(&steps(case))),
+        below,
+        rounding.apply(&writes(case)),
+        rounding.apply(&leases(case)),
+        "</section>\n".to_string(),
+    ]
+    .concat()
+}
+
+/// The script fills it with the selected step and the buttons.
+const BAR: &str = "<div class=\"bar\"><h3 class=\"now\" aria-live=\"polite\"></h3><nav aria-label=\"Steps\"></nav></div>\n";
+
+fn heading(case: &Replayed<'_>) -> String {
+    format!(
+        "<h2>{} <small class=\"hint\">{}</small></h2>\n",
+        markup(&capital(&finding::title(case.row, &case.trace))),
+        markup(&case.check.plan().configuration_name()),
+    )
+}
+
+fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> String {
+    let meaning = report_text::meaning(case.row);
+    let advice = advice::of_finding(case.row);
+    let advice = advice.map(|advice| format!("<p>{}</p>\n", prose(advice)));
+    let beyond =
+        matches!(case.row.status, Status::Finding | Status::Note) || case.row.info().is_goal();
+    let beyond = if beyond { " beyond" } else { "" };
+    format!(
+        "<div class=\"story{beyond}\"><p><strong>{}.</strong> {}</p>\n{}\
+         <p>Show it again: <code>{}</code></p></div>\n",
+        markup(&capital(&meaning)),
+        prose(&explanation.replace('\n', " ")),
+        advice.unwrap_or_default(),
+        markup(&invocation.recheck(&case.row.plan, case.row.id)),
+    )
+}
+
+/// A drawing that is too tall for a sheet is printed as a text timeline.
+fn execution(
+    case: &Replayed<'_>,
+    comparison: Option<&Comparison>,
+    id: &str,
+    steps: String,
+) -> String {
+    let (trace, check) = (&case.trace, case.row.check());
+    let panels = Panels {
+        id,
+        trace,
+        diagram: &Diagram::of(trace, Some(check), &format!("-{id}")),
+        violated: Some(check),
+        sources: &case.row.model().sources,
+        steps: Steps {
+            ranges: &trace.episodes(),
+            link: &|taken| format!("#{id}/{taken}"),
+        },
+        comparison,
+    };
+    let mut html = panels.with(Some(Tab {
+        name: "walk",
+        title: "Steps and states".to_owned(),
+        html: steps,
+    }));
+    if panels.figure().is_tall() {
+        let marked = CheckSet::from_iter([check]).into();
+        let text = timeline::draw_marked(trace, marked, timeline::Style::default());
+        html += &format!("<pre class=\"on-paper\">{}</pre>\n", markup_lines(&text));
+    }
+    html
+}
+
+fn markup_lines(text: &str) -> String {
+    let lines: Vec<_> = text.lines().map(markup).collect();
+    lines.join("\n")
+}
+
+/// The script turns each list item into a button that shows the resulting state.
+fn steps(case: &Replayed<'_>) -> String {
+    let step = |episode: Range<usize>| {
+        let step = &case.trace.steps[episode.end - 1];
+        let marks = marks(case, step.violated);
+        let begins = case.trace.loop_from == Some(episode.start);
+        let begins = if begins {
+            "<em class=\"mark\">repeats for ever from here</em>"
+        } else {
+            ""
+        };
+        format!(
+            "<li><span class=\"time\">t={}</span> <span class=\"what\">{}</span> {marks}{begins}</li>\n",
+            time::short(case.trace.program(), step.seen_at()),
+            markup(&case.trace.describe_episode(episode))
+        )
+    };
+    let steps = case.trace.episodes().into_iter();
+    let list: String = steps.map(step).collect();
+    format!(
+        "<div class=\"state scrolls\"></div>\n\
+         <ol class=\"steps\" aria-label=\"Steps\">\n<li class=\"start\"><span class=\"what\">the beginning</span></li>\n\
+         {list}</ol>\n"
+    )
+}
+
+fn writes(case: &Replayed<'_>) -> String {
+    let (program, episodes) = (case.trace.program(), case.trace.episodes());
+    let writes = case.trace.writes_at(
+        episodes
+            .iter()
+            .filter(|it| it.len() == 1)
+            .map(|it| it.start),
+    );
+    let hint = program.timing.as_ref().map_or(
+        "",
+        |_| "<p class=\"hint\">Writes among repeated steps (×N) are not listed.</p>\n",
+    );
+    if writes.is_empty() {
+        return "<h3>Writes</h3>\n<p>Nothing was written.</p>\n".to_string();
+    }
+    let rows: Vec<_> = writes
+        .into_iter()
+        .map(|write| {
+            let token = write
+                .token
+                .map_or("none".to_string(), |token| token.to_string());
+            let marks = marks(case, write.violated);
+            let answer = match write.refused {
+                Some(why) => format!("refused: {why}"),
+                None => "accepted".to_string(),
+            };
+            format!(
+                "<tr>{}<th scope=\"row\">{}</th>{}{}{}{}{}<td>{} {marks}</td></tr>",
+                cell(&time::short(program, write.tick), "number"),
+                markup(&write.client),
+                cell(&token, "number"),
+                cell(&write.lease, ""),
+                cell(&write.read, ""),
+                cell(&write.wrote, ""),
+                cell(&write.before, ""),
+                markup(&answer)
+            )
+        })
+        .collect();
+    let time = capital(time::title(program));
+    let titles = [
+        time.as_str(),
+        "Client",
+        "Token",
+        "Its lease at that instant",
+        "What it had read",
+        "What it wrote",
+        "What was there",
+        "Answer",
+    ];
+    format!(
+        "<h3>Writes: who, when, under which token</h3>\n{hint}{}",
+        table("", &titles, &rows)
+    )
+}
+
+fn leases(case: &Replayed<'_>) -> String {
+    let rows: Vec<_> = audit::rows(&case.trace)
+        .into_iter()
+        .map(|[client, interval, token, end, servers]| {
+            let token = token.trim_start_matches("token ");
+            format!(
+                "<tr><th scope=\"row\">{}</th>{}{}{}{}</tr>",
+                markup(&client),
+                cell(&interval, "number"),
+                cell(token, "number"),
+                cell(&end, ""),
+                cell(&servers, "")
+            )
+        })
+        .collect();
+    let titles = ["Client", "Interval", "Token", "How it ended", "Granted by"];
+    let list = if rows.is_empty() {
+        String::new()
+    } else {
+        table("", &titles, &rows)
+    };
+    format!(
+        "<h3>Leases granted, as half-open intervals</h3>\n{list}<p><strong>{}</strong></p>\n",
+        markup(audit::verdict(&case.trace))
+    )
+}

@@ -1,0 +1,99 @@
+//! The JSON data with which `page.js` steps through a counterexample.
+
+use std::ops::Range;
+
+use fencepost_semantics::property::{PropertyInfo, PropertySet};
+use fencepost_trace::rounding::Rounding;
+use fencepost_trace::state_tables::StateTables;
+use fencepost_trace::{capital, time};
+use serde::Serialize;
+
+use crate::Replayed;
+
+#[derive(Serialize)]
+pub(super) struct Moves<'a> {
+    id: &'a str,
+    steps: Vec<Move>,
+    /// The initial state, then the state after each step.
+    states: Vec<StateTables>,
+    /// The initially selected state.
+    shown: usize,
+}
+
+#[derive(Serialize)]
+struct Move {
+    /// "Step 3 of 20, tick 1: A reads", and what it violates.
+    title: String,
+    /// Its source line, calls and changes, each with a label.
+    details: Vec<(String, String)>,
+}
+
+impl<'a> Moves<'a> {
+    pub(super) fn of(case: &Replayed<'_>, id: &'a str) -> Moves<'a> {
+        let (trace, episodes) = (&case.trace, case.trace.episodes());
+        let violation = trace
+            .violation(case.row.check())
+            .unwrap_or(trace.steps.len());
+        let (end, name) = (trace.steps.len(), case.row.name());
+        let rounding = Rounding::of(trace);
+        let steps = episodes.iter().map(|it| {
+            let mut title = format!(
+                "{} of {end}, {}: {}{}",
+                capital(&numbered(it.clone())),
+                time::instant(trace.program(), trace.time_before(it.end)),
+                trace.describe_episode(it.clone()),
+                suffix(case, trace.steps[it.end - 1].violated),
+            );
+            if let Some(from) = trace.loop_from.filter(|_| it.end == end) {
+                let cycle = numbered(from..end);
+                title += &format!("; repeating {cycle} for ever violates {name}");
+            }
+            let details = trace.details(it.end - 1, &case.row.model().sources).rows();
+            Move {
+                title: rounding.apply(&title),
+                details,
+            }
+        });
+        Moves {
+            id,
+            steps: steps.collect(),
+            states: trace.situations_after(episodes.iter().map(|it| it.end - 1)),
+            shown: episodes.partition_point(|it| it.start <= violation),
+        }
+    }
+}
+
+/// "step 3", "steps 4 to 9". A wait or repetition of a timed model stands for several steps.
+fn numbered(steps: Range<usize>) -> String {
+    match steps.len() {
+        1 => format!("step {}", steps.end),
+        _ => format!("steps {} to {}", steps.start + 1, steps.end),
+    }
+}
+
+/// "; violates lost-update; note: unlocked-write".
+fn suffix(case: &Replayed<'_>, violated: PropertySet) -> String {
+    labels(case, violated)
+        .map(|(_, text)| format!("; {text}"))
+        .collect()
+}
+
+pub(super) fn marks(case: &Replayed<'_>, violated: PropertySet) -> String {
+    labels(case, violated)
+        .map(|(class, text)| format!("<strong class=\"mark {class}\">{text}</strong>"))
+        .collect()
+}
+
+/// The CSS class and the text for each property.
+fn labels(
+    case: &Replayed<'_>,
+    violated: PropertySet,
+) -> impl Iterator<Item = (&'static str, String)> {
+    violated.checks().iter().map(|property| {
+        match PropertyInfo::of(case.trace.program(), property) {
+            it if it.is_goal() => ("note", format!("reaches {}", it.id)),
+            it if it.has_examples() => ("note", format!("note: {}", it.id)),
+            it => ("violation", format!("violates {}", it.id)),
+        }
+    })
+}

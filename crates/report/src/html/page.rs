@@ -1,0 +1,146 @@
+//! The self-contained HTML report, with all verdicts and counterexamples.
+//!
+//! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
+//! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
+
+use fencepost_check::prelude::*;
+use fencepost_trace::escape::{json_in_html, markup};
+
+use super::moves::Moves;
+use super::{case, overview, panels, verdicts};
+use crate::file_names::stems;
+use crate::{Invocation, Replayed, finding};
+use fencepost_check::CheckResult;
+use fencepost_check::compare::Comparison;
+
+const TEMPLATE: &str = include_str!("page.html");
+const STYLE: [&str; 3] = [
+    include_str!("base.css"),
+    panels::STYLE,
+    include_str!("page.css"),
+];
+const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
+
+/// Renders the HTML report.
+///
+/// # Errors
+/// If JSON serialisation fails.
+pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
+    let ids = stems(checks);
+    let sections = checks.iter().zip(&ids).enumerate();
+    let sections =
+        sections.map(|(index, (check, ids))| verdicts::section(index, check, ids, invocation));
+    let in_block = match checks {
+        [check] if !check.plan().checks_expectations() => finding::first_drawn(check),
+        _ => None,
+    };
+    let mut cases = String::new();
+    let mut moves = Vec::new();
+    let mut comparison_in_block = None;
+    for (check, ids) in checks.iter().zip(&ids) {
+        for row in check.rows_by_weight() {
+            if let Some(case) = Replayed::of(check, row) {
+                let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
+                let comparison = Comparison::of(check, row, &case.trace);
+                cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
+                moves.push(Moves::of(&case, id));
+                if is_in_block {
+                    comparison_in_block = comparison;
+                }
+            }
+        }
+    }
+    let mut opening = overview::closing(checks, comparison_in_block, invocation);
+    opening += &match checks {
+        [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
+        _ => overview::configurations(checks, &ids),
+    };
+    let moves = json_in_html(&serde_json::to_string(&moves)?);
+    Ok(fill(
+        TEMPLATE,
+        &[
+            ("title", &title(checks)),
+            ("style", &STYLE.concat()),
+            ("opening", &opening),
+            ("worlds", &String::from_iter(sections)),
+            ("cases", &cases),
+            ("time", &time_glossary(checks)),
+            ("moves", &moves),
+            ("script", &SCRIPT.concat()),
+            ("version", env!("CARGO_PKG_VERSION")),
+        ],
+    ))
+}
+
+/// The glossary entries for the kinds of time that occur.
+fn time_glossary(checks: &[CheckResult]) -> String {
+    let entries = [
+        (
+            false,
+            "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>",
+        ),
+        (
+            true,
+            "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>",
+        ),
+    ];
+    let occurs = |is_timed| {
+        checks
+            .iter()
+            .any(|check| check.plan().model.program.timing.is_some() == is_timed)
+    };
+    entries
+        .iter()
+        .filter(|it| occurs(it.0))
+        .map(|it| it.1)
+        .collect()
+}
+
+fn title(checks: &[CheckResult]) -> String {
+    let mut models: Vec<_> = checks
+        .iter()
+        .map(|check| check.plan().name.as_str())
+        .collect();
+    models.dedup();
+    markup(&models.join(", "))
+}
+
+/// Substitutes placeholders in one pass, so inserted text is never expanded.
+pub(super) fn fill(template: &str, parts: &[(&str, &str)]) -> String {
+    let mut page = String::new();
+    for piece in template.split("{{") {
+        match piece.split_once("}}") {
+            Some((place, rest)) => {
+                let part = parts.iter().find(|(name, _)| *name == place);
+                page += part.map_or("", |(_, part)| part);
+                page += rest;
+            }
+            None => page += piece,
+        }
+    }
+    page
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn inserted_text_is_not_expanded() {
+        assert_eq!(
+            TEMPLATE.matches("{{").count(),
+            11,
+            "title and version stand in two places"
+        );
+        let page = fill(TEMPLATE, &[("title", "{{style}}"), ("style", "x")]);
+        assert!(page.contains("{{style}}"), "a part is not looked into");
+    }
+
+    #[test]
+    fn the_page_loads_nothing_from_elsewhere() {
+        for part in [TEMPLATE, &STYLE.concat(), &SCRIPT.concat()] {
+            assert!(!part.contains("http:") && !part.contains("https:") && !part.contains("url("));
+        }
+        assert!(TEMPLATE.contains("default-src 'none'"));
+    }
+}

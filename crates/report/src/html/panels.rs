@@ -1,0 +1,122 @@
+//! An execution as every page shows it: its drawing, and beside that the same schedule with a fix, or the code.
+//!
+//! A page needs [`STYLE`], [`BASE_STYLE`], and [`SCRIPT`] to mark a step and to save a drawing.
+
+use std::fmt::Write as _;
+
+use fencepost_loader::Source;
+use fencepost_semantics::property::{CheckId, PropertyInfo};
+use fencepost_trace::Trace;
+use fencepost_trace::code_listing::CodeListing;
+use fencepost_trace::escape::markup;
+use fencepost_trace::svg::Diagram;
+
+use super::code;
+use super::figure::{Figure, Steps};
+use super::parts::prose;
+use fencepost_check::compare::Comparison;
+
+/// The colours and fonts of all pages.
+pub const BASE_STYLE: &str = include_str!("base.css");
+pub const STYLE: &str = concat!(include_str!("diagram.css"), include_str!("panels.css"));
+pub const SCRIPT: &str = include_str!("panels.js");
+
+pub struct Panels<'a> {
+    /// Unique on its page, and safe in markup and file names.
+    pub id: &'a str,
+    pub trace: &'a Trace,
+    pub diagram: &'a Diagram,
+    /// The property to which the trace is a counterexample.
+    pub violated: Option<CheckId>,
+    pub sources: &'a [Source],
+    pub steps: Steps<'a>,
+    pub comparison: Option<&'a Comparison>,
+}
+
+/// A panel that can be chosen to stand beside the drawing.
+pub(super) struct Tab {
+    /// Its class, and the end of its id.
+    pub name: &'static str,
+    pub title: String,
+    pub html: String,
+}
+
+impl Panels<'_> {
+    pub fn html(&self) -> String {
+        self.with(None)
+    }
+
+    /// Radio buttons select the panel, so that this needs no script.
+    pub(super) fn with(&self, further: Option<Tab>) -> String {
+        let id = self.id;
+        let code = (!self.sources.is_empty()).then(|| Tab {
+            name: "source",
+            title: "Code".to_owned(),
+            html: self.code(),
+        });
+        let fix = self.comparison.map(|it| self.compared(it));
+        let mut tabs = String::new();
+        for Tab { name, title, html } in [fix, code, further].into_iter().flatten() {
+            let checked = if tabs.is_empty() { " checked" } else { "" };
+            let _ = write!(
+                tabs,
+                "<input type=\"radio\" name=\"tabs.{id}\" id=\"{id}.{name}\"{checked}>\
+                 <label for=\"{id}.{name}\">{title}</label><div class=\"panel {name}\">{html}</div>"
+            );
+        }
+        let title = match self.violated {
+            Some(it) if PropertyInfo::of(self.trace.program(), it).has_examples() => "The example",
+            Some(_) => "The counterexample",
+            None => "The path so far",
+        };
+        format!(
+            "<div class=\"panels\"><div class=\"own\"><p class=\"title\">{title}</p><div class=\"panel\">{}</div></div>\
+             <div class=\"tabs\">{tabs}</div></div>\n",
+            self.figure().html()
+        )
+    }
+
+    pub fn figure(&self) -> Figure<'_> {
+        let original = self.comparison.and_then(|it| Some((it.original_step?, it)));
+        Figure {
+            diagram: self.diagram,
+            name: self.id,
+            steps: Some(&self.steps),
+            pointer: original.map(|(position, it)| (position, pointer_label(it))),
+        }
+    }
+
+    pub fn code(&self) -> String {
+        let listing = CodeListing::of(self.trace, self.violated, self.sources);
+        code::html(&listing, &self.steps)
+    }
+
+    fn compared(&self, comparison: &Comparison) -> Tab {
+        let name = format!("{}.compared", self.id);
+        let (id, width) = (format!("-{name}"), self.diagram.width);
+        let figure = Figure {
+            diagram: &Diagram::with_width(&comparison.trace, None, &id, width),
+            name: &name,
+            steps: None,
+            pointer: comparison.step.map(|it| (it, pointer_label(comparison))),
+        };
+        let kind = if comparison.is_fix { "the fix, " } else { "" };
+        Tab {
+            name: "compared",
+            title: format!("With {kind}<code>{}</code>", markup(&comparison.options)),
+            html: format!(
+                "{}<p class=\"difference\"><b>Replay:</b> {} <small>{}</small></p>",
+                figure.html(),
+                prose(&comparison.sentence),
+                prose(&comparison.verdict)
+            ),
+        }
+    }
+}
+
+fn pointer_label(comparison: &Comparison) -> &'static str {
+    match comparison.step {
+        Some(_) => "first difference",
+        None => "can no longer happen",
+    }
+}

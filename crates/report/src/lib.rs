@@ -1,0 +1,53 @@
+//! Renders check results as text, JSON, JUnit, HTML or GitHub annotations. The caller does the printing.
+
+#![allow(missing_docs, reason = "internal; some names need no comment")]
+
+pub mod address;
+mod advice;
+pub mod annotations;
+mod assumptions;
+pub mod block;
+pub mod brief;
+mod case;
+pub mod catalogue;
+pub mod clients;
+mod closing;
+pub mod colour;
+mod command;
+mod coverage;
+mod evidence;
+pub mod explanation;
+mod fault_table;
+mod file_names;
+mod finding;
+mod fix;
+pub mod formats;
+mod harm;
+pub mod html;
+mod options;
+pub mod pace;
+mod promises;
+mod property_table;
+pub mod released;
+mod replicas;
+pub mod sanitise;
+pub mod schedule;
+mod searches;
+mod semantic_rules;
+mod symbol_table;
+mod threads;
+pub mod trace_format;
+mod variant_list;
+mod variant_table;
+pub mod verdict;
+pub mod warning;
+mod work_assumptions;
+
+pub use advice::advice;
+pub use case::Replayed;
+pub use colour::Paint;
+pub use command::{Invocation, InvocationExt};
+use fencepost_check::faults;
+pub use options::{ReportOptions, WIDTH};
+pub use options::{ruled, wrapped};
+pub use trace_format::TraceFormat;

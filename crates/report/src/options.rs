@@ -1,0 +1,45 @@
+//! Options and layout helpers for text reports: width, wrapping and headings.
+
+use super::{Invocation, Paint};
+
+/// The width of text reports, in columns.
+pub const WIDTH: usize = 100;
+
+/// Options for text reports.
+#[derive(Clone, Debug)]
+pub struct ReportOptions {
+    /// Whether to use colour.
+    pub color: bool,
+    /// Used to build suggested commands.
+    pub invocation: Invocation,
+}
+
+impl ReportOptions {
+    pub(super) fn paint(&self) -> Paint {
+        Paint { color: self.color }
+    }
+
+    /// Without colour.
+    #[must_use]
+    pub fn plain(invocation: Invocation) -> ReportOptions {
+        ReportOptions {
+            color: false,
+            invocation,
+        }
+    }
+}
+
+pub fn ruled(title: &str) -> String {
+    let heading = wrapped(title, "── ", "   ");
+    let last = heading.lines().last().unwrap_or_default();
+    let rule = "─".repeat(WIDTH.saturating_sub(last.chars().count() + 1));
+    format!("{heading} {rule}").trim_end().to_owned()
+}
+
+pub fn wrapped(text: &str, first: &str, rest: &str) -> String {
+    let options = textwrap::Options::new(WIDTH)
+        .initial_indent(first)
+        .subsequent_indent(rest)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    fencepost_trace::wrap::fill(text, options)
+}

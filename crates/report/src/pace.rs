@@ -1,0 +1,112 @@
+//! What reports say about the pace of clients: what the proofs assume, and which verdicts differ from those in lockstep.
+
+use fencepost_check::prelude::*;
+use fencepost_language::document::duration;
+use fencepost_language::pace;
+use fencepost_language::program::{Instruction, Program, ThreadId};
+use fencepost_search::Verdict;
+use indexmap::IndexSet;
+
+use fencepost_check::{CheckResult, PropertyResult, Waiver};
+
+/// For the commands that make no search with faster steps.
+pub const ASSUMES_LOCKSTEP: &str =
+    "The proofs assume lockstep: one step per tick. `check` also tries faster steps.";
+
+/// How the first line of a report introduces the [waived violations](is_waived_violation).
+pub(super) const VIOLATED: &str = "VIOLATED with faster steps";
+
+/// Whether a violation only warns because an older file may have meant lockstep.
+pub(super) fn is_waived_violation(row: &PropertyResult) -> bool {
+    row.waiver == Some(Waiver::Lockstep) && matches!(row.verdict, Verdict::Violated(_))
+}
+
+/// The program in which the safety properties were decided.
+fn searched(check: &CheckResult) -> &Program {
+    let last = check.with_fast_steps().unwrap_or(check);
+    &last.plan().model.program
+}
+
+/// The bounds on the length of a step that the proofs need, as phrases.
+pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
+    let program = searched(check);
+    let threads = || (0..).take(program.threads.len());
+    let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
+    let mut phrases = Vec::from_iter(bounds.iter().flatten().map(|bound| {
+        let bounded = threads().filter(|it| step_bound(program, *it).as_ref() == Some(bound));
+        let names = Vec::from_iter(bounded.map(|it| program.thread_name(it)));
+        match bounds.len() {
+            1 => format!("a step takes {bound}"),
+            _ => format!("a step of {} takes {bound}", names.join(" or ")),
+        }
+    }));
+    if program.timing.is_none() && threads().any(|it| reacts_at_once(program, it)) {
+        phrases.push("no delay after a wait".to_owned());
+    }
+    let mut progress = check.rows().filter(|it| it.check().is_liveness());
+    let lockstep = &check.plan().model.program;
+    if pace::has_fast_steps(program)
+        && !threads().all(|it| pace::can_stall(lockstep, it))
+        && progress.any(|it| it.verdict.is_proof())
+    {
+        phrases.push("for progress, one step per tick".to_owned());
+    }
+    phrases
+}
+
+/// "at most one tick"; `None` if the thread can have any pace.
+fn step_bound(program: &Program, thread: ThreadId) -> Option<String> {
+    let can_stall = pace::can_stall(program, thread);
+    if let Some(timing) = &program.timing {
+        return (!can_stall).then(|| format!("at most {}", duration::format(timing.step)));
+    }
+    let bound = match (pace::can_step_again(program, thread, None), can_stall) {
+        (true, false) => "at most one tick",
+        (false, false) => "exactly one tick (lockstep)",
+        (false, true) if pace::measures_time(program) => "at least one tick",
+        (_, true) => return None,
+    };
+    Some(bound.to_owned())
+}
+
+/// Whether a thread waits for something, and cannot be late when that has come.
+fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
+    let waits = |line: &Instruction| match line {
+        Instruction::Wait { most, .. } => most.is_some(),
+        Instruction::WaitUntil(_) | Instruction::Await { .. } => true,
+        Instruction::Call(call) => {
+            program.callee(call).waits || program.network.delay(call.service).is_some()
+        }
+        _ => false,
+    };
+    !pace::can_stall(program, thread)
+        && (program.thread_code(thread).lines.iter().any(waits)
+            || !program.kind_of_thread(thread).handlers.is_empty())
+}
+
+/// The warning for a verdict that passes only in lockstep, without a full stop. `obstacle` is why it is unknown.
+pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String {
+    let reason = match &row.verdict {
+        _ if !pace::has_fast_steps(&row.model().program) => {
+            " (that search ends in a model error)".to_owned()
+        }
+        Verdict::Unknown(why) => format!(" ({})", obstacle.unwrap_or(why.to_string())),
+        Verdict::ProvedWithin(bounds) => format!(" ({})", bounds.join("; ")),
+        _ => String::new(),
+    };
+    format!(
+        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = 7` \
+         at the top to enforce it, or give the clients `pace = \"lockstep\"` if each step really takes a whole tick",
+        row.name(),
+        row.word(),
+        row.plan.model.format.number
+    )
+}
+
+/// For a counterexample or a model error that no search in lockstep has found.
+pub(super) fn needed(program: &Program) -> Option<&'static str> {
+    pace::has_fast_steps(program).then(|| match pace::measures_time(program) {
+        true => "This needs steps that take less than a tick, which is no fault.",
+        false => "This needs one client or thread to overtake another, which is no fault.",
+    })
+}

@@ -1,0 +1,286 @@
+//! The table of one configuration in the text report: each property, its verdict, and what that means.
+
+use fencepost_check::prelude::*;
+use fencepost_language::program::Program;
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::escape::printable;
+
+use indexmap::IndexMap;
+
+use super::{Paint, WIDTH, annotations, clients, wrapped};
+use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
+
+const NOT_ASKED: &str = "not asked";
+
+/// The columns at which the verdict and its meaning start.
+#[derive(Clone, Copy)]
+struct Columns {
+    verdict: usize,
+    meaning: usize,
+}
+
+/// Room for every built-in name and verdict.
+const WIDE: Columns = Columns {
+    verdict: 22,
+    meaning: 43,
+};
+
+/// Unless it is `verbose`, a built-in property takes one line.
+pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
+    // The verdicts of goals can be longer, and then take a line of their own.
+    let words = check.rows().map(|row| row.word().len());
+    let widest = words.fold(NOT_ASKED.len(), usize::max);
+    let columns = Columns {
+        meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
+        ..WIDE
+    };
+    let mut hints = IndexMap::<String, String>::new();
+    let mut line = |row: &PropertyResult| {
+        let style = |word: &str| match row.status {
+            Status::Good => paint.good(word),
+            status if status.is_failure() => paint.bad(word),
+            _ => paint.note(word),
+        };
+        let mut meaning = if verbose {
+            meaning(row)
+        } else {
+            brief_meaning(row)
+        };
+        if let (Verdict::Unknown(_), Some(hint)) = (&row.verdict, annotations::obstacle(row)) {
+            let first = hints
+                .entry(hint.clone())
+                .or_insert_with(|| row.name().to_owned());
+            if row.waiver == Some(Waiver::MissingAnnotation) {
+                meaning = meaning.replace(&hint, "see below");
+            } else if first != row.name() {
+                meaning = meaning.replace(&hint, &format!("see {first}"));
+            }
+        }
+        columns.line(row.name(), row.word(), style, &meaning)
+    };
+    let mut groups = IndexMap::<_, String>::new();
+    for row in check.rows() {
+        *groups.entry(clients::scope(row)).or_default() += &line(row);
+    }
+    // "any number" comes before the digits.
+
+    groups.sort_by(|one, _, other, _| other.cmp(one));
+    let groups = groups.into_iter().map(|(scope, lines)| match scope {
+        Some(scope) => format!(
+            "{}\n{lines}",
+            wrapped(&clients::heading(check, &scope), "", "")
+        ),
+        None => lines,
+    });
+    let mut text = groups.collect::<String>() + &not_asked(check, columns, verbose);
+    // Most built-in properties are named after the failure that they exclude.
+    if check
+        .rows()
+        .any(|it| it.verdict.is_proof() && it.id.built_in().is_some())
+    {
+        text += "  (\"proved\" means that the failure cannot happen)\n";
+    }
+    text
+}
+
+/// One row of a table whose other rows are not known.
+pub(super) fn verdict_columns(
+    name: &str,
+    word: &str,
+    style: impl Fn(&str) -> String,
+    meaning: &str,
+) -> String {
+    WIDE.line(name, word, style, meaning)
+}
+
+impl Columns {
+    /// A long name or verdict pushes the rest onto the next line.
+    fn line(self, name: &str, word: &str, style: impl Fn(&str) -> String, meaning: &str) -> String {
+        let gap = |from: usize, to: usize| match from < to {
+            true => " ".repeat(to - from),
+            false => format!("\n{}", " ".repeat(to)),
+        };
+        let indent = " ".repeat(self.meaning);
+        let meaning = wrapped(&printable(meaning), &indent, &indent);
+        let line = format!(
+            "  {name}{}{}{}{}",
+            gap(2 + name.len(), self.verdict),
+            style(word),
+            gap(self.verdict + word.len(), self.meaning),
+            meaning.trim_start()
+        );
+        format!("{}\n", line.trim_end())
+    }
+}
+
+/// A property that `require` lists always gets its reason.
+fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
+    if check.plan().asked_by_name {
+        return String::new();
+    }
+    let model = &check.plan().model;
+    let is_listed = |id: &PropertyId| model.listed_requirements().contains(id);
+    let (mut text, mut names) = (String::new(), Vec::new());
+    for id in PropertyId::predefined()
+        .filter(|id| id.built_in().is_some() || *id == PropertyId::LEAKED_LOCK || is_listed(id))
+    {
+        match model.why_inapplicable(id) {
+            Some(reason) if is_listed(&id) => {
+                text += &columns.line(
+                    id.name(),
+                    NOT_ASKED,
+                    str::to_owned,
+                    &format!("required, but {reason}"),
+                );
+            }
+            Some(reason) if verbose => {
+                text += &columns.line(id.name(), NOT_ASKED, str::to_owned, &reason);
+            }
+            Some(_) => names.push(id.name()),
+            None => {}
+        }
+    }
+    let line = format!("  {NOT_ASKED}: {}", names.join(", "));
+    match names.len() {
+        0 => text,
+        _ if line.len() <= WIDTH => format!("{text}{line}\n"),
+        count => format!(
+            "{text}  {NOT_ASKED}: {count} built-in properties that do not apply (--verbose lists them)\n"
+        ),
+    }
+}
+
+/// What the verdict says about the model, without a full stop.
+pub(super) fn meaning(row: &PropertyResult) -> String {
+    match &row.verdict {
+        Verdict::Proved | Verdict::ProvedWithin(_) => {
+            let meaning = row.info().meaning(false);
+            match row.vacuity() {
+                Some(vacuity) => format!("{meaning}: {vacuity}"),
+                None => meaning,
+            }
+        }
+        Verdict::Violated(_) if row.status == Status::Finding => {
+            format!(
+                "{} (beyond what this rule promises)",
+                row.info().violation()
+            )
+        }
+        Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
+        Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),
+        Verdict::Unknown(_) => annotations::obstacle(row)
+            .unwrap_or_else(|| "the search was cut off before a verdict".to_owned()),
+    }
+}
+
+/// [`meaning`] in fewer words, with a mark on what does not fail the check.
+fn brief_meaning(row: &PropertyResult) -> String {
+    let is_plain = row.vacuity().is_none() && !matches!(row.verdict, Verdict::Unknown(_));
+    let property = row.id.built_in().filter(|_| is_plain);
+    let text = match property.map(|it| brief_sentences(it, &row.model().program)) {
+        Some((promise, _)) if row.verdict.is_proof() => promise.to_owned(),
+        Some((_, violation)) => violation.to_owned(),
+        None => meaning(row),
+    };
+    match row.status {
+        Status::Note if row.is_warning() => text + " (warning)",
+        Status::Note => text + " (note)",
+        Status::Finding => text + " (tolerated)",
+        _ => text,
+    }
+}
+
+/// What a violation means, in few words.
+pub(super) fn brief_violation(id: PropertyId, program: &Program) -> String {
+    match id.built_in() {
+        Some(property) => brief_sentences(property, program).1.to_owned(),
+        None => id.violation(program),
+    }
+}
+
+/// The promise and the violation. With a single exclusive lock, they fit beside the longest verdict.
+fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
+    let mut locks = (0..).take(program.locks.len());
+    let has_shared = locks.any(|it| program.sharing.is_shared(it));
+    let has_several = program.locks.len() > 1;
+    match property {
+        Property::GrantOverlap if has_shared => (
+            "leases overlap only as locks allow",
+            "too many leases overlap",
+        ),
+        Property::DoubleGrant if has_shared => (
+            "quorums overlap only as locks allow",
+            "too many hold a quorum",
+        ),
+        Property::BeliefOverlap if has_shared => (
+            "holders overlap only as locks allow",
+            "too many act as holder",
+        ),
+        Property::GrantOverlap if has_several => (
+            "a server's leases of one lock never overlap",
+            "a server's leases of one lock overlap",
+        ),
+        Property::DoubleGrant if has_several => (
+            "no two hold a quorum of one lock at once",
+            "two hold a quorum of one lock at once",
+        ),
+        Property::BeliefOverlap if has_several => (
+            "no two act as holder of one lock at once",
+            "two act as holder of one lock at once",
+        ),
+        Property::GrantOverlap => (
+            "leases of one server never overlap",
+            "two leases of one server overlap",
+        ),
+        Property::DoubleGrant => (
+            "no two clients hold a quorum at once",
+            "two clients hold a quorum at once",
+        ),
+        Property::TokenOrder => (
+            "later grants carry higher tokens",
+            "a later grant has no higher token",
+        ),
+        Property::ForeignRelease => (
+            "no foreign or late call ends a grant",
+            "a foreign or late call ends a grant",
+        ),
+        Property::BeliefOverlap => (
+            "no two clients act as holder at once",
+            "two act as holder at once",
+        ),
+        Property::StaleOverwrite => (
+            "no stale write replaces a newer one",
+            "a stale write replaces a newer one",
+        ),
+        Property::LostUpdate => (
+            "no write builds on a replaced value",
+            "a write builds on a replaced value",
+        ),
+        Property::StaleRead => ("no replaced value is served", "a replaced value is served"),
+        Property::DuplicateEffect => (
+            "no effect happens twice for a job",
+            "an effect happens twice for a job",
+        ),
+        Property::FalseRejection => (
+            "a valid holder's writes all pass",
+            "a valid holder's write is refused",
+        ),
+        Property::UnlockedWrite => (
+            "no write passes without a quorum",
+            "a write passes with no quorum",
+        ),
+        Property::BeliefWithoutEnd => (
+            "a holder without a quorum gives up",
+            "a holder without a quorum never stops",
+        ),
+        Property::StuckLock => (
+            "a lock in demand never gets stuck",
+            "clients ask, but the lock is stuck",
+        ),
+        Property::WorkDone => (
+            "work in demand never stalls for ever",
+            "clients ask, but no write passes",
+        ),
+    }
+}

@@ -1,0 +1,100 @@
+//! The variants of a model in words: what each does to the data, and under which conditions the others do no harm.
+
+use fencepost_check::prelude::*;
+use fencepost_search::Verdict;
+use fencepost_trace::escape::printable;
+use indexmap::IndexMap;
+
+use super::colour::Paint;
+use super::options::wrapped;
+use super::symbol_table::{margin, row_heading};
+use super::variant_table::name;
+use super::verdict::names_by;
+use super::{assumptions, clients, harm};
+use fencepost_check::CheckResult;
+
+pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
+    table(variants, paint) + &conditions(variants)
+}
+
+fn table(variants: &[&CheckResult], paint: Paint) -> String {
+    let names = variants.iter().map(|it| name(it));
+    let margin = margin(&Vec::from_iter(names.chain(["variant".to_owned()])));
+    let width = 2 + variants
+        .iter()
+        .map(|it| harm::in_words(it).len())
+        .fold(0, usize::max);
+    let indent = " ".repeat(margin + width);
+    let mut text = format!(
+        "{}{:width$}other violations\n",
+        row_heading("variant", margin),
+        "data"
+    );
+    for variant in variants {
+        let mut data = harm::in_words(variant);
+        let padding = " ".repeat(width - data.len());
+        if harm::found(variant).next().is_some() {
+            data = paint.bad(&data);
+        }
+        let others = wrapped(&other_verdicts(variant), &indent, &indent);
+        let row = row_heading(&name(variant), margin) + &data + &padding + others.trim_start();
+        text += &format!("{}\n", row.trim_end());
+    }
+    text
+}
+
+/// The violations but the worst harm, and then the verdicts that are no evidence.
+fn other_verdicts(variant: &CheckResult) -> String {
+    let worst = harm::found(variant).next().map(|(id, _)| id);
+    let violated = variant
+        .rows_by_weight()
+        .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && Some(it.id) != worst);
+    let mut parts = vec![Vec::from_iter(violated.map(|it| it.id.name())).join(", ")];
+    parts.extend(variant.model_error().map(|_| "model error".to_owned()));
+    parts.extend(names_by(variant, |row| match row.verdict {
+        Verdict::Unknown(_) => Some(row.word()),
+        _ if row.verdict.is_proof() && row.info().is_goal() => Some(row.word()),
+        _ => row.vacuity().map(|_| "vacuous"),
+    }));
+    parts.retain(|it| !it.is_empty());
+    parts.join("; ")
+}
+
+fn conditions(variants: &[&CheckResult]) -> String {
+    let mut groups = IndexMap::<String, Vec<String>>::new();
+    for variant in variants {
+        if harm::found(variant).next().is_none() && variant.rows().any(|it| it.verdict.is_proof()) {
+            let mut phrases = vec![assumptions::in_brief(variant)];
+            phrases.extend(super::pace::assumed(variant));
+            phrases.extend(variant.bounds());
+            phrases.extend(super::work_assumptions::of(&variant.plan().model));
+            phrases.extend(
+                variant
+                    .any_clients()
+                    .iter()
+                    .flat_map(|it| it.views.assumptions.clone()),
+            );
+            phrases.extend(names_by(variant, |row| {
+                Some(format!("for {}", clients::scope(row)?))
+            }));
+            groups
+                .entry(phrases.join("; "))
+                .or_default()
+                .push(name(variant));
+        }
+    }
+    if groups.is_empty() {
+        return String::new();
+    }
+    let lines = groups.iter().map(|(conditions, names)| {
+        wrapped(
+            &printable(&format!("{}: {conditions}", names.join(", "))),
+            "  ",
+            "    ",
+        ) + "\n"
+    });
+    format!(
+        "\nWhere no corrupt data was found, the proofs assume:\n{}",
+        lines.collect::<String>()
+    )
+}

@@ -1,0 +1,86 @@
+//! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
+
+use fencepost_check::prelude::*;
+use fencepost_search::{Undecided, Verdict};
+use indexmap::IndexMap;
+
+use super::{annotations, clients, warning};
+use fencepost_check::{CheckResult, PropertyResult, Status};
+
+/// Every verdict, in report order, with its symbol in the table of variants.
+pub(super) const VERDICTS: [(&str, char); 7] = [
+    ("proved", '+'),
+    ("proved within bounds", 'b'),
+    ("violated", 'X'),
+    ("reached", 'r'),
+    ("unreachable", 'U'),
+    ("unreachable within bounds", 'u'),
+    ("unknown", '?'),
+];
+
+/// Includes the reason for a failure. Has no full stop.
+pub fn sentence(row: &PropertyResult) -> String {
+    if let Some(warning) = warning::of_row(row) {
+        return format!("warning: {warning}");
+    }
+    let name = row.name();
+    let word = row.word();
+    let scoped = clients::scope(row).map_or(word.to_owned(), |it| format!("{word} for {it}"));
+    match row.status {
+        Status::Unexpected(expected) => {
+            format!(
+                "{name} is {scoped}, but \"{}\" is expected",
+                row.info().word(expected.verdict.word())
+            )
+        }
+        Status::NoExpectation => format!(
+            "{name} is {scoped}, and variant `{}` has no expectation for it; add {name} = \"{word}\" to its \
+             `expect` if that is right",
+            row.plan.variant.as_deref().unwrap_or_default(),
+        ),
+        Status::Violated if matches!(row.verdict, Verdict::Unknown(_)) => {
+            format!(
+                "{name} is {scoped}, and probably violated: {}",
+                annotations::obstacle(row).unwrap_or_default()
+            )
+        }
+        Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
+        Status::Unknown => match row.verdict {
+            Verdict::Unknown(why @ (Undecided::Cutoff(_) | Undecided::AnyClients)) => format!(
+                "{name} is {scoped}: {}",
+                annotations::obstacle(row).unwrap_or(why.to_string())
+            ),
+            Verdict::Unknown(why) => format!("{name} is {scoped}: {why}"),
+            _ => format!("{name} is {scoped}"),
+        },
+        Status::Good | Status::Finding | Status::Note => match row.vacuity() {
+            Some(vacuity) => format!("{name} is {scoped}, but {vacuity}"),
+            None => format!("{name} is {scoped}"),
+        },
+    }
+}
+
+/// A vacuous proof, or a verdict that a guard leaves unknown, with its reason.
+pub(super) fn qualified(row: &PropertyResult) -> Option<String> {
+    match row.verdict {
+        Verdict::Unknown(_) => Some(format!("unknown because {}", annotations::obstacle(row)?)),
+        _ => Some(format!("{}, but {}", row.word(), row.vacuity()?)),
+    }
+}
+
+/// "LABEL: name, name" for each distinct label, in order of appearance.
+pub(super) fn names_by<L: Into<String>>(
+    check: &CheckResult,
+    label: impl Fn(&PropertyResult) -> Option<L>,
+) -> Vec<String> {
+    let mut groups = IndexMap::<String, Vec<&str>>::new();
+    for row in check.rows_by_weight() {
+        if let Some(label) = label(row) {
+            groups.entry(label.into()).or_default().push(row.name());
+        }
+    }
+    groups
+        .iter()
+        .map(|(label, names)| format!("{label}: {}", names.join(", ")))
+        .collect()
+}

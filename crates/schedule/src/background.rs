@@ -1,0 +1,183 @@
+//! Executes the events between scheduled client steps: `happens` entries, deliveries and urgent actions.
+
+use std::cmp::Reverse;
+
+use fencepost_semantics::interpreter::Event;
+use fencepost_trace::event_wordings;
+
+use super::executor::Executor;
+use super::obstacle::{Obstacle, Reason, SchedulePart};
+use super::plan::ScheduledEvent;
+
+impl Executor<'_> {
+    pub(super) fn begin_tick(&mut self) {
+        self.alternatives.clear();
+        // Bounded, in case the model never lets time pass.
+        for _ in 0..1_000 {
+            if self.fire_scheduled_event() {
+                continue;
+            }
+            let enabled = self.enabled();
+            let waits = |event: &&Event| {
+                let arrives = matches!(event, Event::Deliver { .. })
+                    && !self.node.state.ignores_reply(&self.model.program, event);
+                !arrives || self.is_scheduled_later(event)
+            };
+            let is_not_urgent =
+                |event: &Event| matches!(event, Event::Act { .. } | Event::Pause(_) | Event::Tick);
+            let next = match enabled.iter().find(|event| !waits(event)) {
+                Some(arrival) => Some(arrival.clone()),
+                None if matches!(enabled.first(), Some(Event::Begin { .. })) => {
+                    self.true_time(&enabled)
+                }
+                // Urgent events fire regardless of the schedule.
+                None if !enabled.iter().any(is_not_urgent) => enabled.first().cloned(),
+                None => None,
+            };
+            match next {
+                Some(event) => self.fire(event),
+                None => return,
+            }
+        }
+    }
+
+    /// Fires the first pending `happens` entry of this tick that is enabled. Returns whether there was one.
+    pub(super) fn fire_scheduled_event(&mut self) -> bool {
+        let plan = self.plan;
+        let due = plan
+            .happens
+            .iter()
+            .enumerate()
+            .filter(|(at, entry)| entry.tick == self.tick && !self.fired[*at]);
+        let due: Vec<_> = due.collect();
+        if due.is_empty() {
+            return false;
+        }
+        let enabled = self.described_events();
+        let found = due.into_iter().find_map(|(at, entry)| {
+            let exact = enabled
+                .iter()
+                .find(|(_, wordings)| wordings.contains(&entry.what));
+            let more = || {
+                enabled
+                    .iter()
+                    .find(|(_, wordings)| wordings.iter().any(|it| entry.is(it)))
+            };
+            Some((at, exact.or_else(more)?.0.clone()))
+        });
+        let Some((at, event)) = found else {
+            for (event, wordings) in enabled {
+                let what = without_outcome(&event, &wordings[0]);
+                if !self.alternatives.contains(&what) {
+                    self.alternatives.push(what);
+                }
+            }
+            return false;
+        };
+        self.fired[at] = true;
+        self.fire(event);
+        true
+    }
+
+    fn described_events(&self) -> Vec<(Event, Vec<String>)> {
+        let is_no_step = |event: &Event| {
+            !matches!(
+                event,
+                Event::Act { .. } | Event::Pause(_) | Event::Resume(_) | Event::Tick
+            ) && event.as_time().is_none()
+        };
+        let events = self.enabled().into_iter().filter(is_no_step);
+        events
+            .filter_map(|event| {
+                let wordings = event_wordings(&self.product, &self.node, &event);
+                (!wordings.is_empty()).then_some((event, wordings))
+            })
+            .collect()
+    }
+
+    /// Whether the schedule delivers or loses this message in a later tick.
+    pub(super) fn is_scheduled_later(&self, event: &Event) -> bool {
+        let later = |entry: &&ScheduledEvent| entry.tick > self.tick;
+        let mut later = self.plan.happens.iter().filter(later).peekable();
+        if later.peek().is_none() {
+            return false;
+        }
+        let wordings = event_wordings(&self.product, &self.node, event);
+        wordings
+            .first()
+            .is_some_and(|description| later.any(|entry| entry.is_about(description)))
+    }
+
+    /// Prefers the initial state with accurate clocks and each variable's first value.
+    pub(super) fn true_time(&self, enabled: &[Event]) -> Option<Event> {
+        let is_true = |event: &&Event| {
+            let wordings = event_wordings(&self.product, &self.node, event);
+            wordings
+                .first()
+                .is_some_and(|description| description.ends_with("all clocks show true time"))
+        };
+        let truth = enabled.iter().find(is_true);
+        truth.or(enabled.first()).cloned()
+    }
+
+    pub(super) fn check_events_fired(&self) -> Result<(), Obstacle> {
+        let mut happens = self.plan.happens.iter().zip(&self.fired);
+        let missing = |(entry, has): (&ScheduledEvent, &bool)| entry.tick == self.tick && !has;
+        let Some(at) = happens.position(missing) else {
+            return Ok(());
+        };
+        let what = self.plan.happens[at].what.clone();
+        let mut others = self.alternatives.clone();
+        others.sort_by_key(|other| Reverse(words_in_common(other, &what)));
+        let reason = Reason::NotEnabled { what, others };
+        Err(Obstacle {
+            last: None,
+            ..self.obstacle(0, SchedulePart::Happening(at), reason)
+        })
+    }
+
+    /// Runs server actions and secondary threads until time can pass.
+    pub(super) fn run_background(&mut self) {
+        let is_planned = |event: &Event| match event {
+            Event::Act { thread, .. } => self
+                .model
+                .program
+                .clients
+                .iter()
+                .any(|client| client.threads.start == *thread),
+            Event::Proceed { .. } | Event::Handle { .. } | Event::Serve { .. } => false,
+            _ => true,
+        };
+        // Bounded, in case the model never lets time pass.
+        for _ in 0..1_000 {
+            if self.is_enabled(&Event::Tick) {
+                return;
+            }
+            let next = self.enabled().into_iter().find(|event| !is_planned(event));
+            match next {
+                Some(event) => self.fire(event),
+                None => return,
+            }
+        }
+    }
+}
+
+/// The part of an event's description that names it.
+pub fn without_outcome(event: &Event, description: &str) -> String {
+    let parts = match event {
+        // These descriptions start with "actor: ".
+        Event::Serve { .. } | Event::Fault { .. } | Event::Handle { .. } => 2,
+        _ => 1,
+    };
+    description
+        .split(": ")
+        .take(parts)
+        .collect::<Vec<_>>()
+        .join(": ")
+}
+
+fn words_in_common(one: &str, other: &str) -> usize {
+    let words: Vec<&str> = other.split([' ', ',']).collect();
+    let common = one.split([' ', ',']).filter(|word| words.contains(word));
+    common.count()
+}

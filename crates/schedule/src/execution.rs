@@ -1,0 +1,314 @@
+//! An executed schedule, with queries on its violations, grants, reads and writes.
+
+use std::sync::Arc;
+
+use fencepost_language::program::ClientId;
+use fencepost_loader::Model;
+use fencepost_semantics::interpreter::{Event, Observation, Product};
+use fencepost_semantics::property::{
+    CheckId, CheckSet, Property, PropertyId, PropertyInfo, PropertySet, carrier,
+};
+use fencepost_trace::{LeaseInterval, Step, Trace};
+
+use super::{Obstacle, Plan, execute};
+
+/// One monitored execution of a model.
+#[derive(Clone, Debug)]
+pub struct Execution {
+    /// The model it ran in.
+    pub model: Model,
+    /// The monitored properties.
+    pub asked: PropertySet,
+    /// The executed path.
+    pub trace: Trace,
+}
+
+impl Execution {
+    /// Executes the plan, monitoring all applicable safety properties.
+    ///
+    /// # Errors
+    /// If the model does not allow the plan, or the run does not terminate.
+    pub fn of(model: Model, plan: &Plan) -> Result<Execution, Obstacle> {
+        let events = execute(&model, plan)?;
+        Execution::of_events(model, &events, None)
+    }
+
+    /// Monitors enabled events. With a loop, that includes the liveness properties.
+    pub(super) fn of_events(
+        model: Model,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Execution, Obstacle> {
+        let asked = applicable(&model, Property::ALL, loop_from.is_some());
+        let execution = Execution::replay(model, asked, events, loop_from)?;
+        execution.user_properties()?;
+        Ok(execution)
+    }
+
+    /// Whether the run violates neither a deciding built-in property nor a user property.
+    #[must_use]
+    pub fn passed(&self) -> bool {
+        self.user_properties().is_ok_and(|others| {
+            others
+                .iter()
+                .chain([self])
+                .all(|it| it.deciding_violations().is_empty())
+        })
+    }
+
+    /// Executes the plan, monitoring the applicable safety properties among `properties`.
+    ///
+    /// # Errors
+    /// As [`Execution::of`].
+    pub fn watched(
+        model: Model,
+        plan: &Plan,
+        properties: impl IntoIterator<Item = Property>,
+    ) -> Result<Execution, Obstacle> {
+        let events = execute(&model, plan)?;
+        let asked = applicable(&model, properties, false);
+        Execution::replay(model, asked, &events, None)
+    }
+
+    fn replay(
+        model: Model,
+        asked: PropertySet,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Execution, Obstacle> {
+        // A search may forget grants, because it can start again if one was needed.
+        let kept = model.program.with_kept_grants().map(Arc::new);
+        let product = Product::new(kept.as_ref().unwrap_or(&model.program), asked);
+        let trace = Trace::replay(&product, events, loop_from)
+            .map_err(|error| Obstacle::of_model(&model, events, &error))?;
+        Ok(Execution {
+            model,
+            asked,
+            trace,
+        })
+    }
+
+    /// The violated properties that the model's fencing rule guarantees. [`Execution::passed`] also covers user
+    /// properties.
+    #[must_use]
+    pub fn deciding_violations(&self) -> PropertySet {
+        let decides =
+            |property: &Property| self.model.decides(*property) && !self.info(*property).is_goal();
+        self.violations().iter().filter(decides).collect()
+    }
+
+    /// The properties that the run violated, notes included.
+    #[must_use]
+    pub fn violations(&self) -> PropertySet {
+        let steps = self.trace.steps.iter();
+        let in_loop: PropertySet = self
+            .asked
+            .iter()
+            .filter(|it| self.violating_loop(*it).is_some())
+            .collect();
+        steps.fold(
+            in_loop.union(self.trace.initial.node.violated),
+            |all, step| all.union(step.violated),
+        )
+    }
+
+    /// The tick at which the loop starts, if it is fair and violates a liveness property.
+    fn violating_loop(&self, property: Property) -> Option<u64> {
+        let from = self.trace.loop_from.filter(|_| property.is_about_loops())?;
+        let events = self.trace.steps.iter().map(|it| it.event.clone());
+        fencepost_oracle::witness(
+            &self.model.program,
+            self.check(property),
+            events.collect(),
+            Some(from),
+        )
+        .ok()?;
+        Some(self.trace.steps[from].tick)
+    }
+
+    /// The ticks in which the run violated the property, in order.
+    #[must_use]
+    pub fn violated_at(&self, property: Property) -> Vec<u64> {
+        let steps = self.trace.steps.iter();
+        let initially = self
+            .trace
+            .initial
+            .node
+            .violated
+            .contains(property)
+            .then_some(0);
+        let later = steps.filter(|step| step.violated.contains(property));
+        initially
+            .into_iter()
+            .chain(later.map(Step::seen_at))
+            .chain(self.violating_loop(property))
+            .collect()
+    }
+
+    /// The first protected value at the end, in quotes.
+    #[must_use]
+    pub fn value(&self) -> String {
+        let value = self
+            .trace
+            .steps
+            .last()
+            .and_then(|step| step.after.values.first());
+        self.trace.show(value.map_or(&[][..], |value| value))
+    }
+
+    /// The tick of the first observation of this kind; `None` if there was none.
+    #[must_use]
+    pub fn first(&self, wanted: impl Fn(&Observation) -> bool) -> Option<u64> {
+        let mut steps = self.trace.steps.iter();
+        steps
+            .find(|step| step.seen.iter().any(&wanted))
+            .map(Step::seen_at)
+    }
+
+    /// The tick in which the client asked for the lock for the first time.
+    #[must_use]
+    pub fn asked_at(&self, client: ClientId) -> Option<u64> {
+        self.first(|seen| matches!(seen, Observation::Wanted(who, _) if *who == client))
+    }
+
+    /// The tick in which the client was granted the lock for the first time.
+    #[must_use]
+    pub fn acquired_at(&self, client: ClientId) -> Option<u64> {
+        self.trace
+            .grants()
+            .find(|grant| grant.client == client)
+            .map(|grant| grant.tick)
+    }
+
+    /// The tick of the client's first accepted read.
+    #[must_use]
+    pub fn read_at(&self, client: ClientId) -> Option<u64> {
+        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        self.first(|seen| matches!(seen, Observation::Read(thread, _) if of(*thread) == client))
+    }
+
+    /// The ticks of the client's writes, in order, each with whether it was accepted.
+    #[must_use]
+    pub fn writes(&self, client: ClientId) -> Vec<(u64, bool)> {
+        let of = |thread: u8| self.model.program.threads[usize::from(thread)].client;
+        let of_step = |step: &Step| {
+            step.seen.iter().find_map(|seen| match seen {
+                Observation::Wrote { thread, .. } if of(*thread) == client => {
+                    Some((step.tick, true))
+                }
+                Observation::WriteRefused(thread, _) if of(*thread) == client => {
+                    Some((step.tick, false))
+                }
+                _ => None,
+            })
+        };
+        self.trace.steps.iter().filter_map(of_step).collect()
+    }
+
+    /// The tick of the client's first write, and whether it was accepted.
+    #[must_use]
+    pub fn wrote_at(&self, client: ClientId) -> Option<(u64, bool)> {
+        self.writes(client).first().copied()
+    }
+
+    /// Ticks from the client's first request to its first grant, or to the end of the run without one.
+    #[must_use]
+    pub fn waited(&self, client: ClientId) -> Option<u64> {
+        let asked = self.asked_at(client)?;
+        let end = self
+            .acquired_at(client)
+            .unwrap_or(self.trace.last_tick() + 1);
+        Some(end - asked)
+    }
+
+    /// How many times the client was denied the lock.
+    #[must_use]
+    pub fn denials(&self, client: ClientId) -> usize {
+        let is_denial = |step: &&Step| {
+            let asks =
+                |seen: &Observation| matches!(seen, Observation::Wanted(who, _) if *who == client);
+            step.seen.iter().any(asks) && step.began.iter().all(|grant| grant.client != client)
+        };
+        self.trace.steps.iter().filter(is_denial).count()
+    }
+
+    /// The token of the client's first grant.
+    #[must_use]
+    pub fn token(&self, client: ClientId) -> Option<u16> {
+        self.trace
+            .grants()
+            .find(|grant| grant.client == client)?
+            .token
+    }
+
+    /// The client's first lease on any server. Servers agree if every request reaches all of them.
+    #[must_use]
+    pub fn lease(&self, client: ClientId) -> Option<&LeaseInterval> {
+        self.trace
+            .leases
+            .iter()
+            .find(|lease| lease.client == client)
+    }
+
+    /// The client of this name.
+    #[must_use]
+    pub fn client(&self, name: &str) -> Option<ClientId> {
+        let mut ids = self.model.client_ids();
+        ids.find(|client| self.model.client_name(*client) == name)
+    }
+}
+
+/// Methods that `fencepost` does not export.
+#[easy_ext::ext(ExecutionExt)]
+pub impl Execution {
+    /// The same path once for each user property, `leaked-lock` and `starvation`. Only a loop can violate a liveness property.
+    fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
+        let loop_from = self.trace.loop_from;
+        let program = &self.model.program;
+        let events: Vec<_> = self
+            .trace
+            .steps
+            .iter()
+            .map(|step| step.event.clone())
+            .collect();
+        let leaks = Some(PropertyId::LEAKED_LOCK)
+            .filter(|it| it.is_leak(program) && it.not_asked(program).is_none());
+        let starvation = Some(PropertyId::Starvation).filter(|it| it.not_asked(program).is_none());
+        PropertyId::stated_in(program)
+            .into_iter()
+            .chain(leaks)
+            .chain(starvation)
+            .filter(|id| loop_from.is_some() || !id.is_liveness(program))
+            .filter_map(|id| self.model.select(id))
+            .map(|model| {
+                let asked = CheckSet::selected_in(&model.program).into();
+                Execution::replay(model, asked, &events, loop_from)
+            })
+            .collect()
+    }
+
+    /// The keys of the violated properties.
+    fn violated_checks(&self) -> CheckSet {
+        carrier::resolve_all(&self.model.program, self.violations())
+    }
+
+    /// The key of a member of [`Execution::asked`].
+    fn check(&self, property: Property) -> CheckId {
+        carrier::resolve(&self.model.program, property)
+    }
+
+    /// The name and wording of a member of [`Execution::asked`].
+    fn info(&self, property: Property) -> PropertyInfo<'_> {
+        PropertyInfo::of(&self.model.program, property)
+    }
+}
+
+fn applicable(
+    model: &Model,
+    properties: impl IntoIterator<Item = Property>,
+    has_loop: bool,
+) -> PropertySet {
+    let applies =
+        |it: &Property| (has_loop || !it.is_about_loops()) && model.not_asked(*it).is_none();
+    properties.into_iter().filter(applies).collect()
+}

@@ -1,0 +1,332 @@
+//! Loads a schedule from TOML, validates it against its model and builds its [`Plan`].
+
+use std::path::Path;
+
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::text::SourceText;
+use fencepost_language::document::wording::{listed, quoted};
+use fencepost_language::document::{
+    Errors, Location, Override, SpecError, file_kind, overrides, read, toml,
+};
+use fencepost_language::program::{ClientId, Program};
+use fencepost_loader::{Arrival, Model, ModelFile};
+use fencepost_trace::time::{instant, short};
+
+use super::client::{self, ParsedClient};
+use super::locations::{ClientLocations, Locations};
+use super::path::EventPath;
+use super::plan::{ClientSchedule, Plan};
+use super::{Execution, events, keys, model, time};
+
+/// A schedule that has been read and checked against its model.
+#[derive(Clone, Debug)]
+pub struct ScheduleFile {
+    /// The path or name shown in diagnostics.
+    pub origin: String,
+    /// A one-line description.
+    pub summary: Option<String>,
+    /// A citation for the scenario.
+    pub source: Option<String>,
+    /// The model it runs in.
+    pub model: ModelFile,
+    variant: Option<String>,
+    set: Vec<Entry>,
+    document: Node,
+}
+
+impl ScheduleFile {
+    /// Reads a schedule file. Paths in it are relative to its directory.
+    ///
+    /// # Errors
+    /// If the file or its model is unreadable or invalid.
+    pub fn read(path: &Path) -> Result<ScheduleFile, Vec<SpecError>> {
+        let text = read::text(path, "the schedule").map_err(|error| vec![error])?;
+        let directory = path.parent().unwrap_or(Path::new(""));
+        ScheduleFile::parse(&path.display().to_string(), &text, Some(directory))
+    }
+
+    /// Parses a schedule; `origin` names it in diagnostics. Without a directory, its model must be built in.
+    ///
+    /// # Errors
+    /// As [`ScheduleFile::read`].
+    pub fn parse(
+        origin: &str,
+        text: &str,
+        directory: Option<&Path>,
+    ) -> Result<ScheduleFile, Vec<SpecError>> {
+        let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        file_kind::no_model(&document).map_err(|error| vec![error])?;
+        let mut errors = Errors::default();
+        let Some(fields) = fields(&document, &mut errors) else {
+            return Err(errors.sorted());
+        };
+        let mut words = |key| {
+            let words = fields
+                .optional(key)
+                .map(|field| field.text().map(String::from));
+            errors.take(words.transpose()).flatten()
+        };
+        let (summary, source, variant) = (words("summary"), words("source"), words("variant"));
+        let set = fields.optional("set");
+        let set = errors.take(set.map_or(Ok(Vec::new()), |set| overrides::settings(&set)));
+        let model = errors.take(fields.required("model"));
+        let model = model.map(|field| model::read(&field, directory));
+        let (Some(Ok(model)), Some(set)) = (&model, &set) else {
+            errors.extend(model.and_then(Result::err).unwrap_or_default());
+            return Err(errors.sorted());
+        };
+        if let Some((name, field)) = variant.as_ref().zip(fields.optional("variant"))
+            && model.variant(name).is_err()
+        {
+            let names = || model.variants.iter().map(|it| &it.name);
+            let title = format!("the model has no variant {}", quoted(name));
+            let error = SpecError::at(&field.node.place, title, "unknown variant");
+            let known = names()
+                .next()
+                .map(|_| format!("its variants are {}", listed(names(), "and")));
+            errors.push(error.help(known));
+            return Err(errors.sorted());
+        }
+        let file = ScheduleFile {
+            origin: origin.to_string(),
+            summary,
+            source,
+            model: model.clone(),
+            variant,
+            set: set.clone(),
+            document: document.clone(),
+        };
+        let valid = file
+            .in_model(&[])
+            .and_then(|model| match file.path(&model)? {
+                Some(_) => Ok(()),
+                None => file.plan(&model).map(drop),
+            });
+        errors.extend(valid.err().unwrap_or_default());
+        errors.unless(|| file)
+    }
+
+    /// Builds the model, applying the schedule's `variant`, its `set` and then `overrides`.
+    ///
+    /// # Errors
+    /// If a setting is invalid for the model.
+    pub fn in_model(&self, overrides: &[Override]) -> Result<Model, Vec<SpecError>> {
+        match self.variant() {
+            None => self.model.of_schedule(&self.set, overrides),
+            variant => {
+                let overrides = self.overrides(overrides).map_err(|error| vec![error])?;
+                self.model.model(variant, &overrides)
+            }
+        }
+    }
+
+    fn path(&self, model: &Model) -> Result<Option<EventPath>, Vec<SpecError>> {
+        // Unknown keys are reported when the file is parsed.
+        let fields = fields(&self.document, &mut Errors::default());
+        let mut errors = Errors::default();
+        let path = fields.and_then(|it| EventPath::read(&it, &model.program, &mut errors));
+        errors.unless(|| path)
+    }
+
+    /// Builds the plan for a model from [`ScheduleFile::in_model`].
+    ///
+    /// # Errors
+    /// All static errors. Only execution shows whether the model allows the plan. A schedule with a `path` has none.
+    pub fn plan(&self, model: &Model) -> Result<Plan, Vec<SpecError>> {
+        Ok(self.plan_with_locations(model)?.0)
+    }
+
+    /// Executes the schedule.
+    ///
+    /// # Errors
+    /// If an override is invalid, or the model does not allow the schedule.
+    pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
+        let model = self.in_model(overrides)?;
+        if let Some(path) = self.path(&model)? {
+            return path.run(model).map_err(|error| vec![error]);
+        }
+        let (plan, locations) = self.plan_with_locations(&model)?;
+        Execution::of(model.clone(), &plan)
+            .map_err(|obstacle| vec![locations.diagnostic(&obstacle, &model)])
+    }
+
+    /// The schedule's `set` as overrides, followed by `overrides`.
+    ///
+    /// # Errors
+    /// Never for a file that has been parsed.
+    pub fn overrides(&self, overrides: &[Override]) -> Result<Vec<Override>, SpecError> {
+        let own = self.set.iter().map(|entry| {
+            let place = &entry.node.place;
+            let value = &place.text().content[place.span()];
+            Override::parse(&format!("{}={value}", entry.key))
+        });
+        own.chain(overrides.iter().cloned().map(Ok)).collect()
+    }
+
+    fn plan_with_locations(&self, model: &Model) -> Result<(Plan, Locations), Vec<SpecError>> {
+        let mut errors = Errors::default();
+        let Some(fields) = fields(&self.document, &mut errors) else {
+            return Err(errors.sorted());
+        };
+        let until = fields
+            .optional("until")
+            .map(|field| time::read(&field, 1, &model.program));
+        let mut plan = Plan {
+            order: order(fields.optional("first").as_ref(), model, &mut errors),
+            courses: model
+                .program
+                .clients
+                .iter()
+                .map(|_| ClientSchedule::Away)
+                .collect(),
+            happens: Vec::new(),
+            until: errors.take(until.transpose()).flatten(),
+        };
+        // Absent clients have no location of their own.
+        let nowhere = ClientLocations::new(&self.document.place);
+        let mut locations = Locations {
+            clients: vec![nowhere; model.program.clients.len()],
+            happens: Vec::new(),
+        };
+        if let Some(field) = fields.optional("happens") {
+            let written = events::read_all(&field, &model.program, &mut errors);
+            (plan.happens, locations.happens) = written.into_iter().unzip();
+        }
+        let written = errors.take(fields.required("client"));
+        let written = written.map(|field| clients(&field, model, &mut errors));
+        for written in written.unwrap_or_default() {
+            let client = usize::from(written.client);
+            plan.courses[client] = written.schedule;
+            locations.clients[client] = written.locations;
+        }
+        check_until(&model.program, &plan, &locations, &mut errors);
+        errors.unless(|| (plan, locations))
+    }
+}
+
+/// Methods that `fencepost` does not export.
+#[easy_ext::ext(ScheduleFileExt)]
+pub impl ScheduleFile {
+    /// The variant of the model, if the file names one.
+    fn variant(&self) -> Option<&str> {
+        self.variant.as_deref()
+    }
+}
+
+fn fields<'a>(document: &'a Node, errors: &mut Errors) -> Option<Fields<'a>> {
+    errors.fields("", "the schedule", document, keys::SCHEDULE)
+}
+
+fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<ParsedClient> {
+    let Some(nodes) = errors.take(fencepost_language::document::client::tables(
+        field, "client",
+    )) else {
+        return Vec::new();
+    };
+    if nodes.is_empty() {
+        errors.push(field.must_be("a list of at least one client"));
+    }
+    let mut all: Vec<ParsedClient> = Vec::new();
+    for node in nodes {
+        let Some(written) = client::read(node, model, errors) else {
+            continue;
+        };
+        if let Some(other) = all.iter().find(|other| other.client == written.client) {
+            let name = quoted(model.client_name(written.client));
+            let title = format!("the schedule has client {name} twice");
+            let error = SpecError::at(&written.name, title, "written once more");
+            errors.push(error.beside(&other.name, "written here"));
+        }
+        all.push(written);
+    }
+    // A client that failed to parse would be reported as missing.
+    if all.len() == nodes.len() {
+        errors.take(check_required_clients(&all, field, model));
+    }
+    all
+}
+
+/// A client with a fixed arrival time in the model must appear in the schedule.
+fn check_required_clients(
+    all: &[ParsedClient],
+    field: &Field<'_>,
+    model: &Model,
+) -> Result<(), SpecError> {
+    let is_missing = |client: &ClientId| {
+        matches!(model.arrives(*client), Arrival::At(_))
+            && all.iter().all(|written| written.client != *client)
+    };
+    let Some(client) = model.client_ids().find(is_missing) else {
+        return Ok(());
+    };
+    let name = model.client_name(client);
+    let title = format!("the schedule says nothing about client {}", quoted(name));
+    Err(
+        SpecError::at(&field.node.place, title, "one more is needed")
+            .note("the model gives it a fixed arrival time")
+            .help([format!(
+                "add a `[[client]]` of this name, or set `\"client.{name}.arrives\" = \"any\"`"
+            )]),
+    )
+}
+
+/// The clients that go first, then the others in the order of the model.
+fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<ClientId> {
+    let nodes = field.map(|field| (&field.path, field.list("names of clients")));
+    let mut order: Vec<ClientId> = Vec::new();
+    if let Some((path, nodes)) = nodes {
+        for node in errors.take(nodes).unwrap_or_default() {
+            let path = path.clone();
+            let client = errors.take(client::named(&Field { path, node }, model));
+            if let Some(client) = client.filter(|client| order.contains(client)) {
+                let title = format!("{} goes first twice", model.client_name(client));
+                errors.push(SpecError::at(&node.place, title, "named before"));
+            }
+            order.extend(client.filter(|client| !order.contains(client)));
+        }
+    }
+    let others = model.client_ids().filter(|client| !order.contains(client));
+    let others: Vec<_> = others.collect();
+    order.extend(others);
+    order
+}
+
+/// Rejects entries at or after `until`, which would otherwise be ignored.
+fn check_until(program: &Program, plan: &Plan, locations: &Locations, errors: &mut Errors) {
+    let Some(until) = plan.until else {
+        return;
+    };
+    let happens = plan.happens.iter().zip(&locations.happens);
+    let late = happens.filter(|(entry, _)| entry.tick >= until);
+    for (entry, place) in late {
+        errors.push(never_reached(program, entry.tick, until, place));
+    }
+    for (schedule, locations) in plan.courses.iter().zip(&locations.clients) {
+        let late = match schedule {
+            ClientSchedule::Away => None,
+            ClientSchedule::Free(free) => {
+                let pauses = free.pauses.iter().zip(&locations.pauses);
+                let late = pauses.filter(|(pause, _)| pause.from >= until);
+                late.map(|(pause, place)| (pause.from, place)).next()
+            }
+            ClientSchedule::Steps(steps) => {
+                let steps = steps.iter().zip(&locations.steps);
+                let late = steps.filter(|(step, _)| step.tick >= until);
+                late.map(|(step, place)| (step.tick, place)).next()
+            }
+        };
+        if let Some((tick, place)) = late {
+            errors.push(never_reached(program, tick, until, place));
+        }
+    }
+}
+
+fn never_reached(program: &Program, tick: u64, until: u64, place: &Location) -> SpecError {
+    let title = format!(
+        "{} is not before the end of the run, `until = {}`",
+        instant(program, tick),
+        short(program, until)
+    );
+    SpecError::at(place, title, "never reached")
+}

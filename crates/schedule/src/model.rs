@@ -1,0 +1,44 @@
+//! Resolves a schedule's `model` key: a built-in name, or a path relative to the schedule.
+
+use std::path::Path;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_loader::ModelFile;
+
+use fencepost_catalogue as catalogue;
+
+pub(super) fn read(
+    field: &Field<'_>,
+    directory: Option<&Path>,
+) -> Result<ModelFile, Vec<SpecError>> {
+    let name = field.text().map_err(|error| vec![error])?;
+    let is_path = name.contains(['/', '\\']) || name.ends_with(".toml");
+    match directory.filter(|_| is_path) {
+        Some(directory) => on_disk(field, &directory.join(name)),
+        None => catalogue::get(name).ok_or_else(|| vec![unknown(field, name)]),
+    }
+}
+
+fn on_disk(field: &Field<'_>, path: &Path) -> Result<ModelFile, Vec<SpecError>> {
+    if path.is_file() {
+        return ModelFile::read(path);
+    }
+    let title = format!("there is no model {}", quoted(&path.display().to_string()));
+    let error = SpecError::at(&field.node.place, title, "no such file");
+    Err(vec![
+        error.note("the path is relative to the schedule's directory"),
+    ])
+}
+
+fn unknown(field: &Field<'_>, name: &str) -> SpecError {
+    let names = || catalogue::entries().iter().map(|(name, _)| *name);
+    SpecError::at(
+        &field.node.place,
+        format!("the catalogue has no model {}", quoted(name)),
+        "neither a name of the catalogue nor the path of a `.toml` file",
+    )
+    .note(format!("the catalogue has {}", listed(names(), "and")))
+    .help(did_you_mean(name, names()))
+}

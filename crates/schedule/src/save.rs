@@ -1,0 +1,130 @@
+//! Writes a counterexample as a schedule file with a [path](super::path).
+
+use std::fmt::Write as _;
+use std::ops::Range;
+
+use fencepost_language::document::Override;
+use fencepost_language::document::duration;
+use fencepost_language::document::node::Value;
+use fencepost_language::pace::has_fast_steps;
+use fencepost_trace::escape::printable;
+use fencepost_trace::{Trace, describe_event};
+
+use super::path::{ROUND_REPEATS, TIME_PASSES, Walk};
+use fencepost_loader::Model;
+
+/// The schedule of a trace of a configuration. `name` is the value of the key `model`.
+///
+/// Returns an error if an event of the trace is not enabled in that model, which is a defect of the checker.
+pub fn text(
+    model: &Model,
+    name: &str,
+    variant: Option<&str>,
+    overrides: &[Override],
+    summary: &str,
+    trace: &Trace,
+) -> Result<String, String> {
+    let mut text = format!(
+        "summary = {}\nmodel   = {}\n",
+        string(summary),
+        string(name)
+    );
+    if let Some(variant) = variant {
+        let _ = writeln!(text, "variant = {}", string(variant));
+    }
+    if !overrides.is_empty() {
+        let _ = writeln!(text, "set     = {{ {} }}", settings(overrides).join(", "));
+    }
+    if has_fast_steps(&model.program) {
+        text += "lockstep = false\n";
+    }
+    let (mut walk, end) = (Walk::new(model), trace.steps.len());
+    text += &list("path", trace, 0..trace.loop_from.unwrap_or(end), &mut walk)?;
+    if let Some(from) = trace.loop_from {
+        text += &list("loop", trace, from..end, &mut walk)?;
+    }
+    Ok(text)
+}
+
+/// Of several overrides of one key, the last counts.
+fn settings(overrides: &[Override]) -> Vec<String> {
+    let is_last = |(at, it): &(usize, &Override)| {
+        overrides[at + 1..]
+            .iter()
+            .all(|later| later.key() != it.key())
+    };
+    let setting = |(_, it): (_, &Override)| {
+        let node = &it.entry().node;
+        let value = match &node.value {
+            Value::Text(text) => string(text),
+            _ => node.place.text().content[node.place.span()].to_string(),
+        };
+        format!("{} = {value}", string(it.key()))
+    };
+    overrides
+        .iter()
+        .enumerate()
+        .filter(is_last)
+        .map(setting)
+        .collect()
+}
+
+/// One entry per event, with its description as a comment. The time of an entry implies the delay before it.
+fn list(
+    key: &str,
+    trace: &Trace,
+    positions: Range<usize>,
+    walk: &mut Walk,
+) -> Result<String, String> {
+    let is_timed = trace.program().timing.is_some();
+    let mut entries = Vec::new();
+    for position in positions.clone() {
+        let step = &trace.steps[position];
+        let next = trace.steps[..positions.end].get(position + 1);
+        let name = match step.event.duration() {
+            0 => {
+                let choice = walk.choices().find(|it| it.0 == step.event);
+                Some(
+                    choice
+                        .ok_or_else(|| format!("step {} is not enabled", position + 1))?
+                        .1,
+                )
+            }
+            _ if step.event.as_repetition().is_some() => Some(ROUND_REPEATS.to_string()),
+            _ => next
+                .is_none_or(|it| is_timed && it.event.duration() > 0)
+                .then(|| TIME_PASSES.to_string()),
+        };
+        walk.fire(&step.event)?;
+        let time = match is_timed {
+            true => duration::literal(step.seen_at().cast_signed()),
+            false => step.seen_at().to_string(),
+        };
+        entries.extend(name.map(|name| {
+            let comment = Some(describe_event(trace, position))
+                .filter(|it| *it != name && name != TIME_PASSES);
+            (string(&format!("{time} {name}")) + ",", comment)
+        }));
+    }
+    let width = entries
+        .iter()
+        .filter(|it| it.1.is_some())
+        .map(|it| it.0.chars().count())
+        .max()
+        .unwrap_or(0);
+    let line = |(entry, comment): &(String, Option<String>)| match comment {
+        Some(comment) => format!("  {entry:width$}  # {}\n", printable(comment)),
+        None => format!("  {entry}\n"),
+    };
+    Ok(format!(
+        "\n{key} = [\n{}]\n",
+        entries.iter().map(line).collect::<String>()
+    ))
+}
+
+/// A TOML string. JSON's escapes are valid in TOML, which also requires one for DEL.
+fn string(text: &str) -> String {
+    serde_json::Value::from(text)
+        .to_string()
+        .replace('\u{7f}', "\\u007f")
+}
