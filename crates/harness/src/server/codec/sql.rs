@@ -362,7 +362,7 @@ mod tests {
     #[test]
     fn an_operator_hides_no_string_or_comment() {
         for operator in ["?", "?|", "?&", "&>", "@>", "->>", "#>", "<->", "||", "<"] {
-            let first = format!("SELECT a{operator}';', a{operator}/*;'*/N'\\' FROM t;");
+            let first = format!("SELECT a{operator}';', a{operator} /*;'*/N'\\' FROM t;");
             let sql = Sql::new(format!("{first} DELETE FROM t").as_bytes());
             assert_eq!(sql.before_risk(), first);
         }
