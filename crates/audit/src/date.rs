@@ -2,12 +2,10 @@
 
 use std::borrow::Cow;
 
-use jiff::Timestamp;
-use jiff::civil::DateTime;
 use jiff::fmt::rfc2822::DateTimeParser;
 use jiff::fmt::strtime::BrokenDownTime;
 
-use crate::time::Nanos;
+use crate::time::{Nanos, civil, since_1970};
 use crate::zone::{Offset, Zone};
 
 /// In none of these can the day be taken for the month.
@@ -55,21 +53,6 @@ impl Calendar {
         };
         format!("{}{zone}", time.strftime(&format!("{date}%T{fraction}")))
     }
-}
-
-pub(crate) fn timestamp(nanos: Nanos) -> Timestamp {
-    Timestamp::from_nanosecond(nanos.into()).expect("within 292 years of 1970")
-}
-
-/// The date and the time of day, for nanoseconds since the start of 1970 in the same zone.
-pub(crate) fn civil(nanos: Nanos) -> DateTime {
-    jiff::tz::Offset::UTC.to_datetime(timestamp(nanos))
-}
-
-/// The inverse of [`civil`].
-pub(crate) fn since_1970(time: DateTime) -> Option<Nanos> {
-    let time = jiff::tz::Offset::UTC.to_timestamp(time).ok()?;
-    time.as_nanosecond().try_into().ok()
 }
 
 /// The nanoseconds since 1970. Nothing, unless the text starts with a date and a time of day.

@@ -13,7 +13,8 @@ use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
 use crate::memory::Memory;
 use crate::place::Place;
-use crate::time::{self, MINUTE, Nanos, Unit};
+use crate::time::{self, MINUTE, Nanos};
+use crate::unit::Unit;
 
 /// The memory for an event while it is checked, and for a name beside its text.
 const EVENT_BYTES: usize = 320;

@@ -42,6 +42,7 @@ mod read;
 mod report;
 mod summary;
 mod time;
+mod unit;
 mod zone;
 
 pub use check::{Options, check, check_with_terms};
@@ -53,5 +54,6 @@ pub use property::Property;
 pub use read::{Alias, Dialect, Profile, Reader, Restart};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
-pub use time::{FOREVER, Nanos, Unit, show as show_duration};
+pub use time::{FOREVER, Nanos, show as show_duration};
+pub use unit::Unit;
 pub use zone::Zone;

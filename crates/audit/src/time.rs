@@ -1,12 +1,8 @@
 //! Times and durations.
 
-use std::str::FromStr;
-
-use jiff::civil::Time;
+use jiff::Timestamp;
+use jiff::civil::DateTime;
 use serde::Serializer;
-
-use crate::date;
-use crate::zone::Zone;
 
 /// A time or a duration in nanoseconds.
 pub type Nanos = i64;
@@ -18,124 +14,19 @@ pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const MINUTE: Nanos = 60 * SECOND;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
-/// The unit of times and durations that are plain numbers.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Unit {
-    /// `ns`
-    Nanoseconds,
-    /// `us`
-    Microseconds,
-    /// `ms`
-    #[default]
-    Milliseconds,
-    /// `s`
-    Seconds,
+pub(crate) fn timestamp(nanos: Nanos) -> Timestamp {
+    Timestamp::from_nanosecond(nanos.into()).expect("within 292 years of 1970")
 }
 
-impl FromStr for Unit {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Unit, String> {
-        match text {
-            "ns" => Ok(Unit::Nanoseconds),
-            "us" | "µs" => Ok(Unit::Microseconds),
-            "ms" => Ok(Unit::Milliseconds),
-            "s" => Ok(Unit::Seconds),
-            _ => Err("expected `s`, `ms`, `us` or `ns`".to_owned()),
-        }
-    }
+/// The date and the time of day, for nanoseconds since the start of 1970 in the same zone.
+pub(crate) fn civil(nanos: Nanos) -> DateTime {
+    jiff::tz::Offset::UTC.to_datetime(timestamp(nanos))
 }
 
-impl Unit {
-    /// The plural of its name.
-    pub fn name(self) -> &'static str {
-        match self {
-            Unit::Nanoseconds => "nanoseconds",
-            Unit::Microseconds => "microseconds",
-            Unit::Milliseconds => "milliseconds",
-            Unit::Seconds => "seconds",
-        }
-    }
-
-    /// The number of decimal places down to a nanosecond.
-    fn places(self) -> u32 {
-        3 * self as u32
-    }
-
-    /// Reads a number in this unit, a duration with a unit of its own, or `forever`.
-    ///
-    /// # Errors
-    /// If it is none of these, or longer than 292 years.
-    pub fn duration(self, text: &str) -> Result<Nanos, String> {
-        let text = text.trim();
-        if text.eq_ignore_ascii_case("forever") {
-            return Ok(FOREVER);
-        }
-        self.decimal(text).unwrap_or_else(|| {
-            // Java writes `PT30S`, and SQL `00:00:30`.
-            let iso = || with_unit(&text.strip_prefix("PT")?.to_ascii_lowercase());
-            let interval = || {
-                let time = Time::strptime("%H:%M:%S%.f", text).ok()?;
-                time.duration_since(Time::MIN).as_nanos().try_into().ok()
-            };
-            let nanos = with_unit(text).or_else(iso).or_else(interval);
-            let expected = format!("a number of {}, or a duration such as `1.5s`", self.name());
-            nanos.ok_or_else(|| format!("expected {expected}"))
-        })
-    }
-
-    /// Reads a number in this unit, a time since any origin with a unit of its own, or a calendar time.
-    pub(crate) fn time(self, text: &str, zone: Option<Zone>) -> Result<Nanos, String> {
-        let text = text.trim();
-        if let Some(time) = self.decimal(text).or_else(|| date::parse(text, zone)) {
-            return time;
-        }
-        with_unit(text).ok_or_else(|| {
-            format!(
-                "expected a number of {}, or a time with its zone such as `2025-01-31T12:00:00.250Z`",
-                self.name()
-            )
-        })
-    }
-
-    pub(crate) fn integer(self, number: i128) -> Result<Nanos, String> {
-        self.in_range(number.checked_mul(10_i128.pow(self.places())))
-    }
-
-    /// Nothing, unless the text is a decimal number. Digits below a nanosecond are dropped.
-    fn decimal(self, text: &str) -> Option<Result<Nanos, String>> {
-        let (sign, size) = text.strip_prefix('-').map_or((1, text), |it| (-1, it));
-        let (whole, fraction) = size.split_once('.').unwrap_or((size, ""));
-        if whole.is_empty()
-            || !(whole.bytes().chain(fraction.bytes())).all(|it| it.is_ascii_digit())
-        {
-            return None;
-        }
-        let fraction = fraction.bytes().chain(std::iter::repeat(b'0'));
-        let mut digits = whole.bytes().chain(fraction.take(self.places() as usize));
-        Some(self.in_range(digits.try_fold(0_i128, |sum, digit| {
-            sum.checked_mul(10)?
-                .checked_add(sign * i128::from(digit - b'0'))
-        })))
-    }
-
-    fn in_range(self, nanos: Option<i128>) -> Result<Nanos, String> {
-        let nanos = nanos.and_then(|it| Nanos::try_from(it).ok());
-        nanos.ok_or_else(|| {
-            format!(
-                "that is more than 292 years in {}; give the unit of the numbers, as in `--time-unit ns`",
-                self.name()
-            )
-        })
-    }
-}
-
-fn with_unit(text: &str) -> Option<Nanos> {
-    fencepost_document::duration::parse_lenient(text)
-        .ok()?
-        .as_nanos()
-        .try_into()
-        .ok()
+/// The inverse of [`civil`].
+pub(crate) fn since_1970(time: DateTime) -> Option<Nanos> {
+    let time = jiff::tz::Offset::UTC.to_timestamp(time).ok()?;
+    time.as_nanosecond().try_into().ok()
 }
 
 pub(crate) fn is_plain_number(text: &str) -> bool {

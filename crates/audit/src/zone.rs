@@ -6,8 +6,7 @@ use std::str::FromStr;
 use jiff::fmt::strtime::BrokenDownTime;
 use jiff::tz::{self, AmbiguousOffset, TimeZone};
 
-use crate::date;
-use crate::time::{Nanos, SECOND};
+use crate::time::{Nanos, SECOND, civil, timestamp};
 
 /// An offset from UTC, of less than a day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,7 +89,7 @@ impl Zone {
     pub(crate) fn offset_at(self, time: Nanos) -> Offset {
         match self.0 {
             Rules::Fixed(offset) => offset,
-            Rules::Named(zone) => Offset(zone.to_offset(date::timestamp(time))),
+            Rules::Named(zone) => Offset(zone.to_offset(timestamp(time))),
         }
     }
 
@@ -100,7 +99,7 @@ impl Zone {
             Rules::Fixed(offset) => return [offset; 2],
             Rules::Named(zone) => zone,
         };
-        match zone.to_ambiguous_timestamp(date::civil(local)).offset() {
+        match zone.to_ambiguous_timestamp(civil(local)).offset() {
             AmbiguousOffset::Unambiguous { offset } => [offset; 2],
             AmbiguousOffset::Gap { before, after } | AmbiguousOffset::Fold { before, after } => {
                 [before, after]

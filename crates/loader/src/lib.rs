@@ -48,6 +48,7 @@ mod times;
 mod tunable;
 mod variant;
 mod variant_kind;
+mod warning;
 
 pub use code::Source;
 pub use code_files::code_files;
@@ -59,12 +60,12 @@ pub use long::BrokenLimit;
 pub use model::{Model, broken_limits, without_lockstep};
 pub use model_file::ModelFile;
 pub use origin::path_of;
-pub use remarks::Warning;
 pub use settings::{Change, Settings, is_configurable};
 pub use short::Arrival;
 pub use tunable::Tunable;
 pub use variant::Variant;
 pub use variant_kind::VariantKind;
+pub use warning::Warning;
 
 pub use expectation::{Expectation, Expected};
 pub use expected_verdict::{ExpectedVerdict, vacuous_word};

@@ -10,8 +10,8 @@ use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::long::BrokenLimit;
-use super::remarks::Warning;
 use super::short::shape::{Arrival, Short};
+use super::warning::Warning;
 
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]

@@ -12,20 +12,7 @@ use fencepost_language::syntax::ast::Span;
 
 use crate::code::Source;
 use crate::threads::Declaration;
-
-/// Something in a valid model that its author probably did not mean. By itself, it fails no check.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Warning {
-    /// The file.
-    pub origin: String,
-    /// The line, from 1.
-    pub line: usize,
-    /// The column, from 1.
-    pub column: usize,
-    /// The cause and the fix, without a full stop.
-    pub message: String,
-}
+use crate::warning::Warning;
 
 /// The roundings, one phrase each, and the warnings.
 pub(crate) fn worded(

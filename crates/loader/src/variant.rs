@@ -11,8 +11,8 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use super::expectation::{self, Bounds, Expectation, Expected};
 use super::model::Model;
-use super::remarks::Warning;
 use super::variant_kind::VariantKind;
+use super::warning::Warning;
 use super::{FileFormat, form, keys, short};
 
 /// Variants override the model, and the command line overrides variants.

@@ -6,7 +6,8 @@ use std::str::FromStr;
 use super::names::{NAMES, OP, index_of};
 use super::profile::{Profile, Restart};
 use crate::event::{Op, Outcome};
-use crate::time::{Nanos, Unit};
+use crate::time::Nanos;
+use crate::unit::Unit;
 use crate::zone::Zone;
 
 /// What the user says about the files of a history.

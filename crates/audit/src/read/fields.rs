@@ -6,7 +6,8 @@ use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
 use super::names::{CLIENT, NAMES, OP, RESULT, START, index_of};
 use crate::event::{Event, Op, Outcome};
-use crate::time::{self, Nanos, Unit};
+use crate::time::{self, Nanos};
+use crate::unit::Unit;
 
 /// Up to here, a double holds every integer.
 const EXACT: f64 = (1_u64 << 53) as f64;

@@ -23,7 +23,7 @@ use std::io::{BufRead, Read};
 use crate::error::Error;
 use crate::history::History;
 use crate::place::Place;
-use crate::time::Unit;
+use crate::unit::Unit;
 
 pub use dialect::{Alias, Dialect};
 use events::{Events, OtherLines};

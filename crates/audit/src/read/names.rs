@@ -1,4 +1,4 @@
-//! The names of the fields of an event, and their indexes.
+//! The names of the fields of events and log lines.
 
 pub(super) const NAMES: [&str; 14] = [
     "op", "result", "client", "host", "lock", "data", "start", "end", "ttl", "token", "version",
@@ -26,4 +26,38 @@ pub(super) fn index_of(key: &str) -> Option<usize> {
             .iter()
             .position(|it| it.as_bytes()[0] == initial && letters(it).eq(letters(key)))
     })
+}
+
+/// The fields in which collectors and loggers keep the text of a line.
+pub(super) const MESSAGES: [&str; 10] = [
+    "log",
+    "message",
+    "short_message",
+    "msg",
+    "line",
+    "content",
+    "textPayload",
+    "payload",
+    "body",
+    "raw",
+];
+/// The fields in which they keep its time.
+pub(super) const TIMES: [&str; 7] = [
+    "ts",
+    "time",
+    "timestamp",
+    "asctime",
+    "date",
+    "timeMillis",
+    "realtime_timestamp",
+];
+
+/// Whether the last part of a path is one of the names, as `a.@Message` is `message`.
+pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
+    let key = path
+        .rsplit('.')
+        .next()
+        .unwrap_or(path)
+        .trim_start_matches(['@', '_']);
+    names.iter().any(|it| it.eq_ignore_ascii_case(key))
 }

@@ -6,8 +6,8 @@ use super::BadLine;
 use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
 use super::names::{CLIENT, OP, START};
+use super::names::{MESSAGES, TIMES, is_named};
 use super::syntax::line_after;
-use super::unwrap::{MESSAGES, TIMES, is_named};
 
 /// The delimiter, if the line is a header: it names `op`, and `client` or `start`. The header of a collector's export
 /// names a message and, unless it is the first line, a time.

@@ -7,33 +7,10 @@ use serde_json::value::RawValue;
 use super::dialect::Dialect;
 use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
-use super::names::OP;
+use super::names::{MESSAGES, OP, is_named};
 use super::syntax::{self, Values};
 use super::{BadLine, logfmt};
 
-/// The fields in which collectors and loggers keep the text of a line.
-pub(super) const MESSAGES: [&str; 10] = [
-    "log",
-    "message",
-    "short_message",
-    "msg",
-    "line",
-    "content",
-    "textPayload",
-    "payload",
-    "body",
-    "raw",
-];
-/// The fields in which they keep its time.
-pub(super) const TIMES: [&str; 7] = [
-    "ts",
-    "time",
-    "timestamp",
-    "asctime",
-    "date",
-    "timeMillis",
-    "realtime_timestamp",
-];
 /// The fields on the way from a batch to its lines.
 const BATCHES: [&str; 10] = [
     "events",
@@ -53,16 +30,6 @@ const LABELS: [&str; 2] = ["stream", "logStream"];
 const DEPTH: u8 = 8;
 /// The most bytes in the paths of one line's fields.
 const LONGEST_PATHS: usize = 64 << 20;
-
-/// Whether the last part of a path is one of the names, as `a.@Message` is `message`.
-pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
-    let key = path
-        .rsplit('.')
-        .next()
-        .unwrap_or(path)
-        .trim_start_matches(['@', '_']);
-    names.iter().any(|it| it.eq_ignore_ascii_case(key))
-}
 
 pub(super) fn without_colours(text: &str) -> Cow<'_, str> {
     let Some((first, rest)) = text.split_once('\x1b') else {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::diagnostics::Diagnostics;
+use super::diagnostics::{Diagnostics, head};
 use super::duration_table::DurationTable;
 use super::env::{
     ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape,
@@ -16,7 +16,7 @@ use super::{sharing, size};
 use crate::document::wording::{listed, quoted};
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
 use crate::resolve::declaration::{ModelDecl, Parameter};
-use crate::syntax::ast::{self, Item, Span, StateKind};
+use crate::syntax::ast::{self, Item, StateKind};
 use crate::syntax::limits;
 
 pub(super) fn declare<'p>(
@@ -268,11 +268,6 @@ fn kind<'p>(
         node: None,
         any_pace: client.any_pace,
     }
-}
-
-/// The first words of a declaration, to be underlined.
-pub(super) fn head(span: &Span) -> Span {
-    span.start..span.end.min(span.start + 4)
 }
 
 fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {

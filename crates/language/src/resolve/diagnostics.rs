@@ -162,6 +162,11 @@ impl Diagnostics {
     }
 }
 
+/// The first words of a declaration, to be underlined.
+pub(super) fn head(span: &Span) -> Span {
+    span.start..span.end.min(span.start + 4)
+}
+
 /// Records the diagnostic when dropped.
 pub(super) struct DiagnosticBuilder<'r> {
     report: &'r mut Diagnostics,

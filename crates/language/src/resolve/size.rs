@@ -1,7 +1,6 @@
 //! The number of values in a type and in the whole state, and the limits on what a whole model has.
 
-use super::declare::head;
-use super::diagnostics::Diagnostics;
+use super::diagnostics::{Diagnostics, head};
 use super::env::{Env, Variable, declared, innermost, members};
 use crate::program::{CodeId, Program, ServiceId, Type};
 use crate::syntax::ast::Item;

@@ -15,7 +15,8 @@ use super::listed::Listed;
 use super::names::NAMES;
 use crate::event::{Op, Outcome};
 use crate::history::History;
-use crate::time::{Nanos, Unit};
+use crate::time::Nanos;
+use crate::unit::Unit;
 
 pub(super) fn is_operation(entries: &Entries<'_>) -> bool {
     let has = |key| entries.0.iter().any(|it| it.0 == key);

@@ -4,9 +4,9 @@ use jiff::{Span, Timestamp};
 
 use super::log::{Activity, Log, Mark};
 use super::stamp::Stamp;
-use crate::date::{self, Calendar, Missing};
+use crate::date::{Calendar, Missing};
 use crate::history::History;
-use crate::time::{MINUTE, Nanos, SECOND};
+use crate::time::{MINUTE, Nanos, SECOND, civil, since_1970};
 use crate::zone::{Offset, Zone};
 
 const DAY: Nanos = 24 * 60 * MINUTE;
@@ -35,7 +35,7 @@ impl Stamp {
     fn after(self, periods: i64) -> Nanos {
         let in_years = || {
             let years = Span::new().try_years(periods).ok()?;
-            date::since_1970(date::civil(self.local).checked_add(years).ok()?)
+            since_1970(civil(self.local).checked_add(years).ok()?)
         };
         let linear = self
             .local
@@ -119,14 +119,14 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         return;
     };
     let collected = logs.iter().filter_map(|it| it.last_collected).max();
-    let is_leap_day = |it: Stamp| date::civil(it.local).day_of_year() == 60;
+    let is_leap_day = |it: Stamp| civil(it.local).day_of_year() == 60;
     let is_named = |it| known_zone(it).is_some_and(Zone::is_named);
     let end = match collected {
         Some(end) => end,
         // The dates of summer time depend on the year.
         None if last.missing != Missing::Nothing && stamps().any(is_named) => {
             let end = latest_past(last, now());
-            let day = date::civil(end).date();
+            let day = civil(end).date();
             history.assume(&format!(
                 "for the offsets of named zones, the logs end on {day}"
             ));

@@ -9,10 +9,12 @@ use fencepost_document::{SourceText, SpecError, toml};
 use regex::{Regex, RegexSet};
 
 use super::log::Shows;
+use super::pattern::regex;
 use super::{Definition, EXPIRY, Kind, Meaning, Profile, Restart, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};
-use crate::time::{FOREVER, Nanos, Unit};
+use crate::time::{FOREVER, Nanos};
+use crate::unit::Unit;
 
 type Parsed<T> = Result<T, SpecError>;
 
@@ -187,19 +189,6 @@ fn meaning(value: &Node) -> Parsed<Meaning> {
 
 fn pattern(value: &Node, text: &str) -> Parsed<Regex> {
     regex(text).map_err(|why| error(value, &why))
-}
-
-pub(super) fn regex(text: &str) -> Result<Regex, String> {
-    Regex::new(text).map_err(|cause| {
-        // The lines before the last repeat the pattern.
-        let cause = cause.to_string();
-        let why = cause
-            .lines()
-            .last()
-            .unwrap_or_default()
-            .trim_start_matches("error: ");
-        format!("not a valid regular expression: {why}")
-    })
 }
 
 fn field(name: &str) -> Option<usize> {

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::source::{self, Source};
 use crate::read::entries::{Entries, Scalar};
-use crate::read::unwrap::{MESSAGES, TIMES, is_named};
+use crate::read::names::{MESSAGES, TIMES, is_named};
 
 /// The fields in which collectors name the process, with the most specific first.
 const SOURCES: [&str; 10] = [

@@ -5,9 +5,10 @@ mod calendar;
 mod file;
 mod grants;
 mod holds;
-mod import;
+pub(super) mod import;
 mod line;
 mod log;
+mod pattern;
 mod processes;
 mod restart;
 mod source;
@@ -29,9 +30,8 @@ use crate::event::Op;
 use crate::memory::Memory;
 use crate::time::Nanos;
 
-pub(super) use import::Import;
 pub(super) use line::Line;
-pub use restart::Restart;
+pub use pattern::Restart;
 
 /// The group of a pattern that has the time at which a lease expires.
 const EXPIRY: &str = "expiry";

@@ -1,12 +1,9 @@
 //! Tells the lines of a former holder from those of its restart.
 
 use std::collections::BTreeSet;
-use std::str::FromStr;
 
 use fencepost_document::collections::IntoTree;
-use regex::Regex;
 
-use super::Line;
 use super::log::{Activity, Log, Shows};
 use crate::history::Name;
 use crate::time::{Nanos, SECOND};
@@ -16,30 +13,6 @@ const TRANSITION: Nanos = 30 * SECOND;
 
 /// A line, and the log that has it.
 pub(super) type Logged<'a> = (&'a Activity, &'a Log);
-
-/// A regular expression for lines that a program logs only when it starts.
-#[derive(Clone, Debug)]
-pub struct Restart(pub(super) Regex);
-
-impl Restart {
-    pub(super) fn fits(&self, line: &Line<'_>) -> bool {
-        line.messages().any(|it| self.0.is_match(it))
-    }
-}
-
-impl FromStr for Restart {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Restart, String> {
-        let pattern = super::file::regex(text)?;
-        if pattern.is_match("") {
-            return Err(
-                "it matches an empty line; give words that only such a line has".to_owned(),
-            );
-        }
-        Ok(Restart(pattern))
-    }
-}
 
 /// Whether a restart would get another id. In a container it often gets the same: 1, or a few more after an init
 /// process or a script. Linux leaves the ids below 300 to the first processes of a host or a container.

@@ -5,8 +5,9 @@ use std::sync::LazyLock;
 use jiff::civil::{Date, Time};
 use regex::Regex;
 
-use crate::date::{self, Missing};
-use crate::time::{Nanos, SECOND, Unit};
+use crate::date::Missing;
+use crate::time::{self, Nanos, SECOND};
+use crate::unit::Unit;
 use crate::zone::Offset;
 
 /// The year of dates that have none, until it is inferred.
@@ -119,7 +120,7 @@ impl Stamps {
             "Z" => Some(Offset::UTC),
             zone => Some(zone_of(zone)?),
         };
-        let local = date::since_1970(date.to_datetime(time)).filter(|it| *it >= 0)?;
+        let local = time::since_1970(date.to_datetime(time)).filter(|it| *it >= 0)?;
         Some(Stamp {
             local,
             zone,

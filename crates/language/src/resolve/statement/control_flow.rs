@@ -3,7 +3,7 @@
 use super::has_label;
 use crate::program::{Expr, Instruction, Literal, Type};
 use crate::resolve::annotation_sites::loop_head;
-use crate::resolve::declare::head;
+use crate::resolve::diagnostics::head;
 use crate::resolve::emit::Mark;
 use crate::resolve::env::member_at;
 use crate::resolve::lower::{Binding, Context, Labels, Loop, Lower};
