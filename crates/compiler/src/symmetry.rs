@@ -6,6 +6,7 @@
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::analysis::types::contains;
 use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
     Program, Service, ServiceId, Type,
@@ -65,10 +66,8 @@ fn are_equivalent(program: &Program, a: &Client, b: &Client) -> bool {
     let both_or_neither =
         |of: &[Machine]| of.contains(&Machine::Node(a.node)) == of.contains(&Machine::Node(b.node));
     let targets = |it: &Client| {
-        it.threads
-            .clone()
-            .map(PauseTarget::Thread)
-            .chain([PauseTarget::Node(it.node)])
+        let threads = it.threads.clone().map(|it| PauseScope::Thread(it).into());
+        threads.chain([PauseTarget::Node(it.node)])
     };
     a.kind == b.kind
         && adversary

@@ -337,8 +337,7 @@ impl Findings {
     /// As [`Findings::vacuity`], but only if no statement that a violation needs is ever executed.
     #[must_use]
     pub fn unreached_trigger(&self, property: impl Into<CheckId>) -> Option<&'static str> {
-        let (trigger, never) = property.into().trigger();
-        (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
+        property.into().unreached_trigger(self.coverage.as_ref()?)
     }
 
     /// As [`Findings::vacuity`], for the property that a program is specialised for.

@@ -70,7 +70,7 @@ impl CoverageRecorder {
 pub struct Coverage {
     /// Uncovered code, in program order.
     pub never: Vec<Uncovered>,
-    /// The triggers that occurred.
+    /// The triggers that occurred. Read them with [`CheckId::unreached_trigger`], because user properties reuse two of them.
     pub deeds: BTreeSet<Trigger>,
 }
 
@@ -121,8 +121,14 @@ impl Trigger {
 }
 
 impl CheckId {
-    /// Its trigger, and the text that reports its absence.
-    pub fn trigger(self) -> (Trigger, &'static str) {
+    /// Why the property holds vacuously, if no statement that a violation needs was executed.
+    pub fn unreached_trigger(self, coverage: &Coverage) -> Option<&'static str> {
+        let (trigger, absence) = self.trigger();
+        (!coverage.deeds.contains(&trigger)).then_some(absence)
+    }
+
+    /// The property's entry in [`Coverage::deeds`], and the text that reports its absence.
+    fn trigger(self) -> (Trigger, &'static str) {
         match self {
             CheckId::BuiltIn(property) => Trigger::needed_by(property),
             CheckId::LeakedLock => (Trigger::Grant, "no lock is ever granted"),

@@ -1,6 +1,7 @@
 //! A replayed state, extended with what the search omits: data values, concrete tokens and clock
 //! readings.
 
+use fencepost_language::program::pauses::is_client_paused;
 use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ServerId};
 use fencepost_semantics::interpreter::ProductState;
 
@@ -71,14 +72,7 @@ impl Frame {
     /// Whether a client is paused: as a whole, with its node, or in all of its threads.
     #[must_use]
     pub fn is_paused(&self, program: &Program, client: ClientId) -> bool {
-        let it = &program.clients[usize::from(client)];
-        let mut threads = it.threads.clone();
-        program
-            .pauses_of_client(client)
-            .iter()
-            .any(|it| self.paused.contains(it))
-            || (!threads.is_empty()
-                && threads.all(|thread| self.paused.contains(&PauseTarget::Thread(thread))))
+        is_client_paused(program, client, |it| self.paused.contains(&it))
     }
 }
 

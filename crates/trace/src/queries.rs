@@ -7,7 +7,7 @@ use fencepost_language::program::{
     ClientId, DataId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
     ThreadId,
 };
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::{Event, EventKind, Observation};
 use fencepost_semantics::property::{CheckId, PropertyInfo, carrier};
 
 use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time, variables};
@@ -47,31 +47,29 @@ impl Step {
     #[must_use]
     pub fn client(&self, program: &Program) -> Option<ClientId> {
         let of_thread = |thread: ThreadId| program.client_of(thread);
-        match self.event {
-            Event::Act { thread, .. } | Event::Proceed { thread, .. } => Some(of_thread(thread)),
-            Event::Deliver {
-                letter: message_id, ..
-            } => Some(of_thread(message_id)),
-            Event::Pause(target) | Event::Resume(target) => {
+        match EventKind::of(&self.event) {
+            EventKind::Act(thread) | EventKind::Proceed(thread, _) => Some(of_thread(thread)),
+            EventKind::Deliver(message_id) => Some(of_thread(message_id)),
+            EventKind::Pause(target) | EventKind::Resume(target) => {
                 paused_by(program, target).first().copied()
             }
-            Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
-            Event::Crash(machine)
-            | Event::Restart { machine, .. }
-            | Event::Recover { machine, .. } => first_client(program, machine),
-            Event::Jump { .. } if self.event.as_time().is_some() => None,
-            Event::Jump { clock, .. } => {
+            EventKind::Handle { client, .. } | EventKind::Arrive { client, .. } => Some(client),
+            EventKind::Crash(machine)
+            | EventKind::Restart(machine)
+            | EventKind::Recover(machine) => first_client(program, machine),
+            EventKind::Jump { clock, .. } => {
                 let clock = &program.adversary.clocks.all[usize::from(clock)];
                 let clients = (0..).zip(&program.clients);
                 let mut here = clients.filter(|(_, it)| clock.of == ClockOwner::Node(it.node));
                 here.next().map(|(id, _)| id)
             }
-            Event::Serve { .. }
-            | Event::Fault { .. }
-            | Event::Part { .. }
-            | Event::Heal
-            | Event::Begin { .. }
-            | Event::Tick => None,
+            EventKind::Serve(_)
+            | EventKind::Fault(_)
+            | EventKind::Part
+            | EventKind::Heal
+            | EventKind::Begin
+            | EventKind::Time(_)
+            | EventKind::Tick => None,
         }
     }
 

@@ -1,7 +1,7 @@
 //! The `when` rule or declared fault that an event runs.
 
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId, Variable};
-use fencepost_semantics::interpreter::{Event, Value};
+use fencepost_semantics::interpreter::{Event, EventKind, Value};
 
 pub(crate) struct Rule<'a> {
     pub service: ServiceId,
@@ -16,46 +16,23 @@ pub(crate) struct Rule<'a> {
 
 impl<'a> Rule<'a> {
     pub(crate) fn of(program: &'a Program, event: &Event) -> Option<Rule<'a>> {
-        let (Event::Serve {
-            service,
-            server,
-            act: index,
-            bound,
-            ..
-        }
-        | Event::Fault {
-            service,
-            server,
-            fault: index,
-            bound,
-            ..
-        }) = event
-        else {
+        let kind = EventKind::of(event);
+        let (EventKind::Serve(instance) | EventKind::Fault(instance)) = &kind else {
             return None;
         };
-        let declared = &program.services[usize::from(*service)];
-        let (name, trigger, code, binders, is_per_server) = if let Event::Serve { .. } = event {
-            let it = &declared.acts[usize::from(*index)];
-            (
-                it.given_name(),
-                Some(it.trigger()),
-                it.code,
-                &it.binders,
-                it.of_each_server,
-            )
+        let declared = &program.services[usize::from(instance.service)];
+        let (name, trigger, code, binders, is_per_server) = if let EventKind::Serve(_) = kind {
+            let it = &declared.acts[usize::from(instance.number)];
+            let (name, trigger) = (it.given_name(), Some(it.trigger()));
+            (name, trigger, it.code, &it.binders, it.of_each_server)
         } else {
-            let it = &declared.faults[usize::from(*index)];
-            (
-                Some(&*it.name),
-                None,
-                it.code,
-                &it.binders,
-                it.of_each_server,
-            )
+            let it = &declared.faults[usize::from(instance.number)];
+            let name = Some(&*it.name);
+            (name, None, it.code, &it.binders, it.of_each_server)
         };
         let values = binders
             .iter()
-            .zip(bound)
+            .zip(&instance.bound)
             .map(|(domain, &index)| match domain {
                 Domain::Client => Value::Client(index),
                 Domain::Server(_) => Value::Server(index),
@@ -65,8 +42,8 @@ impl<'a> Rule<'a> {
             });
         let locals = &program.codes[usize::from(code)].locals;
         Some(Rule {
-            service: *service,
-            server: is_per_server.then_some(*server),
+            service: instance.service,
+            server: is_per_server.then_some(instance.server),
             name,
             trigger,
             bindings: locals.iter().zip(values).collect(),

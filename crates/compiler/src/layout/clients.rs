@@ -122,7 +122,7 @@ impl Allocator<'_> {
                 continue;
             };
             let service = &self.program.services[usize::from(call.service)];
-            let operation = &service.operations[usize::from(call.operation)];
+            let operation = self.program.callee(call);
             if !operation.waits || self.program.network.delay(call.service).is_some() {
                 continue;
             }

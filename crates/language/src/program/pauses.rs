@@ -17,12 +17,18 @@ pub enum PauseScope {
 /// [`PauseTarget`] cannot gain a variant, so a client is stored as this thread id plus its own. No thread has such an id.
 const FIRST_CLIENT: ThreadId = 128;
 
-impl PauseTarget {
-    /// The target for a client that shares its node. See [`Program::client_pause`].
-    pub(crate) fn of_client(client: ClientId) -> PauseTarget {
-        PauseTarget::Thread(FIRST_CLIENT + client)
+impl From<PauseScope> for PauseTarget {
+    #[inline]
+    fn from(scope: PauseScope) -> PauseTarget {
+        match scope {
+            PauseScope::Node(node) => PauseTarget::Node(node),
+            PauseScope::Client(client) => PauseTarget::Thread(FIRST_CLIENT + client),
+            PauseScope::Thread(thread) => PauseTarget::Thread(thread),
+        }
     }
+}
 
+impl PauseTarget {
     /// What it stands for. Match on this, because [`PauseTarget::Thread`] also encodes clients.
     #[must_use]
     #[inline]
@@ -36,6 +42,17 @@ impl PauseTarget {
     }
 }
 
+/// Whether a client is paused: as a whole, with its node, or in all of its threads.
+pub fn is_client_paused(
+    program: &Program,
+    client: ClientId,
+    is_paused: impl Fn(PauseTarget) -> bool,
+) -> bool {
+    let mut threads = program.clients[usize::from(client)].threads.clone();
+    program.pauses_of_client(client).into_iter().any(&is_paused)
+        || !threads.is_empty() && threads.all(|it| is_paused(PauseTarget::Thread(it)))
+}
+
 impl Program {
     /// The target that pauses one whole client and no other: its node, if it is alone there.
     #[must_use]
@@ -43,7 +60,7 @@ impl Program {
         let node = self.clients[usize::from(client)].node;
         match self.inhabitants(node).count() {
             1 => PauseTarget::Node(node),
-            _ => PauseTarget::of_client(client),
+            _ => PauseScope::Client(client).into(),
         }
     }
 
@@ -51,7 +68,7 @@ impl Program {
     #[must_use]
     pub fn pauses_of_client(&self, client: ClientId) -> [PauseTarget; 2] {
         let node = self.clients[usize::from(client)].node;
-        [PauseTarget::Node(node), PauseTarget::of_client(client)]
+        [PauseTarget::Node(node), PauseScope::Client(client).into()]
     }
 
     /// The targets that stop a thread.

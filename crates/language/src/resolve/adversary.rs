@@ -236,7 +236,7 @@ fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
     let node = env.clients[client].node;
     match env.clients.iter().filter(|it| it.node == node).count() {
         1 => PauseTarget::Node(to_id(node)),
-        _ => PauseTarget::of_client(to_id(client)),
+        _ => PauseScope::Client(to_id(client)).into(),
     }
 }
 
@@ -261,7 +261,7 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarg
                 .as_ref()
                 .is_none_or(|clients| clients.contains(&usize::from(one.client)))
         })
-        .map(|(position, _)| PauseTarget::Thread(to_id(position)))
+        .map(|(position, _)| PauseScope::Thread(to_id(position)).into())
         .collect();
     (!found.is_empty()).then_some(found)
 }
@@ -279,7 +279,7 @@ fn without(
         PauseScope::Thread(_) => false,
     };
     let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
-    let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();
+    let here: Vec<PauseTarget> = here.map(|(at, _)| PauseScope::Thread(at).into()).collect();
     match here.iter().any(|thread| apart.contains(thread)) {
         true => here.into_iter().filter(|it| !apart.contains(it)).collect(),
         false => vec![of],

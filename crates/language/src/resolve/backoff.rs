@@ -5,8 +5,7 @@ use super::lower::Lower;
 use super::tabulation::lookup;
 use super::types::{self, number};
 use crate::program::{Base, Expr, Instruction, Literal, Place, Ticks};
-use crate::syntax::ast::{Span, SpannedExpr};
-use crate::syntax::extensions::as_doubling;
+use crate::syntax::ast::{self, Formula, Span, SpannedExpr};
 
 /// The variable that holds the next interval, and the intervals in order.
 pub(super) struct Backoff {
@@ -17,7 +16,12 @@ pub(super) struct Backoff {
 impl Lower<'_, '_> {
     /// If the interval doubles, emits what precedes the first attempt.
     pub(super) fn begin_backoff(&mut self, interval: &SpannedExpr) -> Option<Backoff> {
-        let [first, cap] = as_doubling(&interval.node)?;
+        let ast::Expr::Formula(formula) = &interval.node else {
+            return None;
+        };
+        let Formula::Doubling(first, cap) = &**formula else {
+            return None;
+        };
         let intervals = self.intervals(first, cap, &interval.span);
         let intervals = intervals.unwrap_or_else(|| vec![Expr::Value(Literal::Number(1))]);
         let highest = intervals.iter().filter_map(constant_index).max();

@@ -18,7 +18,7 @@ use crate::program::{
 };
 use crate::resolve::declaration::OWN_FAULTS;
 use crate::syntax::ast::{self, Item, Spanned};
-use crate::syntax::extensions::is_background;
+use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 
 struct ProgramBuilder<'e, 'p, 'r> {
@@ -436,7 +436,7 @@ impl ProgramBuilder<'_, '_, '_> {
                 lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
-            if body.first().is_some_and(|it| is_background(&it.node)) {
+            if body.first().map(|it| StmtKind::of(&it.node)) == Some(StmtKind::Background) {
                 self.env.annotations.background.push(code);
             }
             threads.push(ThreadKind {

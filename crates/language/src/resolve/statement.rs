@@ -18,7 +18,8 @@ use super::types::{Ty, is_assignable, type_name};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
-use crate::syntax::{extensions, limits};
+use crate::syntax::extensions::StmtKind;
+use crate::syntax::limits;
 use grants::Lease;
 
 impl Lower<'_, '_> {
@@ -26,12 +27,13 @@ impl Lower<'_, '_> {
         self.depth += 1;
         let mut marked = Vec::new();
         for statement in block {
-            if extensions::is_background(&statement.node) {
-                continue;
-            }
-            if let Some(locks) = extensions::as_indefinitely(&statement.node) {
-                marked.push((&statement.span, locks));
-                continue;
+            match StmtKind::of(&statement.node) {
+                StmtKind::Background => continue,
+                StmtKind::Indefinitely(locks) => {
+                    marked.push((&statement.span, locks));
+                    continue;
+                }
+                StmtKind::Executable => {}
             }
             self.report
                 .within(limits::INLINED_DEPTH, self.depth, &statement.span);

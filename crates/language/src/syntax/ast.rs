@@ -564,7 +564,7 @@ pub enum Expr {
     Error,
 }
 
-/// The operators of properties and assertions, the tests of a failed call, and the annotations `indefinitely` and `background`.
+/// The operators of properties and assertions, and the other constructs for which [`Expr`] and [`Stmt`] have no variant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Formula {
@@ -576,16 +576,15 @@ pub enum Formula {
     Holds(SpannedExpr, Option<SpannedExpr>),
     /// `c at LABEL`.
     At(SpannedExpr, Name),
-    /// `indefinitely`, as the operand of a [`Stmt::Do`] in front of the statement that it marks. The span of that
-    /// `Do` is the marked line.
-    Indefinitely,
+    /// `indefinitely [LOCKS]`. Its span is the marked line.
+    Indefinitely(Vec<SpannedExpr>),
     /// `call was refused`.
     CallWasRefused,
     /// `call timed out`.
     CallTimedOut,
-    /// Like [`Formula::Indefinitely`], with the locks that follow the word.
-    IndefinitelyFor(Vec<SpannedExpr>),
-    /// `background` in the declaration of a thread, as the operand of a [`Stmt::Do`] that begins its body.
+    /// The interval `FIRST doubling to CAP` of a `retry`.
+    Doubling(SpannedExpr, SpannedExpr),
+    /// `background` in the declaration of a thread.
     Background,
 }
 

@@ -1,56 +1,40 @@
-//! Constructs that have no variant of their own, because [`Stmt`] and [`Expr`] are released and cannot grow.
+//! The annotations among the statements of a block.
 //!
-//! An annotation is stored as a [`Stmt::Do`] of a [`Formula`], and a doubling interval as a call with a name that no
-//! operation can have. The parser and the resolver use only these functions to build and recognise them.
+//! [`Stmt`] is released and cannot gain variants, so an annotation is stored as a [`Stmt::Do`] of a [`Formula`]. Only this
+//! module knows that. Other code matches on [`StmtKind`].
 
-use super::ast::{Call, Expr, Formula, Spanned, SpannedExpr, Stmt};
+use super::ast::{Expr, Formula, Spanned, SpannedExpr, Stmt};
 
-const DOUBLING: &str = "doubling to";
+/// The meaning of a [`Stmt`].
+#[derive(PartialEq)]
+pub(crate) enum StmtKind<'a> {
+    /// `indefinitely`, with the locks that follow the word. It precedes the statement that it marks.
+    Indefinitely(&'a [SpannedExpr]),
+    /// `background`, which begins the body of its thread.
+    Background,
+    Executable,
+}
 
-/// `indefinitely`, which precedes the statement that it marks, or `background`, which begins the body of its thread.
+impl StmtKind<'_> {
+    pub(crate) fn of(statement: &Stmt) -> StmtKind<'_> {
+        if let Stmt::Do(operand) = statement
+            && let Expr::Formula(formula) = &operand.node
+        {
+            match &**formula {
+                Formula::Indefinitely(locks) => return StmtKind::Indefinitely(locks),
+                Formula::Background => return StmtKind::Background,
+                _ => {}
+            }
+        }
+        StmtKind::Executable
+    }
+}
+
+/// The statement that stores an annotation.
 pub(crate) fn annotation(Spanned { node, span }: Spanned<Formula>) -> Spanned<Stmt> {
     let node = Stmt::Do(Spanned {
         node: Expr::Formula(node.into()),
         span: span.clone(),
     });
     Spanned { node, span }
-}
-
-/// The locks that follow `indefinitely`, if the statement is that annotation.
-pub(crate) fn as_indefinitely(statement: &Stmt) -> Option<&[SpannedExpr]> {
-    let Stmt::Do(Spanned {
-        node: Expr::Formula(formula),
-        ..
-    }) = statement
-    else {
-        return None;
-    };
-    match &**formula {
-        Formula::Indefinitely => Some(&[]),
-        Formula::IndefinitelyFor(locks) => Some(locks),
-        _ => None,
-    }
-}
-
-pub(crate) fn is_background(statement: &Stmt) -> bool {
-    matches!(statement, Stmt::Do(it) if it.node == Expr::Formula(Formula::Background.into()))
-}
-
-/// The interval `first doubling to cap`.
-pub(crate) fn doubling(first: SpannedExpr, cap: SpannedExpr) -> SpannedExpr {
-    let span = first.span.start..cap.span.end;
-    let name = Spanned {
-        node: DOUBLING.to_owned(),
-        span: span.clone(),
-    };
-    let node = Expr::Call(Call::new(None, name, vec![first, cap]).into());
-    Spanned { node, span }
-}
-
-/// The first interval and the cap, if the interval doubles.
-pub(crate) fn as_doubling(interval: &Expr) -> Option<&[SpannedExpr; 2]> {
-    match interval {
-        Expr::Call(call) if call.operation.node == DOUBLING => call.args.first_chunk(),
-        _ => None,
-    }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::timed::TimeEvent;
+use fencepost_semantics::interpreter::TimeEvent;
 
 use super::automaton::{Automaton, INITIAL};
 use super::busy_waits::BusyWait;

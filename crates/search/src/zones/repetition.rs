@@ -4,7 +4,8 @@ use std::borrow::Cow;
 use std::collections::{HashMap, VecDeque};
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::timed::{Permutation, Site, TimeEvent};
+use fencepost_semantics::interpreter::TimeEvent;
+use fencepost_semantics::interpreter::timed::{Permutation, Site};
 
 use super::automaton::Automaton;
 use super::dbm::{Window, Zone};

@@ -3,8 +3,7 @@
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::exact_rates;
-use fencepost_semantics::interpreter::timed::TimeEvent;
-use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
+use fencepost_semantics::interpreter::{Event, ModelError, ProductState, TimeEvent};
 
 use super::automaton::{Automaton, INITIAL};
 use super::edge::{EdgeId, LocationId, Repetition};

@@ -314,9 +314,7 @@ impl Run<'_> {
     /// One value for each server.
     fn each(&self, call: &Call, at: usize, outcomes: &[(ServerId, Outcome)]) -> Value {
         let service = &self.program().services[usize::from(call.service)];
-        let is_plain = service.operations[usize::from(call.operation)]
-            .answers
-            .is_empty();
+        let is_plain = self.program().callee(call).answers.is_empty();
         let nothing = if is_plain {
             Value::YesNo(false)
         } else {

@@ -178,8 +178,7 @@ impl Run<'_> {
             let Some(Instruction::Call(call)) = lines.get(usize::from(state.pc)) else {
                 continue;
             };
-            let operations = &program.services[usize::from(call.service)].operations;
-            let code = operations[usize::from(call.operation)].code;
+            let code = program.callee(call).code;
             let replies = state.call.iter_mut().flat_map(|call| &mut call.replies);
             for (at, reply) in replies {
                 if (call.service, *at) != (service, server) {

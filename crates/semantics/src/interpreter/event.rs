@@ -106,7 +106,7 @@ pub enum Event {
         /// Its nondeterministic choices.
         choices: Choices,
     },
-    /// A clock jumps.
+    /// A clock jumps. This also stores the events of continuous time, so match on [`EventKind`](super::EventKind).
     Jump {
         /// The rule that allows it.
         rule: u8,
@@ -141,79 +141,6 @@ impl Event {
             | Event::Crash(_)
             | Event::Heal
             | Event::Tick => None,
-        }
-    }
-
-    /// The event as it is listed before its choices are made.
-    #[must_use]
-    pub fn without_choices(&self) -> Event {
-        self.clone().with(Choices::new())
-    }
-
-    pub(super) fn with(self, chosen: Choices) -> Event {
-        match self {
-            Event::Act { thread, .. } => Event::Act {
-                thread,
-                choices: chosen,
-            },
-            Event::Proceed { thread, server, .. } => Event::Proceed {
-                thread,
-                server,
-                choices: chosen,
-            },
-            Event::Deliver { letter: id, .. } => Event::Deliver {
-                letter: id,
-                choices: chosen,
-            },
-            Event::Handle {
-                client, handler, ..
-            } => Event::Handle {
-                client,
-                handler,
-                choices: chosen,
-            },
-            Event::Serve {
-                service,
-                server,
-                act,
-                bound,
-                ..
-            } => Event::Serve {
-                service,
-                server,
-                act,
-                bound,
-                choices: chosen,
-            },
-            Event::Fault {
-                service,
-                server,
-                fault,
-                bound,
-                ..
-            } => Event::Fault {
-                service,
-                server,
-                fault,
-                bound,
-                choices: chosen,
-            },
-            Event::Recover { machine, .. } => Event::Recover {
-                machine,
-                choices: chosen,
-            },
-            Event::Restart { machine, .. } => Event::Restart {
-                machine,
-                choices: chosen,
-            },
-            Event::Part { .. } => Event::Part { choices: chosen },
-            Event::Begin { .. } => Event::Begin { choices: chosen },
-            Event::Jump { rule, clock, .. } if self.as_time().is_none() => Event::Jump {
-                rule,
-                clock,
-                choices: chosen,
-            },
-            other => other,
         }
     }
 }

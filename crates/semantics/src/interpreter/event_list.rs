@@ -395,11 +395,7 @@ impl<'a> EventList<'a> {
                 continue;
             }
             for clock in &it.of {
-                self.with_choices(&Event::Jump {
-                    rule,
-                    clock: *clock,
-                    choices: Choices::new(),
-                });
+                self.with_choices(&Event::jump(rule, *clock, Choices::new()));
             }
         }
     }

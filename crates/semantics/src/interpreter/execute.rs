@@ -10,11 +10,10 @@ use fencepost_language::transform::notifications::NotificationQueue;
 use super::cutoff::Cutoffs;
 use super::enabled::pause_rule;
 use super::event::{Choices, Event};
-use super::instance::Instance;
 use super::run::{Fallible, ModelError, Run};
 use super::signal::Signal;
 use super::state::State;
-use super::{Interpreter, Observation, Successor};
+use super::{EventKind, Interpreter, Observation, Successor};
 use crate::cancel;
 
 /// The result of an event, and its signals with the number of observations before each.
@@ -162,68 +161,34 @@ impl Run<'_> {
     /// Executes an event without updating the beliefs and deadlines that follow from the state.
     pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
         self.reset_ended_threads();
-        match event {
-            Event::Resume(of) => self.resume(*of),
-            Event::Act { thread, .. } => self.act(*thread)?,
-            Event::Pause(of) => {
-                if let Some(rule) = pause_rule(self.program(), &self.state, *of) {
-                    self.pause(*of, rule);
+        match EventKind::of(event) {
+            EventKind::Resume(of) => self.resume(of),
+            EventKind::Act(thread) => self.act(thread)?,
+            EventKind::Pause(of) => {
+                if let Some(rule) = pause_rule(self.program(), &self.state, of) {
+                    self.pause(of, rule);
                 }
             }
-            Event::Proceed { thread, server, .. } => self.proceed(*thread, *server)?,
-            Event::Deliver { letter: id, .. } => self.deliver(*id)?,
-            Event::Handle {
-                client, handler, ..
-            } => self.handle(*client, *handler)?,
-            Event::Arrive { client, notice } => {
-                let notices = &mut self.state.clients[usize::from(*client)].notices;
-                if let Some(pending) = &mut notices[usize::from(*notice)] {
+            EventKind::Proceed(thread, server) => self.proceed(thread, server)?,
+            EventKind::Deliver(id) => self.deliver(id)?,
+            EventKind::Handle { client, handler } => self.handle(client, handler)?,
+            EventKind::Arrive { client, notice } => {
+                let notices = &mut self.state.clients[usize::from(client)].notices;
+                if let Some(pending) = &mut notices[usize::from(notice)] {
                     pending.late = None;
                 }
             }
-            Event::Serve {
-                service,
-                server,
-                act,
-                bound,
-                ..
-            } => {
-                let (service, server, number) = (*service, *server, *act);
-                let bound = bound.clone();
-                self.run_internal_action(&Instance {
-                    service,
-                    server,
-                    number,
-                    bound,
-                })?;
-            }
-            Event::Fault {
-                service,
-                server,
-                fault,
-                bound,
-                ..
-            } => {
-                let (service, server, number) = (*service, *server, *fault);
-                let bound = bound.clone();
-                self.fault(&Instance {
-                    service,
-                    server,
-                    number,
-                    bound,
-                })?;
-            }
-            Event::Recover { machine, .. } => self.recover(*machine)?,
-            Event::Restart { machine, .. } => self.restart(*machine)?,
-            Event::Crash(machine) => self.crash(*machine),
-            Event::Part { .. } => self.partition()?,
-            Event::Heal => self.heal(),
-            Event::Begin { .. } => self.initialise()?,
-            Event::Jump { rule, clock, .. } => match event.as_time() {
-                Some(time) => self.pass_time(time),
-                None => self.jump(*rule, *clock)?,
-            },
-            Event::Tick => self.tick()?,
+            EventKind::Serve(action) => self.run_internal_action(&action)?,
+            EventKind::Fault(fault) => self.fault(&fault)?,
+            EventKind::Recover(machine) => self.recover(machine)?,
+            EventKind::Restart(machine) => self.restart(machine)?,
+            EventKind::Crash(machine) => self.crash(machine),
+            EventKind::Part => self.partition()?,
+            EventKind::Heal => self.heal(),
+            EventKind::Begin => self.initialise()?,
+            EventKind::Jump { rule, clock } => self.jump(rule, clock)?,
+            EventKind::Time(time) => self.pass_time(time),
+            EventKind::Tick => self.tick()?,
         }
         Ok(())
     }

@@ -7,12 +7,27 @@ use super::Choices;
 
 /// An internal action or fault with its server and binder values.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Instance {
-    pub(super) service: ServiceId,
-    pub(super) server: ServerId,
+pub struct Instance {
+    /// The service that declares it.
+    pub service: ServiceId,
+    /// The server; 0 if it concerns the whole service.
+    pub server: ServerId,
     /// Its index in the service.
-    pub(super) number: u8,
-    pub(super) bound: Choices,
+    pub number: u8,
+    /// The value of each binder, as an index into its domain.
+    pub bound: Choices,
+}
+
+impl Instance {
+    #[inline]
+    pub(super) fn new(service: ServiceId, server: ServerId, number: u8, bound: Choices) -> Self {
+        Instance {
+            service,
+            server,
+            number,
+            bound,
+        }
+    }
 }
 
 pub(super) fn countdowns(program: &Program, service: ServiceId) -> usize {
@@ -57,11 +72,7 @@ fn instances<'a>(
         Some(next)
     };
     (0..servers).flat_map(move |server| {
-        std::iter::successors(first.clone(), next).map(move |bound| Instance {
-            service,
-            server,
-            number,
-            bound,
-        })
+        std::iter::successors(first.clone(), next)
+            .map(move |bound| Instance::new(service, server, number, bound))
     })
 }

@@ -346,9 +346,7 @@ impl Run<'_> {
 
     /// The initial locals of an operation, arguments included.
     fn carried(&mut self, call: &Call, args: &[Value]) -> Fallible<Vec<Value>> {
-        let service = &self.program().services[usize::from(call.service)];
-        let code = service.operations[usize::from(call.operation)].code;
-        self.initial_locals(code, args)
+        self.initial_locals(self.program().callee(call).code, args)
     }
 
     /// Advances a message by one stage.

@@ -12,6 +12,7 @@ use smallvec::SmallVec;
 
 use super::counter::{key_offset, note_maximum};
 use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
+use super::timed::stamp::ValueKind;
 use crate::next_state::{IDS_PER_POOL, SlotType};
 
 impl State {
@@ -59,8 +60,7 @@ impl State {
             else {
                 continue;
             };
-            let service = &program.services[usize::from(call.service)];
-            let operation = &service.operations[usize::from(call.operation)];
+            let operation = program.callee(call);
             let locals = &program.codes[usize::from(operation.code)].locals;
             for (_, reply) in state.call.iter_mut().flat_map(|call| &mut call.replies) {
                 match reply {
@@ -250,9 +250,9 @@ fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked>
 /// Visits the scalars and tables within a value.
 #[inline]
 fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
-    match value {
-        Value::Table(_) | Value::Record(_) | Value::List(_) => nested_parts(ty, value, visit),
-        _ => visit(ty, value),
+    match ValueKind::of(value) {
+        ValueKind::Compound(_) => nested_parts(ty, value, visit),
+        ValueKind::Scalar | ValueKind::Stamp => visit(ty, value),
     }
 }
 
@@ -315,11 +315,9 @@ impl State {
     /// Visits every scalar value.
     fn visit_values(&self, look: &mut impl FnMut(&Value)) {
         fn deep(value: &Value, look: &mut impl FnMut(&Value)) {
-            match value {
-                Value::List(all) | Value::Record(all) | Value::Table(all) => {
-                    all.iter().for_each(|part| deep(part, look));
-                }
-                simple => look(simple),
+            match ValueKind::of(value) {
+                ValueKind::Compound(all) => all.iter().for_each(|part| deep(part, look)),
+                ValueKind::Scalar | ValueKind::Stamp => look(value),
             }
         }
         let services = self

@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::{ClassId, ClientId, CodeId, PauseTarget, Pc, Program, ThreadId};
+use fencepost_language::program::pauses::is_client_paused;
+use fencepost_language::program::{ClassId, ClientId, CodeId, Pc, Program, ThreadId};
 
 use super::counter::note_maximum;
 use super::cutoff::{Cutoff, Cutoffs};
@@ -464,17 +465,8 @@ impl Product {
 
     /// Whether neither the client, nor its node, nor all of its threads are paused.
     fn is_running(&self, node: &ProductState, client: ClientId) -> bool {
-        let it = &self.world.program.clients[usize::from(client)];
-        let paused = |of: PauseTarget| node.state.paused.iter().any(|paused| paused.of == of);
-        let mut threads = it.threads.clone();
-        let all = !threads.is_empty() && threads.all(|thread| paused(PauseTarget::Thread(thread)));
-        !self
-            .world
-            .program
-            .pauses_of_client(client)
-            .into_iter()
-            .any(paused)
-            && !all
+        let is_paused = |target| node.state.paused.iter().any(|it| it.of == target);
+        !is_client_paused(&self.world.program, client, is_paused)
     }
 
     /// The highest number of each class and key, monitors included.

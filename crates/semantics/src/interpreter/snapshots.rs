@@ -7,6 +7,7 @@ use fencepost_language::program::{DataId, ThreadId, Type};
 use super::run::{Frame, Run};
 use super::signal::{Signal, SnapshotOf};
 use super::state::{Reply, State, Value};
+use super::timed::stamp::ValueKind;
 
 /// The snapshots in some values, outdated ones first.
 pub(super) fn snapshots_in<'a>(
@@ -73,12 +74,10 @@ impl Run<'_> {
 
 /// Marks the snapshots and versions of a protected value within one variable as outdated.
 pub(super) fn outdate_in(value: &mut Value, data: DataId) {
-    match value {
-        Value::Snapshot { data: of, current } if *of == data => *current = false,
-        Value::List(all) | Value::Record(all) | Value::Table(all) => {
-            all.iter_mut().for_each(|part| outdate_in(part, data));
-        }
-        _ => {}
+    if let Value::Snapshot { data: of, current } = value {
+        *current &= *of != data;
+    } else if let ValueKind::Compound(all) = ValueKind::of_mut(value) {
+        all.iter_mut().for_each(|part| outdate_in(part, data));
     }
 }
 

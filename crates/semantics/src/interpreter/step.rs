@@ -352,8 +352,7 @@ impl Run<'_> {
         else {
             return Ok(());
         };
-        let service = &self.program().services[usize::from(call.service)];
-        let code = service.operations[usize::from(call.operation)].code;
+        let code = self.program().callee(call).code;
         let executor = Executor::Server {
             service: call.service,
             server,

@@ -44,9 +44,7 @@ fn initialises(program: &Program, uses: &Uses<'_>, (client, lock): (ClientId, Lo
         let (Instruction::Call(call) | Instruction::Send(call)) = line else {
             return false;
         };
-        let operation =
-            &program.services[usize::from(call.service)].operations[usize::from(call.operation)];
-        let codes = program.with_callees(BTreeSet::from([operation.code]));
+        let codes = program.with_callees(BTreeSet::from([program.callee(call).code]));
         codes
             .into_iter()
             .flat_map(|it| &program.codes[usize::from(it)].lines)

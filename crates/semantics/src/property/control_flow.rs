@@ -77,10 +77,7 @@ fn can_block_for_ever(program: &Program, line: &Instruction) -> bool {
         Instruction::WaitUntil(_) | Instruction::WaitAny => true,
         Instruction::Wait { most, .. } => most.is_none(),
         Instruction::Await { within, .. } => within.is_none(),
-        Instruction::Call(call) => {
-            let service = &program.services[usize::from(call.service)];
-            call.within.is_none() && service.operations[usize::from(call.operation)].waits
-        }
+        Instruction::Call(call) => call.within.is_none() && program.callee(call).waits,
         _ => false,
     }
 }

@@ -13,11 +13,12 @@ mod values;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::Machine;
 use fencepost_loader::Source;
-use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::{Event, EventKind};
 use fencepost_semantics::property::CheckId;
 
 use crate::narrate::grouped;
 use crate::rounding::Rounding;
+use crate::rule::Rule;
 use crate::slice::Slice;
 use crate::{Trace, phrase, timers};
 use execution::{Execution, LineId};
@@ -192,35 +193,18 @@ fn who(trace: &Trace, position: usize) -> String {
             None => client,
         }
     };
-    let of_service = |service, server, of_each_server| match of_each_server {
-        true => program.machine_name(Machine::Server(service, server)),
-        false => program.services[usize::from(service)].name.clone(),
-    };
-    phrase::plain(&match trace.steps[position].event {
-        Event::Act { thread, .. } | Event::Proceed { thread, .. } => of_thread(thread),
-        Event::Deliver { letter, .. } => of_thread(program.sender(letter)),
-        Event::Handle { client, .. } => phrase::name(program, client),
-        Event::Serve {
-            service,
-            server,
-            act,
-            ..
-        } => {
-            let rule = &program.services[usize::from(service)].acts[usize::from(act)];
-            of_service(service, server, rule.of_each_server)
-        }
-        Event::Fault {
-            service,
-            server,
-            fault,
-            ..
-        } => {
-            let fault = &program.services[usize::from(service)].faults[usize::from(fault)];
-            of_service(service, server, fault.of_each_server)
-        }
-        Event::Restart { machine, .. } | Event::Recover { machine, .. } => {
-            program.machine_name(machine)
-        }
+    let event = &trace.steps[position].event;
+    if let Some(rule) = Rule::of(program, event) {
+        return phrase::plain(&match rule.server {
+            Some(server) => program.machine_name(Machine::Server(rule.service, server)),
+            None => program.services[usize::from(rule.service)].name.clone(),
+        });
+    }
+    phrase::plain(&match EventKind::of(event) {
+        EventKind::Act(thread) | EventKind::Proceed(thread, _) => of_thread(thread),
+        EventKind::Deliver(letter) => of_thread(program.sender(letter)),
+        EventKind::Handle { client, .. } => phrase::name(program, client),
+        EventKind::Restart(machine) | EventKind::Recover(machine) => program.machine_name(machine),
         // No other event executes code.
         _ => String::new(),
     })

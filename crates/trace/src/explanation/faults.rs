@@ -2,7 +2,7 @@
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{Machine, Type};
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::{Event, EventKind, Observation};
 
 use super::context::Context;
 use super::facts::{Fact, Rank, Subject};
@@ -48,12 +48,14 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
 
 /// The kind of a step's [`event`].
 fn kind(context: &Context<'_>, position: usize) -> Option<Subject> {
-    named_by_actor(context, position).or(match context.trace.steps[position].event {
-        Event::Pause(_) => Some(Subject::Pause),
-        Event::Part { .. } => Some(Subject::Partition),
-        Event::Jump { .. } => Some(Subject::ClockJump),
-        _ => Some(Subject::Duplicate),
-    })
+    named_by_actor(context, position).or(
+        match EventKind::of(&context.trace.steps[position].event) {
+            EventKind::Pause(_) => Some(Subject::Pause),
+            EventKind::Part => Some(Subject::Partition),
+            EventKind::Jump { .. } => Some(Subject::ClockJump),
+            _ => Some(Subject::Duplicate),
+        },
+    )
 }
 
 /// The kind of a step's fault, if [`Context::actor`] names it.
@@ -75,31 +77,31 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
 /// A fault other than a loss, or a recovery, without its time.
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
-    match step.event {
-        Event::Recover { machine, .. } => Some(format!(
+    match EventKind::of(&step.event) {
+        EventKind::Recover(machine) => Some(format!(
             "{} comes back",
             plain(&context.program.machine_name(machine))
         )),
         _ if step.faults == 0 => None,
-        Event::Pause(target) => {
+        EventKind::Pause(target) => {
             let row = Narration::of(context.trace, position).row;
             let (client, text, _) = row.actions.first()?;
             let possessive = phrase::part_of(context.program, target).map_or("", |_| "'s");
             Some(format!("{}{possessive} {text}", context.name(*client)))
         }
-        Event::Crash(machine) => Some(format!(
+        EventKind::Crash(machine) => Some(format!(
             "{} crashes",
             plain(&context.program.machine_name(machine))
         )),
-        Event::Restart { machine, .. } => Some(format!(
+        EventKind::Restart(machine) => Some(format!(
             "{} restarts",
             plain(&context.program.machine_name(machine))
         )),
-        Event::Part { .. } | Event::Jump { .. } => describe_event(context.trace, position)
+        EventKind::Part | EventKind::Jump { .. } => describe_event(context.trace, position)
             .split("; ")
             .next()
             .map(sentence_case),
-        Event::Fault { .. } => Some(format!("{} occurs", context.initiator(position))),
+        EventKind::Fault(_) => Some(format!("{} occurs", context.initiator(position))),
         _ if step
             .seen
             .iter()

@@ -14,8 +14,7 @@ mod service;
 mod thread;
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
-use fencepost_semantics::interpreter::timed::TimeEvent;
-use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::interpreter::{Event, EventKind, Product, ProductState, TimeEvent};
 
 use crate::calls::{self, Call};
 use crate::timeline::cell::{NBSP, TextStyle};
@@ -127,12 +126,10 @@ struct Narrator<'a> {
 impl Narrator<'_> {
     fn event(&self, out: &mut Narration) {
         let Narrator { program, step, .. } = *self;
-        match step.event {
-            Event::Act { thread, .. } => self.thread_step(out, thread),
-            Event::Handle {
-                client, handler, ..
-            } => self.handler(out, client, handler),
-            Event::Arrive { client, notice } => {
+        match EventKind::of(&step.event) {
+            EventKind::Act(thread) => self.thread_step(out, thread),
+            EventKind::Handle { client, handler } => self.handler(out, client, handler),
+            EventKind::Arrive { client, notice } => {
                 let text = format!(
                     "the notice {} reaches {}",
                     self.notice(notice),
@@ -141,27 +138,25 @@ impl Narrator<'_> {
                 out.row.act(client, &text, TextStyle::Plain);
                 out.summary.push(text);
             }
-            Event::Deliver { .. } | Event::Proceed { .. } => self.delivery(out),
-            Event::Serve { .. } | Event::Fault { .. } => self.rule(out),
-            Event::Crash(machine) => self.crash(out, machine, "crashes"),
-            Event::Restart { machine, .. } => self.crash(out, machine, "restarts"),
-            Event::Recover { machine, .. } => self.crash(out, machine, "comes back"),
-            Event::Begin { .. } => self.begin(out),
-            Event::Jump { .. } => match step.event.as_time() {
-                None => self.clocks(out),
-                Some(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
-                Some(TimeEvent::Repeat(time)) => out.summary.push(format!(
-                    "the last round repeats for {}",
-                    fencepost_language::document::duration::format(time)
-                )),
-                Some(_) => out
-                    .summary
-                    .push(time::passes(program, step.event.duration())),
-            },
-            Event::Tick => out
+            EventKind::Deliver(_) | EventKind::Proceed(..) => self.delivery(out),
+            EventKind::Serve(_) | EventKind::Fault(_) => self.rule(out),
+            EventKind::Crash(machine) => self.crash(out, machine, "crashes"),
+            EventKind::Restart(machine) => self.crash(out, machine, "restarts"),
+            EventKind::Recover(machine) => self.crash(out, machine, "comes back"),
+            EventKind::Begin => self.begin(out),
+            EventKind::Jump { .. } => self.clocks(out),
+            EventKind::Time(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
+            EventKind::Time(TimeEvent::Repeat(time)) => out.summary.push(format!(
+                "the last round repeats for {}",
+                fencepost_language::document::duration::format(time)
+            )),
+            EventKind::Time(TimeEvent::Delay(time)) => {
+                out.summary.push(time::passes(program, time.unsigned_abs()));
+            }
+            EventKind::Tick => out
                 .summary
                 .push(time::passes(program, step.seen_at() - step.tick)),
-            Event::Pause(_) | Event::Resume(_) | Event::Part { .. } | Event::Heal => {}
+            EventKind::Pause(_) | EventKind::Resume(_) | EventKind::Part | EventKind::Heal => {}
         }
         self.variables(out);
         self.losses(out);

@@ -331,7 +331,7 @@ impl Flow<'_> {
                 && rule.budget != Some(0)
         });
         let service = &self.program.services[usize::from(call.service)];
-        let waits = service.operations[usize::from(call.operation)].waits;
+        let waits = self.program.callee(call).waits;
         let may_be_gone =
             |server| adversary.can_be_down(server) || waits && adversary.can_restart(server);
         let servers = (0..service.servers).map(|server| Machine::Server(call.service, server));

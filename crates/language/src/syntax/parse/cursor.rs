@@ -182,10 +182,7 @@ impl<'a> Cursor<'a> {
             locks.push(self.place()?);
         }
         self.end()?;
-        let node = match locks.is_empty() {
-            true => Formula::Indefinitely,
-            false => Formula::IndefinitelyFor(locks),
-        };
+        let node = Formula::Indefinitely(locks);
         Ok(Some(Spanned { node, span }))
     }
 

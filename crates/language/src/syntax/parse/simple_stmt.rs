@@ -5,9 +5,9 @@ use super::expr::{at, into_call};
 use super::lookahead::begins_with_keyword;
 use super::reserved::STATEMENTS;
 use super::token::Token;
-use crate::syntax::ast::{Basis, Call, Expr, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
+use crate::syntax::ast::{Basis, Call, Expr, Formula, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::{extensions, hints};
+use crate::syntax::hints;
 
 impl Cursor<'_> {
     pub(super) fn simple(&mut self) -> ParseResult<Stmt> {
@@ -171,7 +171,10 @@ impl Cursor<'_> {
             return Ok(first);
         }
         self.expect(&["to"])?;
-        Ok(extensions::doubling(first, self.expr()?))
+        let cap = self.expr()?;
+        let span = first.span.start..cap.span.end;
+        let doubling = Formula::Doubling(first, cap);
+        Ok(at(Expr::Formula(doubling.into()), span))
     }
 
     fn has_symbol(&self, symbol: &str) -> bool {

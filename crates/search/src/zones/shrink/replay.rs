@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
 use fencepost_language::program::ThreadId;
-use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::EventKind;
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
 use crate::hints::Loops;
@@ -174,23 +174,23 @@ impl<'a> Replay<'a> {
         let (mut all, mut receivers) = (Vec::new(), Vec::new());
         for (number, action) in automaton.actions(at).iter().enumerate() {
             let thread = automaton.thread(at, &action.event, action.guard);
-            let is_insertable = match action.event {
-                Event::Act { thread, .. } => {
+            let is_insertable = match EventKind::of(&action.event) {
+                EventKind::Act(thread) => {
                     has_deadline(automaton, at, thread)
                         || share_client(automaton, [Some(thread), entry.thread])
                 }
-                Event::Deliver { .. } => {
+                EventKind::Deliver(_) => {
                     let is_first = !receivers.contains(&thread);
                     receivers.push(thread);
                     is_first
                 }
-                Event::Jump { .. } => action.event.as_time().is_some(),
-                Event::Pause(_)
-                | Event::Fault { .. }
-                | Event::Restart { .. }
-                | Event::Crash(_)
-                | Event::Part { .. }
-                | Event::Begin { .. } => false,
+                EventKind::Jump { .. }
+                | EventKind::Pause(_)
+                | EventKind::Fault(_)
+                | EventKind::Restart(_)
+                | EventKind::Crash(_)
+                | EventKind::Part
+                | EventKind::Begin => false,
                 _ => true,
             };
             let cost = match thread == entry.thread {

@@ -4,6 +4,7 @@ use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr, Instruction, Program, Ticks};
 
 use super::Site;
+use super::stamp::ValueKind;
 use crate::interpreter::instance::actions;
 use crate::interpreter::{DeliveryStage, Reply, State, Value};
 
@@ -71,13 +72,12 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
 
     fn values(&mut self, owner: ClockOwner, values: &mut [Value]) {
         for value in values {
+            if let ValueKind::Compound(parts) = ValueKind::of_mut(value) {
+                self.values(owner, parts);
+            }
             let (site, left) = match value {
                 Value::Timer(left) => (Site::Variable(self.variables), Some(left)),
                 Value::Grant { left, .. } => (Site::Lease(self.variables), left.as_mut()),
-                Value::List(parts) | Value::Record(parts) | Value::Table(parts) => {
-                    self.values(owner, parts);
-                    continue;
-                }
                 _ => continue,
             };
             self.variables += 1;

@@ -8,7 +8,7 @@ use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
 use super::settle::clock_id;
-use super::stamp::{Reading, Stamp};
+use super::stamp::{Reading, Stamp, ValueKind};
 use super::timer::{handle, timer_of};
 use super::{Site, Timer};
 use crate::interpreter::run::Run;
@@ -23,11 +23,17 @@ impl Run<'_> {
         owner: ClockOwner,
     ) {
         let program = self.program();
-        Stamp::update(value, |it| {
-            (it.reading, it.earlier) = (Reading::Untracked, Vec::new());
-        });
-        match (value, &program.timing) {
-            (Value::Timer(countdown @ 1..), Some(timing)) => {
+        let Some(timing) = &program.timing else {
+            return;
+        };
+        match ValueKind::of_mut(value) {
+            ValueKind::Stamp => Stamp::update(value, |it| {
+                (it.reading, it.earlier) = (Reading::Untracked, Vec::new());
+            }),
+            ValueKind::Scalar => {
+                let Value::Timer(countdown @ 1..) = value else {
+                    return;
+                };
                 let timer = match timer_of(*countdown) {
                     Some(at) => Timer {
                         site: Site::Dead,
@@ -41,12 +47,11 @@ impl Run<'_> {
                 *countdown = handle(self.state.timers.len());
                 self.state.timers.push(timer);
             }
-            (Value::List(parts) | Value::Record(parts) | Value::Table(parts), Some(_)) => {
+            ValueKind::Compound(parts) => {
                 for part in parts {
                     self.mark_timers_dead(part, owner);
                 }
             }
-            _ => {}
         }
     }
 

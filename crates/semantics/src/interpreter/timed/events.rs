@@ -1,4 +1,4 @@
-//! The events of continuous time, and the conditions that timers put on all events.
+//! Lists and executes the events of continuous time, and applies the conditions that timers put on all events.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
@@ -11,69 +11,13 @@ use crate::interpreter::clocks::owners;
 
 use crate::interpreter::run::Run;
 use crate::interpreter::time::Elapsed;
-use crate::interpreter::{Event, Product, ProductState, State};
-
-/// An event of continuous time. [`Event`] cannot gain variants, so it is stored as a jump of a reserved clock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum TimeEvent {
-    /// This much time passes.
-    Delay(Nanos),
-    /// The timer at this position of [`State::timers`] ends.
-    Expiry(usize),
-    /// The round of busy loops that has just ended repeats for this long.
-    Repeat(Nanos),
-}
-
-const RESERVED: u8 = u8::MAX;
+use crate::interpreter::{Event, EventKind, Product, ProductState, State, TimeEvent};
 
 /// In a path, this choice plus `d` stands for a delay of `d` nanoseconds, or for that event of [`exact_rates`].
 const FIRST_DELAY: usize = 1_000_000;
 
 /// Likewise for a repetition.
 const FIRST_REPEAT: usize = 1 << (usize::BITS - 2);
-
-impl From<TimeEvent> for Event {
-    fn from(event: TimeEvent) -> Event {
-        let (clock, choices) = match event {
-            TimeEvent::Delay(time) => (0, time.to_le_bytes()[..].into()),
-            TimeEvent::Repeat(time) => (2, time.to_le_bytes()[..].into()),
-            TimeEvent::Expiry(timer) => (1, handle(timer).to_le_bytes()[..].into()),
-        };
-        Event::Jump {
-            rule: RESERVED,
-            clock,
-            choices,
-        }
-    }
-}
-
-impl Event {
-    /// The event of continuous time that this is, if any. Test this before matching [`Event::Jump`].
-    pub fn as_time(&self) -> Option<TimeEvent> {
-        let Event::Jump {
-            rule: RESERVED,
-            clock,
-            choices,
-        } = self
-        else {
-            return None;
-        };
-        Some(match clock {
-            0 => TimeEvent::Delay(Nanos::from_le_bytes(choices[..].try_into().ok()?)),
-            2 => TimeEvent::Repeat(Nanos::from_le_bytes(choices[..].try_into().ok()?)),
-            _ => TimeEvent::Expiry(timer_of(u16::from_le_bytes(choices[..].try_into().ok()?))?),
-        })
-    }
-
-    /// The time that the event takes: ticks, or nanoseconds in a timed program.
-    pub fn duration(&self) -> u64 {
-        match self.as_time() {
-            Some(TimeEvent::Delay(time) | TimeEvent::Repeat(time)) => time.unsigned_abs(),
-            _ => u64::from(*self == Event::Tick),
-        }
-    }
-}
 
 impl State {
     /// The rate of each modelled clock.
@@ -92,10 +36,10 @@ impl State {
 
     /// The timer that must have run for its shortest duration before an event.
     pub fn awaited_timer(&self, program: &Program, event: &Event) -> Option<usize> {
-        match (event, event.as_time()) {
-            (_, Some(TimeEvent::Expiry(timer))) => Some(timer),
-            (Event::Deliver { letter: id, .. }, _) => {
-                let link = program.network.link_of(*id)?;
+        match EventKind::of(event) {
+            EventKind::Time(TimeEvent::Expiry(timer)) => Some(timer),
+            EventKind::Deliver(id) => {
+                let link = program.network.link_of(id)?;
                 let number = usize::from(id - program.network.links[link].first);
                 timer_of(self.letters[link][number].remaining_delay()?)
             }

@@ -21,13 +21,13 @@ mod responses;
 mod settle;
 mod signature;
 mod skew;
-mod stamp;
+pub(super) mod stamp;
 mod symmetry;
-mod timer;
+pub(super) mod timer;
 mod transposition;
 mod wakeups;
 
-pub use events::TimeEvent;
+pub use super::event_kind::TimeEvent;
 pub use symmetry::{Interchangeable, Permutation, Symmetry};
 pub(super) use timer::interval;
 pub use timer::{Site, Timer, true_time};

@@ -7,8 +7,8 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::Nanos;
 
-use super::{Site, TimeEvent, Timer};
-use crate::interpreter::{Event, Product, State};
+use super::{Site, Timer};
+use crate::interpreter::{Event, Product, State, TimeEvent};
 
 impl State {
     /// Whether no timer ends during a repetition. That a round has just ended is up to [`Product::ends_with_round`].

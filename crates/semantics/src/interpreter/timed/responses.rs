@@ -3,8 +3,8 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::properties::PropertyKind;
 
-use super::{Site, TimeEvent, Timer};
-use crate::interpreter::{Event, State};
+use super::{Site, Timer};
+use crate::interpreter::{Event, State, TimeEvent};
 
 impl State {
     /// Whether an event from this state misses a deadline.

@@ -1,11 +1,51 @@
 //! The value of an instant in a timed program.
+//!
+//! [`Value`] is released and cannot gain variants, so a [`Stamp`] is stored as a list of mixed values. Only this module knows
+//! that. Code that does not know the type of a value matches on [`ValueKind`].
 
 use fencepost_language::program::CodeId;
 use fencepost_language::program::timing::Nanos;
 
 use crate::interpreter::Value;
 
-/// A reading of a clock plus a constant. [`Value`] cannot gain variants, so it is stored as a list of mixed values.
+/// Whether a [`Value`] consists of other values.
+pub(crate) enum ValueKind<Parts> {
+    Scalar,
+    /// An instant of a timed program.
+    Stamp,
+    /// A queue, set, record or table.
+    Compound(Parts),
+}
+
+impl<'a> ValueKind<&'a [Value]> {
+    #[inline]
+    pub(crate) fn of(value: &'a Value) -> Self {
+        match value {
+            Value::List(all) if is_stamp(all) => Self::Stamp,
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Self::Compound(all),
+            _ => Self::Scalar,
+        }
+    }
+}
+
+impl<'a> ValueKind<&'a mut [Value]> {
+    #[inline]
+    pub(crate) fn of_mut(value: &'a mut Value) -> Self {
+        match value {
+            Value::List(all) if is_stamp(all) => Self::Stamp,
+            Value::List(all) | Value::Record(all) | Value::Table(all) => Self::Compound(all),
+            _ => Self::Scalar,
+        }
+    }
+}
+
+/// The members of a queue or set have one type, so they never begin like this.
+#[inline]
+fn is_stamp(list: &[Value]) -> bool {
+    matches!(list, [Value::Instant(_), Value::Choice(_), ..])
+}
+
+/// A reading of a clock plus a constant.
 #[derive(Clone, Debug)]
 pub(super) struct Stamp {
     pub(super) reading: Reading,

@@ -213,10 +213,10 @@ pub(in crate::interpreter) fn interval(min: Ticks, max: Ticks) -> Ticks {
     }
 }
 
-pub(super) fn handle(timer: usize) -> Ticks {
+pub(crate) fn handle(timer: usize) -> Ticks {
     Ticks::try_from(usize::from(FIRST_HANDLE) + timer).expect("the size of a state is limited")
 }
 
-pub(super) fn timer_of(countdown: Ticks) -> Option<usize> {
+pub(crate) fn timer_of(countdown: Ticks) -> Option<usize> {
     countdown.checked_sub(FIRST_HANDLE).map(usize::from)
 }

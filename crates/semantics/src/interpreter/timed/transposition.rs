@@ -241,7 +241,7 @@ impl Transposition {
 
     fn pause(&self, program: &Program, target: PauseTarget) -> PauseTarget {
         match target.scope() {
-            PauseScope::Thread(it) => PauseTarget::Thread(self.pair.thread(program, it)),
+            PauseScope::Thread(it) => PauseScope::Thread(self.pair.thread(program, it)).into(),
             PauseScope::Client(it) => program.client_pause(self.pair.client(it)),
             PauseScope::Node(it) => PauseTarget::Node(self.pair.node(program, it)),
         }
