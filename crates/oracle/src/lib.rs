@@ -21,6 +21,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{CheckId, Property, PropertySet};
@@ -86,7 +87,7 @@ fn violations<Key: Copy + Ord + Into<CheckId>>(
 pub fn confirm(
     program: &Arc<Program>,
     check: impl Into<CheckId>,
-    choices: &[usize],
+    choices: &[Choice],
     loop_from: Option<usize>,
 ) -> Result<(), String> {
     let events = events_of(program, choices, loop_from)?;
@@ -122,7 +123,7 @@ pub fn witness(
 /// The events that the choices of a counterexample stand for.
 fn events_of(
     program: &Arc<Program>,
-    choices: &[usize],
+    choices: &[Choice],
     loop_from: Option<usize>,
 ) -> Result<Vec<Event>, String> {
     let checked = Product::new(program, PropertySet::EMPTY);

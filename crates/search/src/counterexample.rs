@@ -1,11 +1,13 @@
 //! [`Counterexample`]: the path to a violation.
 
+use fencepost_semantics::choice::Choice;
+
 /// A path from the initial state that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counterexample {
     /// The index of each transition among those of its state, as in Explorer URLs. Unless the path
     /// is a lasso, the last one violates the property.
-    pub choices: Vec<usize>,
+    pub choices: Vec<Choice>,
     /// For a lasso, the position where the cycle starts.
     pub loop_from: Option<usize>,
 }

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use fencepost_semantics::choice::Choice;
+
 /// An error that ended a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
@@ -11,7 +13,7 @@ pub struct Failure {
     pub message: String,
     /// The path to a model error or panic, ending with the failing transition. For stopped time it
     /// leads to the first state of the cycle.
-    pub choices: Vec<usize>,
+    pub choices: Vec<Choice>,
 }
 
 /// The kind of a [`Failure`].

@@ -210,14 +210,14 @@ fn locate_error(pass: &Pass, failure: Failure) -> Failure {
     let product = Product::new(&pass.program, pass.asked.into());
     let mut node = product.initial();
     for choice in &failure.choices {
-        let event = product.events(&node).into_iter().nth(*choice);
+        let event = product.event(&node, *choice);
         match event.map(|event| product.step(&node, &event)) {
             Some(Ok(next)) => node = next,
             _ => return failure,
         }
     }
     // The path ends before the error; report the first transition that fails.
-    for (choice, event) in product.events(&node).iter().enumerate() {
+    for (choice, event) in (0..).zip(&product.events(&node)) {
         if let Err(error) = product.step(&node, event) {
             let mut choices = failure.choices;
             choices.push(choice);

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use fencepost_semantics::choice::path_of;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
@@ -121,7 +122,7 @@ fn first_violations<S: StateSpace>(
                 .contains(property)
         };
         let number = found.best((0..found.len()).filter(is_settled).filter(violating))?;
-        let choices = found.choices(number);
+        let choices = path_of(&found.choices(number));
         Some((
             property,
             Counterexample {
@@ -170,7 +171,7 @@ fn liveness<S: StateSpace>(
         };
         let stem = found.choices(lasso.entry);
         let loop_from = Some(stem.len());
-        let choices = stem.into_iter().chain(lasso.choices).collect();
+        let choices = path_of(&[stem, lasso.choices].concat());
         let new = Counterexample { choices, loop_from };
         let faults = found.cost(lasso.entry).faults;
         let key = |faults: u32, it: &Counterexample| {
@@ -237,7 +238,7 @@ fn failure(panicked: &Panicked) -> Failure {
         Cause::World
     };
     Failure {
-        choices: panicked.choices.clone(),
+        choices: path_of(&panicked.choices),
         ..Failure::new(cause, panicked.message.clone())
     }
 }

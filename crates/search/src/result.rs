@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::carrier;
 
 use crate::counterexample::Counterexample;
@@ -61,7 +62,7 @@ impl From<Findings> for SearchResult {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
     /// The index of each transition among those of its state.
-    pub choices: Vec<usize>,
+    pub choices: Vec<Choice>,
     /// For a lasso, the position where the cycle starts.
     pub loop_from: Option<usize>,
 }

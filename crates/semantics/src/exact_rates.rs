@@ -6,6 +6,7 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::{Clock, Rate};
 
+use crate::choice::{self, Choice};
 use crate::interpreter::Event;
 
 /// The choice, and the phase, of a clock that runs at the unlisted rate 1. No listed choice is this large.
@@ -43,9 +44,9 @@ pub fn with_rates(program: &Program, event: &Event, rates: &[Rate]) -> Event {
 pub fn unlisted(program: &Program, listed: Vec<Event>) -> impl Iterator<Item = Event> {
     let first = listed.first().cloned();
     let clocks = first.map_or(0, |mut it| optional_choices(program, &mut it).count());
-    let mut sets = Vec::from_iter(1..1_usize << clocks);
+    let mut sets = Vec::<Choice>::from_iter(1..1 << clocks);
     sets.sort_by_key(|it| it.count_zeros());
-    let count = listed.len();
+    let count = listed.len() as Choice;
     let numbers = sets
         .into_iter()
         .flat_map(move |set| set * count..(set + 1) * count);
@@ -54,9 +55,10 @@ pub fn unlisted(program: &Program, listed: Vec<Event>) -> impl Iterator<Item = E
 
 /// The unlisted event with a number. The number combines a set of exact clocks with the listed event in which those
 /// have their first rate.
-pub(crate) fn event(program: &Program, listed: &[Event], number: usize) -> Option<Event> {
-    let mut set = number.checked_div(listed.len()).filter(|it| *it > 0)?;
-    let mut event = listed[number % listed.len()].clone();
+pub(crate) fn event(program: &Program, listed: &[Event], number: Choice) -> Option<Event> {
+    let count = listed.len() as Choice;
+    let mut set = number.checked_div(count).filter(|it| *it > 0)?;
+    let mut event = choice::listed(listed, number % count)?.clone();
     for choice in optional_choices(program, &mut event) {
         if set & 1 == 1 {
             *choice = (*choice == 0).then_some(EXACT)?;
@@ -67,15 +69,16 @@ pub(crate) fn event(program: &Program, listed: &[Event], number: usize) -> Optio
 }
 
 /// The inverse of [`event`].
-pub(crate) fn number(program: &Program, listed: &[Event], event: &Event) -> Option<usize> {
-    let (mut base, mut set) = (event.clone(), 0_usize);
+pub(crate) fn number(program: &Program, listed: &[Event], event: &Event) -> Option<Choice> {
+    let (mut base, mut set): (_, Choice) = (event.clone(), 0);
     for (bit, choice) in optional_choices(program, &mut base).enumerate() {
         if *choice == EXACT {
             (*choice, set) = (0, set | 1 << bit);
         }
     }
     let index = listed.iter().position(|it| set > 0 && *it == base)?;
-    set.checked_mul(listed.len())?.checked_add(index)
+    set.checked_mul(listed.len() as Choice)?
+        .checked_add(index as Choice)
 }
 
 /// The choices of an event that can be [`EXACT`].

@@ -2,6 +2,7 @@
 //! interface that the compiler implements and the search consumes.
 
 pub mod cancel;
+pub mod choice;
 pub mod coverage;
 pub mod exact_rates;
 pub mod interpreter;

@@ -2,6 +2,7 @@
 //! tracking absolute time, data values and grants.
 
 use fencepost_language::program::{ClientId, LockId, Program};
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, ModelError, Observation, Product, ProductState};
 
@@ -68,7 +69,7 @@ impl Trace {
 
     /// Replays a path of transition indices, stopping before a model error.
     #[must_use]
-    pub fn of_choices(model: &Product, choices: &[usize], loop_from: Option<usize>) -> Trace {
+    pub fn of_choices(model: &Product, choices: &[Choice], loop_from: Option<usize>) -> Trace {
         let mut events = Vec::with_capacity(choices.len());
         let mut node = model.initial();
         for choice in choices {

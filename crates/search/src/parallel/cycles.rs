@@ -15,6 +15,7 @@
 
 use std::ops::Range;
 
+use fencepost_semantics::choice::path_of;
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use prefetch_index::prefetch_index;
 
@@ -51,7 +52,7 @@ pub(super) struct Lasso {
 impl From<Lasso> for Counterexample {
     fn from(lasso: Lasso) -> Counterexample {
         Counterexample {
-            choices: lasso.choices,
+            choices: path_of(&lasso.choices),
             loop_from: Some(lasso.loop_from),
         }
     }

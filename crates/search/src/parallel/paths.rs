@@ -7,6 +7,7 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
+use fencepost_semantics::choice::path_of;
 use fencepost_semantics::property::CheckId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +59,7 @@ pub(super) fn to_violations(
     let paths = to_goals(space, &goals, threads).into_iter();
     let found = first.keys().zip(paths).filter_map(|(bit, path)| {
         let choices = Counterexample {
-            choices: path?.choices,
+            choices: path_of(&path?.choices),
             loop_from: None,
         };
         Some((space.job.violations.properties[*bit], choices))
@@ -98,7 +99,7 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
         None => failed.message.clone(),
     };
     Failure {
-        choices: path.map(|path| path.choices).unwrap_or_default(),
+        choices: path.map(|path| path_of(&path.choices)).unwrap_or_default(),
         ..Failure::new(cause, message)
     }
 }

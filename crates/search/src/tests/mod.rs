@@ -1,5 +1,6 @@
 //! Differential tests: the engines must agree on small, random and mutated models.
 
+mod choices;
 mod engines;
 mod forgotten_grants;
 mod initial_state;

@@ -139,7 +139,7 @@ pub(super) fn on_long_run(
     let successors = |automaton: &mut Automaton, at, zone: &Zone| {
         let mut all = abstraction.successors(automaton, at, zone, &|it, _| part.has_edge(it));
         if seed != 0 {
-            all.sort_unstable_by_key(|it| FixedState::with_seed(seed).hash_one(it.0));
+            all.sort_unstable_by_key(|it| FixedState::with_seed(seed).hash_one(it.0 as u64));
         }
         all
     };

@@ -2,6 +2,7 @@
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState, TimeEvent};
 
@@ -51,7 +52,7 @@ impl Origin {
 
 /// A concrete execution.
 pub(super) struct Witness {
-    pub(super) choices: Vec<usize>,
+    pub(super) choices: Vec<Choice>,
     pub(super) faults: u32,
     pub(super) loop_from: Option<usize>,
     /// Its first event, which may set the clocks.

@@ -147,8 +147,9 @@ impl Event {
     }
 
     pub(super) fn with(mut self, chosen: Choices) -> Event {
+        let is_time = self.as_time().is_some();
         match &mut self {
-            Event::Jump { rule, .. } if *rule == TIME_RULE => {}
+            _ if is_time => {}
             Event::Act { choices, .. }
             | Event::Proceed { choices, .. }
             | Event::Deliver { choices, .. }

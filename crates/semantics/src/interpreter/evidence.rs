@@ -11,6 +11,7 @@ use super::event::Event;
 use super::product::{Product, ProductState};
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
+use crate::choice::Choice;
 use crate::property::{CheckId, CheckSet};
 
 /// The condition that decided a user property on one path.
@@ -33,7 +34,7 @@ impl Evidence {
     /// The evidence for the first violation of the selected property on a path. For a response without
     /// a deadline, the path must be a counterexample.
     #[must_use]
-    pub fn of(program: &Arc<Program>, choices: &[usize]) -> Option<Evidence> {
+    pub fn of(program: &Arc<Program>, choices: &[Choice]) -> Option<Evidence> {
         let check = CheckId::selected_in(program).filter(|it| it.is_user())?;
         let product = Product::new(program, CheckSet::from_iter([check]).into());
         let mut nodes = vec![product.initial()];

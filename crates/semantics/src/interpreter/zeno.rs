@@ -9,6 +9,7 @@ use super::event::Event;
 use super::product::{Product, ProductState};
 use super::run::ModelError;
 use crate::cancel;
+use crate::choice::Choice;
 use crate::trap::{MESSAGE, Traps};
 
 const REMEDY: &str =
@@ -57,7 +58,7 @@ pub struct StoppedTime {
     /// The error, placed at the first line that the cycle executes.
     pub error: ModelError,
     /// The choices from the trapped state up to the first repeated state.
-    pub choices: Vec<usize>,
+    pub choices: Vec<Choice>,
     /// The position in `choices` at which the cycle starts.
     pub loop_from: usize,
 }
@@ -85,7 +86,7 @@ impl Product {
         let (mut choices, mut lines) = (Vec::new(), Vec::new());
         let loop_from = loop {
             let step = self.zero_time_steps(visited.last()?)?.into_iter().next()?;
-            choices.push(step.choice);
+            choices.push(step.choice as Choice);
             lines.push(step.line);
             if let (repeated, false) = visited.insert_full(step.node) {
                 break repeated;

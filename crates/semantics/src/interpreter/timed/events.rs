@@ -6,6 +6,7 @@ use fencepost_language::program::timing::{Nanos, Timing};
 
 use super::timer::{handle, timer_of};
 use super::{Site, Timer};
+use crate::choice::{self, Choice};
 use crate::exact_rates;
 use crate::interpreter::clocks::owners;
 
@@ -14,10 +15,10 @@ use crate::interpreter::time::Elapsed;
 use crate::interpreter::{Event, EventKind, Product, ProductState, State, TimeEvent};
 
 /// In a path, this choice plus `d` stands for a delay of `d` nanoseconds, or for that event of [`exact_rates`].
-const FIRST_DELAY: usize = 1_000_000;
+const FIRST_DELAY: Choice = 1_000_000;
 
 /// Likewise for a repetition.
-const FIRST_REPEAT: usize = 1 << (usize::BITS - 2);
+const FIRST_REPEAT: Choice = 1 << 62;
 
 impl State {
     /// The rate of each modelled clock.
@@ -121,43 +122,36 @@ impl State {
 
 impl Product {
     /// The event that a choice of a path stands for, if it is enabled.
-    pub fn event(&self, node: &ProductState, choice: usize) -> Option<Event> {
-        let events = self.events(node);
-        events.get(choice).cloned().or_else(|| {
-            if !node.state.has_begun {
-                return exact_rates::event(
-                    &self.world.program,
-                    &events,
-                    choice.checked_sub(FIRST_DELAY)?,
-                );
-            }
-            let delay = Event::from(match choice.checked_sub(FIRST_REPEAT) {
-                Some(time) => TimeEvent::Repeat(time.try_into().ok()?),
-                None => TimeEvent::Delay(choice.checked_sub(FIRST_DELAY)?.try_into().ok()?),
-            });
-            node.state
-                .allows(&self.world.program, &events, &delay)
-                .then_some(delay)
-        })
+    pub fn event(&self, node: &ProductState, choice: Choice) -> Option<Event> {
+        let (program, events) = (&self.world.program, self.events(node));
+        if let Some(event) = choice::listed(&events, choice) {
+            return Some(event.clone());
+        }
+        let number = choice.checked_sub(FIRST_DELAY)?;
+        if !node.state.has_begun {
+            return exact_rates::event(program, &events, number);
+        }
+        let event = Event::from(match choice.checked_sub(FIRST_REPEAT) {
+            Some(time) => TimeEvent::Repeat(time.try_into().ok()?),
+            None => TimeEvent::Delay(number.try_into().ok()?),
+        });
+        node.state.allows(program, &events, &event).then_some(event)
     }
 
     /// The inverse of [`Product::event`].
-    pub fn choice(&self, node: &ProductState, event: &Event) -> Option<usize> {
-        let events = self.events(node);
-        events.iter().position(|it| it == event).or_else(|| {
-            if !node.state.has_begun {
-                return exact_rates::number(&self.world.program, &events, event)?
-                    .checked_add(FIRST_DELAY);
-            }
-            let first = match event.as_time() {
-                Some(TimeEvent::Repeat(_)) => FIRST_REPEAT,
-                _ => FIRST_DELAY,
-            };
-            let choice = first.checked_add(event.duration().try_into().ok()?)?;
-            node.state
-                .allows(&self.world.program, &events, event)
-                .then_some(choice)
-        })
+    pub fn choice(&self, node: &ProductState, event: &Event) -> Option<Choice> {
+        let (program, events) = (&self.world.program, self.events(node));
+        if let Some(index) = events.iter().position(|it| it == event) {
+            return Some(index as Choice);
+        }
+        let (first, number) = match EventKind::of(event) {
+            EventKind::Begin => (FIRST_DELAY, exact_rates::number(program, &events, event)?),
+            EventKind::Time(TimeEvent::Delay(time)) => (FIRST_DELAY, time.try_into().ok()?),
+            EventKind::Time(TimeEvent::Repeat(time)) => (FIRST_REPEAT, time.try_into().ok()?),
+            _ => return None,
+        };
+        let choice = first.checked_add(number)?;
+        node.state.allows(program, &events, event).then_some(choice)
     }
 
     /// The events that some ages of the timers would enable, without their choices, and whether time may pass.
