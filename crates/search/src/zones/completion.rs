@@ -4,14 +4,14 @@
 //! needs rates that are not listed. Here they go wherever their timing fits.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use super::automaton::{Automaton, INITIAL};
 use super::concretise;
 use super::dbm::Zone;
 use super::edge::{EdgeId, Effect, LocationId};
 use super::outline::{is_automatic, is_movable};
-use super::paths::Paths;
+use super::paths::{Paths, Visited};
 use super::rates::Rates;
 use super::successor::Abstraction;
 use super::witness::{self, Witness};
@@ -75,7 +75,7 @@ impl Outline {
             (0, Reverse(0), paths.add(None)),
             (INITIAL, abstraction.initial(automaton, 0)),
         )]);
-        let mut stored: HashMap<(usize, LocationId), Vec<Zone>> = HashMap::new();
+        let mut visited = Visited::default();
         while paths.len() <= ZONES_PER_EVENT * (self.0.len() + 1) {
             let ((rounds, Reverse(position), node), (at, zone)) = waiting.pop_first()?;
             if is_end(automaton, at, position) {
@@ -91,10 +91,7 @@ impl Outline {
             all.extend(begun.map(|(edges, zone)| (rounds + 1, position, edges, zone)));
             for (rounds, position, edges, zone) in all {
                 let to = automaton.edges[*edges.last()?].to;
-                let known = stored.entry((position, to)).or_default();
-                let windows = abstraction.windows(automaton, to);
-                if !known.iter().any(|it| it.subsumes(&zone, &windows)) {
-                    known.push(zone.clone());
+                if visited.insert((position, to), &zone, &abstraction.windows(automaton, to)) {
                     let node = edges
                         .iter()
                         .fold(node, |it, edge| paths.add(Some((it, *edge))));

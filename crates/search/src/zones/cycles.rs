@@ -1,17 +1,17 @@
 //! Searches a candidate component for a cycle that can repeat with fixed delays.
 
 use std::cell::Cell;
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::hash::BuildHasher;
 
 use foldhash::fast::FixedState;
 
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
-use super::dbm::{Zone, subsumption};
+use super::dbm::Zone;
 use super::edge::{EdgeId, LocationId};
 use super::guided::Arrival;
-use super::paths::Paths;
+use super::paths::{Paths, Visited};
 use super::successor::Abstraction;
 use crate::Counterexample;
 use crate::hints::Loops;
@@ -70,12 +70,7 @@ pub(super) fn shortest(
     cycles: &Cycles<'_>,
     zones: &mut usize,
 ) -> Option<Counterexample> {
-    let Cycles {
-        entry,
-        acceptance,
-        part,
-        ..
-    } = *cycles;
+    let (entry, acceptance, part) = (cycles.entry, cycles.acceptance, cycles.part);
     let abstraction = Abstraction::new(cycles.abstraction.loops.min(Loops::WithoutFaults));
     let mut paths = Paths::default();
     let timers: Vec<usize> = (0..entry.zone.clocks()).collect();
@@ -85,7 +80,7 @@ pub(super) fn shortest(
         timers,
     );
     let mut waiting = VecDeque::from([(paths.add(None), start, entry.zone.clone())]);
-    let mut stored: HashMap<_, Vec<Zone>, FixedState> = HashMap::default();
+    let mut visited = Visited::default();
     let mut tried = 0;
     while tried < MAX_CYCLES && paths.len() < MAX_ZONES {
         let (node, (at, unmet, timers), zone) = waiting.pop_front()?;
@@ -103,14 +98,7 @@ pub(super) fn shortest(
                 unmet & acceptance.unmet(automaton, edge.to, edge.marks),
                 timers,
             );
-            let (known, windows) = (
-                stored.entry(key.clone()).or_default(),
-                abstraction.windows(automaton, edge.to),
-            );
-            let mut subsumes = subsumption(&windows);
-            if !known.iter().rev().any(|it| subsumes(it, &zone)) {
-                known.retain(|it| !subsumes(&zone, it));
-                known.push(zone.clone());
+            if visited.insert(key.clone(), &zone, &abstraction.windows(automaton, edge.to)) {
                 *zones += 1;
                 waiting.push_back((paths.add(Some((node, id))), key, zone));
             }
@@ -128,14 +116,8 @@ pub(super) fn on_long_run(
     cycles: &Cycles<'_>,
     zones: &mut usize,
 ) -> Option<Counterexample> {
-    let Cycles {
-        entry,
-        acceptance,
-        part,
-        ref abstraction,
-        seed,
-        ..
-    } = *cycles;
+    let (entry, acceptance, part) = (cycles.entry, cycles.acceptance, cycles.part);
+    let (abstraction, seed) = (&cycles.abstraction, cycles.seed);
     let successors = |automaton: &mut Automaton, at, zone: &Zone| {
         let mut all = abstraction.successors(automaton, at, zone, &|it, _| part.has_edge(it));
         if seed != 0 {
@@ -145,7 +127,7 @@ pub(super) fn on_long_run(
     };
     let mut path = entry.path.clone();
     let mut stack = vec![successors(automaton, entry.location, &entry.zone)];
-    let mut stored: HashMap<LocationId, Vec<Zone>> = HashMap::new();
+    let mut visited = Visited::default();
     let mut tried = Vec::new();
     for _ in 0..MAX_RUN {
         let Some((edge, zone)) = stack.last_mut()?.pop() else {
@@ -176,16 +158,11 @@ pub(super) fn on_long_run(
                 }
             }
         }
-        let (known, windows) = (
-            stored.entry(at).or_default(),
-            abstraction.windows(automaton, at),
-        );
-        if known.iter().any(|it| it.subsumes(&zone, &windows)) {
-            path.pop();
-        } else {
+        if visited.insert(at, &zone, &abstraction.windows(automaton, at)) {
             stack.push(successors(automaton, at, &zone));
-            known.push(zone);
             *zones += 1;
+        } else {
+            path.pop();
         }
     }
     None

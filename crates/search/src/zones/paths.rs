@@ -1,6 +1,27 @@
-//! The tree of paths that a search has followed.
+//! What a search for a path keeps: the tree of its paths, and the zones that it has visited.
 
+use std::collections::HashMap;
+use std::hash::Hash;
+
+use super::dbm::{Window, Zone, subsumption};
 use super::edge::EdgeId;
+
+/// For each key, the zones that no other subsumes. A key has a location, and whatever else the search tells apart.
+#[derive(Default)]
+pub(super) struct Visited<Key>(HashMap<Key, Vec<Zone>, foldhash::fast::FixedState>);
+
+impl<Key: Eq + Hash> Visited<Key> {
+    /// Adds a zone, unless a known one subsumes it. Returns whether it is new.
+    pub(super) fn insert(&mut self, key: Key, zone: &Zone, windows: &[Window]) -> bool {
+        let (known, mut subsumes) = (self.0.entry(key).or_default(), subsumption(windows));
+        let is_new = !known.iter().rev().any(|it| subsumes(it, zone));
+        if is_new {
+            known.retain(|it| !subsumes(zone, it));
+            known.push(zone.clone());
+        }
+        is_new
+    }
+}
 
 /// The paths of a search, as a tree. Nodes are numbered in order of insertion.
 #[derive(Default)]

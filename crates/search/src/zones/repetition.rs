@@ -1,7 +1,7 @@
 //! Fills a long wait with one edge that repeats a round of the busy loops, so that a counterexample does not grow with it.
 
 use std::borrow::Cow;
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::TimeEvent;
@@ -11,7 +11,7 @@ use super::automaton::Automaton;
 use super::dbm::{Window, Zone};
 use super::edge::{EdgeId, Effect, LocationId, Repetition};
 use super::label::Label;
-use super::paths::Paths;
+use super::paths::{Paths, Visited};
 use super::rates::Rates;
 use super::successor::Abstraction;
 use super::times::Constraints;
@@ -136,7 +136,7 @@ fn find_round(
     let mut paths = Paths::default();
     let mut waiting =
         VecDeque::from([(paths.add(None), start, exact.starting(automaton, start, 1))]);
-    let mut stored: HashMap<LocationId, Vec<Zone>> = HashMap::new();
+    let mut visited = Visited::default();
     while paths.len() < MAX_ZONES {
         let (node, at, zone) = waiting.pop_front()?;
         if at == start
@@ -155,11 +155,7 @@ fn find_round(
             let to = automaton.edges[edge].to;
             let mut windows = exact.windows(automaton, to).to_vec();
             windows.push(Window::until(Nanos::MAX / 8));
-            let known = stored.entry(to).or_default();
-            if labels.contains(&Label::of(automaton, edge))
-                && !known.iter().rev().any(|it| it.subsumes(&zone, &windows))
-            {
-                known.push(zone.clone());
+            if labels.contains(&Label::of(automaton, edge)) && visited.insert(to, &zone, &windows) {
                 waiting.push_back((paths.add(Some((node, edge))), to, zone));
             }
         }

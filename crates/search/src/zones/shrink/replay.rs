@@ -2,7 +2,7 @@
 //!
 //! It never inserts a fault and never backtracks over an entry, so its cost is linear in the length of the script.
 
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::EventKind;
@@ -12,7 +12,7 @@ use crate::hints::Loops;
 use crate::zones::automaton::{Action, Automaton, INITIAL};
 use crate::zones::dbm::Zone;
 use crate::zones::edge::{EdgeId, LocationId};
-use crate::zones::paths::Paths;
+use crate::zones::paths::{Paths, Visited};
 use crate::zones::rates::Rates;
 use crate::zones::successor::Abstraction;
 
@@ -139,27 +139,27 @@ impl<'a> Replay<'a> {
     fn search(&mut self, start: LocationId, zone: &Zone, entry: &Entry) -> Option<Continuation> {
         let mut paths = Paths::default();
         let mut zones = vec![zone.clone()];
-        let mut stored = HashMap::from([(start, vec![paths.add(None)])]);
+        let mut visited = Visited::default();
+        let windows = self.abstraction.windows(self.automaton, start);
+        visited.insert(start, zone, &windows);
+        let root = paths.add(None);
         // An action is executed only when it is the cheapest one left.
         let mut waiting = BTreeMap::new();
         let first = self.insertable(start, entry).into_iter();
-        waiting.extend(first.map(|(action, cost)| ((cost, 0, action), start)));
+        waiting.extend(first.map(|(action, cost)| ((cost, root, action), start)));
         while paths.len() < MAX_ZONES {
             let ((cost, parent, action), from) = waiting.pop_first()?;
             let Some((edge, zone)) = self.follow(from, &zones[parent], action, None) else {
                 continue;
             };
             let at = self.automaton.edges[edge].to;
-            let windows = self.abstraction.windows(self.automaton, at);
-            let known = stored.entry(at).or_default();
-            if known.iter().any(|it| zones[*it].subsumes(&zone, &windows)) {
+            if !visited.insert(at, &zone, &self.abstraction.windows(self.automaton, at)) {
                 continue;
             }
             let node = paths.add(Some((parent, edge)));
             if let Some((last, zone)) = self.take(at, &zone, entry) {
                 return Some(([paths.to(node), vec![last]].concat(), zone));
             }
-            known.push(node);
             zones.push(zone);
             let next = self.insertable(at, entry).into_iter();
             waiting.extend(next.map(|(action, more)| ((cost + more, node, action), at)));
