@@ -1,15 +1,15 @@
-//! Follows a history to find its leases and who acts under them, and checks releases and tokens.
+//! Follows a history to find its leases and who acts under them, and checks the order of tokens.
 
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, LockId, ServerId};
-use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::agents::Agents;
 use super::history::{History, Position, What};
 use super::leases::{Lease, Leases};
-use super::witness::{Action, Claim, Witness};
+use super::releases::Release;
+use super::witness::{Action, Witness};
 
 /// Whom the `grant` fields name. A server may forget a lease that still runs.
 type Fields = BTreeMap<(LockId, ServerId, Option<ClientId>), ClientId>;
@@ -53,6 +53,23 @@ impl<'a> Grants<'a> {
         let (history, sharing) = (self.history, &self.history.program.sharing);
         let field =
             |lock, server, client| (lock, server, sharing.is_shared(lock).then_some(client));
+        let lease_until = |lock, server, client, expires| Lease {
+            lock,
+            server,
+            client,
+            from: at,
+            expires,
+            released: None,
+            is_copy: matches!(seen, Observation::Joined { .. }),
+        };
+        let release = |lock, server, client| Release {
+            history,
+            leases: &self.leases,
+            lock,
+            server,
+            client,
+            at,
+        };
         match *seen {
             Observation::Granted {
                 lock,
@@ -68,15 +85,7 @@ impl<'a> Grants<'a> {
                     .count();
                 let expires =
                     lease.map_or(u64::MAX, |ticks| history.tick(at) + history.duration(ticks));
-                let lease = Lease {
-                    lock,
-                    server,
-                    client,
-                    from: at,
-                    expires,
-                    released: None,
-                    is_copy: false,
-                };
+                let lease = lease_until(lock, server, client, expires);
                 self.leases
                     .add(lease, !is_renewal && named == self.leases.quorum(lock));
             }
@@ -86,24 +95,10 @@ impl<'a> Grants<'a> {
                 client,
             } => {
                 fields.insert(field(lock, server, client), client);
-                let expires = self
-                    .leases
-                    .running(lock, client, at)
-                    .map(|it| it.expires)
-                    .max()
-                    .unwrap_or(0);
-                self.leases.add(
-                    Lease {
-                        lock,
-                        server,
-                        client,
-                        from: at,
-                        expires,
-                        released: None,
-                        is_copy: true,
-                    },
-                    false,
-                );
+                let running = self.leases.running(lock, client, at);
+                let expires = running.map(|it| it.expires).max().unwrap_or(0);
+                let copy = lease_until(lock, server, client, expires);
+                self.leases.add(copy, false);
             }
             Observation::Held {
                 client,
@@ -133,20 +128,10 @@ impl<'a> Grants<'a> {
                 ..
             } => {
                 fields.remove(&field(lock, server, client));
-                let is_own = by == ClearedBy::Client(client)
-                    && !self.is_late(agents, lock, server, client, at);
+                let release = release(lock, server, client);
+                let is_own = by == ClearedBy::Client(client) && !release.is_late(agents);
                 if is_own && self.foreign_release.is_none() {
-                    self.foreign_release =
-                        self.rival_release(lock, server, client, at).or_else(|| {
-                            self.leases.lease(lock, server, client, at)?;
-                            let work = history.work_by(
-                                |it| Some(it) != history.issuer(at),
-                                client,
-                                lock,
-                                at,
-                            )?;
-                            Some(Witness::ReleaseDuringWork(history.action(client, at), work))
-                        });
+                    self.foreign_release = release.harm_to_own_client();
                 }
                 if is_own || by == ClearedBy::Contract {
                     self.leases.release(lock, server, client, at);
@@ -162,128 +147,11 @@ impl<'a> Grants<'a> {
                 server,
                 client,
                 ..
-            } if !self.is_late(agents, lock, server, client, at) => {
+            } if !release(lock, server, client).is_late(agents) => {
                 self.leases.release(lock, server, client, at);
             }
             _ => {}
         }
-    }
-
-    /// A thread clears a promise that its rival has obtained or used, although it has done neither. Or that rival has
-    /// obtained it, and still acts as holder.
-    fn rival_release(
-        &self,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        at: Position,
-    ) -> Option<Witness> {
-        let (history, program) = (self.history, self.history.program);
-        let caller = history
-            .calling_rival(lock, at)
-            .filter(|_| program.can_miss_grants(client, lock))?;
-        let lease = self.leases.lease(lock, server, client, at)?;
-        let is_here = |l, s, c| (l, c) == (lock, client) && self.leases.are_shared(lock, s, server);
-        let promises = || self.promises(lock, server, client);
-        let began = promises().rfind(|at| !self.is_leased(lock, server, client, *at));
-        let cleared = history.seen().rfind(|it| it.0 < at && matches!(*it.1, Observation::Cleared { lock, server, client, .. } if is_here(lock, server, client)));
-        let since = began
-            .max(cleared.map(|it| it.0))
-            .unwrap_or(0)
-            .max(history.last_boot(caller, at));
-        let has_obtained = |thread| {
-            promises().any(|it| it >= since && history.calling_rival(lock, it) == Some(thread))
-        };
-        let has_part = |thread| {
-            let takes = Signal::TakesGrant(Agent::Thread(thread), lock);
-            has_obtained(thread)
-                || history
-                    .signals()
-                    .any(|it| (since..at).contains(&it.0) && *it.1 == takes)
-        };
-        let role = |thread| history.role(thread, lock, at);
-        let rival = program
-            .rivals(client, lock)
-            .filter(|it| *it != caller)
-            .find(|it| {
-                has_part(*it) && !has_part(caller)
-                    || has_obtained(*it) && role(*it).since.is_some() && !role(caller).shares
-            })?;
-        Some(Witness::RivalRelease(
-            caller,
-            history.action(client, at),
-            Claim {
-                rival: Some(rival),
-                ..lease
-            },
-        ))
-    }
-
-    /// Whether a release was meant for an earlier lease than the one that it meets.
-    fn is_late(
-        &self,
-        agents: &Agents<'_>,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        at: Position,
-    ) -> bool {
-        let (history, sent) = (self.history, self.history.issued(at));
-        let grant = history
-            .issuer(at)
-            .and_then(|it| agents.grant(it, lock, sent));
-        let is_under_older_grant = grant.is_some()
-            && grant < self.leases.latest(lock, client, sent)
-            && !history.program.uses_lock_in_one_thread(client, lock);
-        let mut begun_in_flight = self
-            .promises(lock, server, client)
-            .filter(|it| *it > sent && !self.is_leased(lock, server, client, *it));
-        let (Some(release), Some(newest)) =
-            (history.records[at].message, begun_in_flight.next_back())
-        else {
-            return is_under_older_grant;
-        };
-        if let Some(precedes) = self.precedes_request(release, newest) {
-            return precedes;
-        }
-        // The release and the request came by different links. The release is in time only if it cancels that request.
-        let had_another_lease = is_under_older_grant
-            || self.is_leased(lock, server, client, sent)
-            || begun_in_flight.any(|it| self.precedes_request(release, it).is_some());
-        let (link, _) = history.route(release);
-        let sender = link.map(|it| history.program.network.links[it].from.thread);
-        let has_another_asker = sender.is_some_and(|it| !history.program.is_only_asker(it, lock));
-        let is_wanted_again = history.seen().any(|(at, seen)| {
-            (sent..newest).contains(&at) && *seen == Observation::Wanted(client, lock)
-        });
-        had_another_lease || has_another_asker || is_wanted_again
-    }
-
-    /// Whether a release was sent before the request that began a lease. `None` unless both were on the same link then.
-    fn precedes_request(&self, release: Position, lease: Position) -> Option<bool> {
-        let history = self.history;
-        let mut hops = std::iter::successors(Some(release), |it| history.records[*it].message);
-        let (release_link, release_order) = history.route(hops.find(|it| *it < lease)?);
-        let (request_link, request_order) = history.route(history.records[lease].message?);
-        (release_link == request_link).then_some(release_order < request_order)
-    }
-
-    fn is_leased(&self, lock: LockId, server: ServerId, client: ClientId, at: Position) -> bool {
-        let mut running = self.leases.running(lock, client, at);
-        running.any(|it| self.leases.are_shared(lock, it.server, server))
-    }
-
-    /// Where a server has granted or renewed a client's lease, oldest first.
-    fn promises(
-        &self,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-    ) -> impl DoubleEndedIterator<Item = Position> {
-        let all = self.leases.all.iter();
-        all.filter(move |it| (it.lock, it.client) == (lock, client) && !it.is_copy)
-            .filter(move |it| self.leases.are_shared(lock, it.server, server))
-            .map(|it| it.from)
     }
 
     /// The grant under which the request that causes a record was issued.

@@ -9,6 +9,7 @@ mod grants;
 mod history;
 mod leases;
 mod progress;
+mod releases;
 mod rivals;
 #[cfg(test)]
 mod tests;

@@ -21,7 +21,7 @@ pub struct Failure {
 pub enum Cause {
     /// A run-time error of the model, such as a value out of range.
     Model,
-    /// An internal error of the checker.
+    /// An internal error of the checker, such as a panic. The released name is that of the interpreter in version 0.1.
     World,
     /// The workers could not be started.
     Start,
@@ -36,6 +36,9 @@ pub enum Cause {
     /// A peer was lost during the search.
     Lost,
 }
+
+/// [`Cause::World`] under a name that says what it means.
+pub const INTERNAL_ERROR: Cause = Cause::World;
 
 impl Failure {
     /// A failure without a path.

@@ -40,7 +40,7 @@ pub use confirmation::confirm_in_time;
 pub use counterexample::Counterexample;
 pub use driver::{Checked, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};
-pub use failure::{Cause, Failure};
+pub use failure::{Cause, Failure, INTERNAL_ERROR};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};

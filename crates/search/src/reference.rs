@@ -17,7 +17,7 @@ use super::memory::{self, MemoryGuard};
 use super::sequential::{self, Explored, Panicked};
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart, Until};
-use crate::failure::{Cause, Failure};
+use crate::failure::{Cause, Failure, INTERNAL_ERROR};
 use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 
@@ -235,7 +235,7 @@ fn failure(panicked: &Panicked) -> Failure {
     let cause = if panicked.is_mistake {
         Cause::Model
     } else {
-        Cause::World
+        INTERNAL_ERROR
     };
     Failure {
         choices: path_of(&panicked.choices),

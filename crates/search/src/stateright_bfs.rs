@@ -22,7 +22,7 @@ use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, MemoryGuard};
 use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart};
-use crate::failure::{Cause, Failure};
+use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 use crate::reference::Reference;
@@ -105,7 +105,7 @@ impl StaterightBfs {
             checker.threads(self.threads.max(1)).spawn_bfs().join()
         };
         let checker = super::sequential::guarded(run, Vec::new)
-            .map_err(|panicked| Failure::new(Cause::World, panicked.message))?;
+            .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?;
         stop.is_finished.store(true, Ordering::Relaxed);
         let rebuild = || {
             let path = checker.discovery(model.property.name());

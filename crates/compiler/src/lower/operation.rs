@@ -6,7 +6,7 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
-    Base, Code, CodeId, DataId, Expr as Source, Instruction, Pc, Type,
+    Base, Code, CodeId, DataId, Expr as Source, Instruction, Operation, Pc, Type,
 };
 use fencepost_semantics::interpreter::observation::Observation;
 
@@ -24,7 +24,9 @@ const MAX_SEND_DEPTH: i32 = 64;
 struct Outbox<'a> {
     /// The oldest buffered request.
     head: Request<'a>,
-    /// For each request, its 1-based position among all sends (0 if unused), then its operands.
+    /// The position of `head` among all requests of this transition, from 1. It is 0 if the line has sent nothing.
+    head_position: Var,
+    /// The position and then the operands of each request, oldest first. The first row has the variables of `head`.
     rows: Vec<Vec<Var>>,
 }
 
@@ -166,12 +168,13 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Returns the status and the values of the reply.
+    /// Lowers server code from its start, or from the wait at `resume`. Returns the status and the values of the reply.
     fn server_code(&mut self, scope: &Scope, resume: Option<Pc>) -> Vec<Value> {
         let actor = scope.actor;
         let declared = actor.server.zip(actor.operation).map(|((service, _), it)| {
             &self.program.services[usize::from(service)].operations[usize::from(it)]
         });
+        // At run time: the status, the index into `returns`, and the number of buffered requests.
         let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
         let (mut returns, mut outboxes) = (Vec::new(), Vec::new());
         let start = Point {
@@ -184,17 +187,7 @@ impl<'a> Builder<'a> {
                 Instruction::Refuse => status::NO,
                 Instruction::NoAnswer => status::SILENCE,
                 Instruction::End | Instruction::Return(_) => {
-                    let sources = if let Instruction::Return(sources) = line {
-                        &sources[..]
-                    } else {
-                        &[]
-                    };
-                    let types = declared.iter().flat_map(|it| &it.answers).enumerate();
-                    let values = Value::record(types.map(|(index, ty)| {
-                        sources
-                            .get(index)
-                            .map_or(Value::None, |it| b.value(scope, it, Some(ty)))
-                    }));
+                    let values = b.returned_values(scope, declared, line);
                     if !returns.is_empty() {
                         b.assign(return_site, returns.len());
                     }
@@ -221,28 +214,7 @@ impl<'a> Builder<'a> {
             b.goto(EXIT);
         });
         if let Some(declared) = declared {
-            let thread = actor.thread(self.program);
-            let refuses_write = self.refuses_write(scope, &outcome.get());
-            let is_here = |data: &&DataId| {
-                let stored_at = self.program.data[usize::from(**data)].server;
-                stored_at.is_none() || stored_at == actor.server.map(|it| it.1)
-            };
-            let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
-            let reads = declared.can_read.iter().filter(is_here).map(|it| {
-                (
-                    ended.and(self.flag(Flag::Read(*it)).not()),
-                    Observation::ReadRefused(thread, *it),
-                )
-            });
-            let writes = declared.can_write.iter().filter(is_here).map(|it| {
-                (
-                    refuses_write.clone(),
-                    Observation::WriteRefused(thread, *it),
-                )
-            });
-            for (condition, refusal) in reads.chain(writes).collect::<Vec<_>>() {
-                self.when(condition, |b| b.observe(refusal));
-            }
+            self.observe_refusals(scope, declared, &outcome.get());
         }
         self.flush(scope, &outboxes, sent);
         let values = match returns.is_empty() {
@@ -253,6 +225,40 @@ impl<'a> Builder<'a> {
             Value::number(outcome.get(), 0, status::WAITING.into()),
             values,
         ]
+    }
+
+    /// The values that a `return` or the end of the code replies with. Those that it omits are `none`.
+    fn returned_values(
+        &mut self,
+        scope: &Scope,
+        of: Option<&Operation>,
+        end: &Instruction,
+    ) -> Value {
+        let types = of.iter().flat_map(|it| &it.answers).enumerate();
+        Value::record(types.map(|(at, ty)| match end {
+            Instruction::Return(all) if at < all.len() => self.value(scope, &all[at], Some(ty)),
+            _ => Value::None,
+        }))
+    }
+
+    /// Tells the monitors which protected values of this server the operation has refused to read or write.
+    fn observe_refusals(&mut self, scope: &Scope, operation: &Operation, outcome: &Expr) {
+        let thread = scope.actor.thread(self.program);
+        let refuses_write = self.refuses_write(scope, outcome);
+        let is_here = |data: &&DataId| {
+            let stored_at = self.program.data[usize::from(**data)].server;
+            stored_at.is_none() || stored_at == scope.actor.server.map(|(_, server)| server)
+        };
+        let has_ended = outcome.lt(status::WAITING).or(!operation.waits);
+        for &data in operation.can_read.iter().filter(is_here) {
+            let refuses_read = has_ended.and(self.flag(Flag::Read(data)).not());
+            let refusal = Observation::ReadRefused(thread, data);
+            self.when(refuses_read, |b| b.observe(refusal));
+        }
+        for &data in operation.can_write.iter().filter(is_here) {
+            let refusal = Observation::WriteRefused(thread, data);
+            self.when(refuses_write.clone(), |b| b.observe(refusal));
+        }
     }
 
     /// Whether an operation has ended without a positive answer, and has written nothing.
@@ -273,10 +279,7 @@ impl<'a> Builder<'a> {
 
     fn suspend(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
         let ticks = match line {
-            Instruction::Wait {
-                least: min,
-                most: max,
-            } => self.wait_length(scope, min, max.as_ref()),
+            Instruction::Wait { least, most } => self.wait_length(scope, least, most.as_ref()),
             _ => 0.into(),
         };
         let code = &self.program.codes[usize::from(scope.code)];
@@ -291,8 +294,10 @@ impl<'a> Builder<'a> {
         }
     }
 
+    /// Lowers a `send` that runs at most `capacity` times in one transition. `sent` counts the requests of all lines.
     fn buffer(&mut self, request: &Request<'a>, sent: Var, capacity: usize) -> Outbox<'a> {
-        let (mut operands, mut first) = (vec![sent.get()], vec![self.local()]);
+        let head_position = self.local();
+        let (mut operands, mut first) = (vec![sent.get()], vec![head_position]);
         let head = request.map(&mut |operand| {
             let local = self.local();
             operands.push(operand.clone());
@@ -310,7 +315,11 @@ impl<'a> Builder<'a> {
                 .for_each(|(var, it)| b.assign(*var, it));
         });
         self.increment(used, 1);
-        Outbox { head, rows }
+        Outbox {
+            head,
+            head_position,
+            rows,
+        }
     }
 
     /// Sends the buffered requests in the order in which they were buffered.
@@ -336,7 +345,7 @@ impl<'a> Builder<'a> {
         let code = &self.program.codes[usize::from(scope.code)];
         if back_edges(code).next().is_none() {
             for outbox in outboxes {
-                self.when(outbox.rows[0][0].get().gt(0), |b| send(b, outbox));
+                self.when(outbox.head_position.get().gt(0), |b| send(b, outbox));
             }
             return;
         }
@@ -344,7 +353,7 @@ impl<'a> Builder<'a> {
         self.repeat_while(position.get().lt(sent), |b| {
             b.increment(position, 1);
             for outbox in outboxes {
-                b.when(outbox.rows[0][0].get().is(position), |b| send(b, outbox));
+                b.when(outbox.head_position.get().is(position), |b| send(b, outbox));
             }
         });
     }

@@ -26,7 +26,7 @@ use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property, check
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
-use crate::failure::{Cause, Failure};
+use crate::failure::{Cause, Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::hints::Hints;
 use crate::limits::Limits;
@@ -348,7 +348,7 @@ impl<'a> Driver<'a> {
             }
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
         };
-        let recurred = || Failure::new(Cause::World, REPEATED_RESTART);
+        let recurred = || Failure::new(INTERNAL_ERROR, REPEATED_RESTART);
         let program = Arc::new(program.ok_or_else(recurred)?);
         self.task.derives_promises = true;
         self.earlier.push(Checked {

@@ -8,7 +8,7 @@ use fencepost_test_support::catalogue;
 
 use super::*;
 use crate::fast::Reductions;
-use crate::{Fast, Limit, StaterightBfs, Stop, Verdict};
+use crate::{Fast, INTERNAL_ERROR, Limit, StaterightBfs, Stop, Verdict};
 
 /// The study guide with one server and short leases.
 fn study_guide(asked: &[Property]) -> Task {
@@ -219,7 +219,7 @@ fn a_restart_that_changes_nothing_is_an_internal_error() {
     ] {
         let engine = scripted(|_, _| Some(Err(reason.into())));
         let failure = check(&engine, &task, &Limits::default()).unwrap_err();
-        assert_eq!(failure, Failure::new(Cause::World, REPEATED_RESTART));
+        assert_eq!(failure, Failure::new(INTERNAL_ERROR, REPEATED_RESTART));
     }
 }
 

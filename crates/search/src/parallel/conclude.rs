@@ -15,7 +15,7 @@ use super::store::Store;
 use super::{graph, paths};
 use crate::cancel::GRACE;
 use crate::engine::Until;
-use crate::failure::{Cause, Failure};
+use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::family::Family;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
 use crate::limits::Limit;
@@ -34,7 +34,7 @@ impl Job {
         if !self.is_void() {
             let build = || self.build_counterexamples(store, summary, edges, &mut findings);
             let built = guarded(build, Vec::new);
-            built.map_err(|panicked| Failure::new(Cause::World, panicked.message))??;
+            built.map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))??;
         }
         findings.may_be_suboptimal = findings.limit().is_some();
         findings.statistics.time = self.budget.elapsed();
@@ -194,6 +194,6 @@ impl Job {
             return Ok(());
         }
         let message = "a property is violated, but its counterexample could not be rebuilt";
-        Err(Failure::new(Cause::World, message))
+        Err(Failure::new(INTERNAL_ERROR, message))
     }
 }

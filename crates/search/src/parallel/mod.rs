@@ -76,9 +76,10 @@ use self::transition_cache::TransitionCache;
 pub use super::reductions::Reductions;
 use super::result::SearchResult;
 use super::sequential::guarded;
+use crate::INTERNAL_ERROR;
 use fencepost_semantics::next_state::NextState;
 
-use super::{Cause, Failure, Findings, Limits, threads};
+use super::{Failure, Findings, Limits, threads};
 
 /// The parallel explicit-state search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -161,7 +162,7 @@ impl Job {
     ) -> Result<Arc<Job>, Failure> {
         let prepared = guarded(|| Job::prepare(system, limits, search, goal), Vec::new);
         prepared
-            .map_err(|panicked| Failure::new(Cause::World, panicked.message))?
+            .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?
             .map(Arc::new)
     }
 
@@ -176,7 +177,7 @@ impl Job {
     ) -> Result<Job, Failure> {
         let packing = Packing::new(system);
         let normaliser = Normaliser::of(&**system);
-        let invalid = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
+        let invalid = |error: pack::ExpandError| Failure::new(INTERNAL_ERROR, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
             .pack(&system.initial(), &mut initial)

@@ -19,7 +19,7 @@ use super::stored_successors::StoredSuccessors;
 use super::tree::Scratch;
 use crate::counterexample::Counterexample;
 use crate::sequential::Cost;
-use crate::{Cause, Failure, cancel, threads};
+use crate::{Cause, Failure, INTERNAL_ERROR, cancel, threads};
 
 /// Bit set of the goals that a state leads to.
 type Marks = u32;
@@ -92,7 +92,7 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
     let cause = if failed.is_model_error {
         Cause::Model
     } else {
-        Cause::World
+        INTERNAL_ERROR
     };
     let message = match &path {
         Some(path) => error_message(space, &path.end).unwrap_or_else(|| failed.message.clone()),

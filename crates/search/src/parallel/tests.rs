@@ -13,9 +13,9 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::*;
-use crate::Limit;
 use crate::result::{Property, PropertySet};
 use crate::sequential::{self, Cost};
+use crate::{Cause, Limit};
 
 /// A guarded command of one client on one server.
 #[derive(Clone, Debug)]

@@ -46,7 +46,7 @@ use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::Deadline;
 use crate::driver::in_flight;
-use crate::failure::{Cause, Failure};
+use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::{Limit, Limits};
 use crate::sequential::guarded;
@@ -136,7 +136,7 @@ pub fn prove(
         .filter(|it| asked.contains(*it))
         .collect();
     let search = || guarded(|| search(with_clients, asked, &mut findings), Vec::new);
-    let internal = |message| Failure::new(Cause::World, format!("view abstraction: {message}"));
+    let internal = |message| Failure::new(INTERNAL_ERROR, format!("view abstraction: {message}"));
     match Deadline::new(limits, Instant::now()).run(search) {
         Ok(Ok(Ok(()))) => {}
         Ok(Ok(Err(Obstacle::Unsupported(construct)))) => findings.unsupported = Some(construct),

@@ -9,7 +9,7 @@ use foldhash::fast::FixedState;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
 use super::dbm::Zone;
-use super::edge::{EdgeId, LocationId};
+use super::edge::EdgeId;
 use super::guided::Arrival;
 use super::paths::{Paths, Visited};
 use super::successor::Abstraction;

@@ -3,6 +3,9 @@
 //! The length of a pause is only the deadline of its timer. So the automaton is the same for every length, and what is
 //! reachable with short pauses stays reachable with longer ones. Partial searches choose the length, and one complete
 //! search proves it.
+//!
+//! A *suspect* is a reached location with a violation or a model error. The zones over-approximate, so it can be spurious.
+//! The *threshold* is the shortest pause with which a suspect is reached.
 
 use std::rc::Rc;
 
@@ -19,7 +22,7 @@ use super::reach::Reach;
 use super::safety;
 use crate::hints::{LongestPause, Loops, PauseRange, Sketch};
 
-/// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
+/// A counterexample is sought this many resolutions beyond the threshold, because the first suspects can be spurious.
 const EXCESSES: [Nanos; 3] = [1, 8, 64];
 
 /// The first estimate is too long anyway, so it is narrowed only to this fraction of itself.
@@ -34,6 +37,18 @@ pub fn pause_length(program: &Program) -> Option<Nanos> {
     }
 }
 
+/// The stages of the search, in order.
+#[derive(Clone, Copy, PartialEq)]
+enum Stage {
+    /// Finds a rough upper bound on the threshold. Pauses far beyond it add very many locations, so this stage delivers
+    /// messages before anything else happens. It proves nothing.
+    Estimate,
+    /// Lowers the length until a complete search has no suspect.
+    Prove,
+    /// Collects many suspects beyond the threshold, breadth first, so that one of them has a counterexample.
+    Refute,
+}
+
 /// What a search with longer pauses adds to the base, up to its first suspects.
 struct Trial {
     length: Nanos,
@@ -45,11 +60,9 @@ struct Search<'a> {
     automaton: &'a mut Automaton,
     /// The complete search with the program's own pauses.
     base: Rc<Reach>,
-    /// Its locations in which a pause lasts.
+    /// The locations of `base` in which a pause lasts.
     paused: Vec<LocationId>,
-    delivers_first: bool,
-    /// Whether trials collect many suspects breadth first, which a counterexample may need, instead of finding a few soon.
-    is_thorough: bool,
+    stage: Stage,
 }
 
 /// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
@@ -57,11 +70,9 @@ struct Search<'a> {
 pub(super) fn longest(
     automaton: &mut Automaton,
     base: Reach,
-    PauseRange {
-        longest,
-        resolution,
-    }: PauseRange,
+    range: PauseRange,
 ) -> Option<(LongestPause, Option<Sketch>)> {
+    let (longest, resolution) = (range.longest, range.resolution);
     let own = pause_length(automaton.program()).filter(|it| *it < longest)?;
     let mut search = Search::new(automaton, base)?;
     let mut length = longest;
@@ -71,24 +82,22 @@ pub(super) fn longest(
             .map(|it| search.shorten(it, own, resolution));
         match shortest {
             Some(shortest) => length = own.max((shortest - 1) / resolution * resolution),
-            None if search.delivers_first => {}
+            None if search.stage == Stage::Estimate => {}
             None => break,
         }
-        search.delivers_first = false;
+        search.stage = Stage::Prove;
     }
     let proved = proved(search.automaton);
     let beyond = EXCESSES.map(|it| longest.min((length / resolution + it) * resolution));
     let mut longer = beyond.into_iter().filter(|it| *it > length);
     let refuted = longer.find_map(|it| Some((it, search.refute(it)?)));
     let next = refuted.as_ref().map_or(beyond[0], |it| it.0);
-    Some((
-        LongestPause {
-            length,
-            proved,
-            next,
-        },
-        refuted.map(|it| it.1),
-    ))
+    let pause = LongestPause {
+        length,
+        proved,
+        next,
+    };
+    Some((pause, refuted.map(|(_, sketch)| sketch)))
 }
 
 /// The safety properties that a complete search without suspects proves with no bound.
@@ -118,21 +127,20 @@ impl<'a> Search<'a> {
         Some(Search {
             paused: reached.filter(is_paused).collect(),
             base: Rc::new(base),
-            // Pauses far beyond the edge can add very many locations, so a search like the scout's comes first.
-            delivers_first: true,
-            is_thorough: false,
+            stage: Stage::Estimate,
             automaton,
         })
     }
 
-    /// Searches the locations that have a distance, or all of them. `None` if it reaches a fixed point without a suspect.
+    /// Searches with pauses of this length; `None` if there is no suspect. With `within`, it visits only the locations that
+    /// led to the suspects of an earlier trial, and ends at the first suspect.
     fn run(&mut self, length: Nanos, within: Option<&Distances>) -> Option<Trial> {
         self.automaton.windows.set_pause_length(length);
         let contains = |at| within.is_none_or(|it| it.is_finite(at));
         let sources = self.paused.iter().copied().filter(|it| contains(*it));
         let mut reach = Reach::resumed(self.automaton, &self.base, sources);
-        reach.abstraction.delivers_first = self.delivers_first;
-        reach.prefers_few_timers = within.is_none() && !self.is_thorough;
+        reach.abstraction.delivers_first = self.stage == Stage::Estimate;
+        reach.prefers_few_timers = within.is_none() && self.stage != Stage::Refute;
         let (mut suspects, mut steps, mut budget) = (Vec::new(), 0, usize::MAX);
         while steps < budget
             && let Some(at) = reach.pop()
@@ -140,12 +148,13 @@ impl<'a> Search<'a> {
             steps += 1;
             if is_suspect(self.automaton, at) {
                 suspects.push(at);
-                // Later suspects often need a shorter pause.
-                budget = budget.min(if within.is_some() {
-                    0
-                } else {
-                    steps + steps / if self.is_thorough { 2 } else { 8 }
-                });
+                // Later suspects often need a shorter pause, so the search goes on for a fraction of its steps so far.
+                let further_steps = match (within, self.stage) {
+                    (Some(_), _) => 0,
+                    (None, Stage::Estimate | Stage::Prove) => steps / 8,
+                    (None, Stage::Refute) => steps / 2,
+                };
+                budget = budget.min(steps + further_steps);
             } else {
                 reach.explore(self.automaton, at, &|_, edge| contains(edge.to));
             }
@@ -159,21 +168,17 @@ impl<'a> Search<'a> {
 
     /// The shortest pause above `safe` with which the edges of a trial still lead to a suspect.
     fn shorten(&mut self, trial: Trial, mut safe: Nanos, resolution: Nanos) -> Nanos {
-        let Trial {
-            mut length,
-            edges,
-            suspects,
-        } = trial;
-        let mut within = Distances::to(self.automaton, edges.into_iter(), &suspects);
-        // Later trials are often close to the edge, so they descend in growing strides.
-        let mut stride = if self.delivers_first {
-            Nanos::MAX
-        } else {
-            16 * resolution
+        let mut length = trial.length;
+        let mut within = Distances::to(self.automaton, trial.edges.into_iter(), &trial.suspects);
+        // Later trials are often close to the threshold, so they descend in growing strides.
+        let mut stride = match self.stage {
+            Stage::Estimate => Nanos::MAX,
+            Stage::Prove | Stage::Refute => 16 * resolution,
         };
         loop {
             let next = (safe / resolution + 1) * resolution;
-            if next >= length || self.delivers_first && length - safe < length / ROUGHNESS {
+            let is_close = self.stage == Stage::Estimate && length - safe < length / ROUGHNESS;
+            if next >= length || is_close {
                 return length;
             }
             let target = safe.midpoint(length).max(length - stride);
@@ -190,9 +195,10 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// A counterexample with pauses of this length.
     fn refute(&mut self, length: Nanos) -> Option<Sketch> {
         // The trials of `shorten` end at their first suspect, which can need more faults than others.
-        self.is_thorough = true;
+        self.stage = Stage::Refute;
         let trial = self.run(length, None)?;
         let violated = |at: LocationId| self.automaton.violated(at).checks();
         let property = violated(trial.suspects[0]).iter().next()?;
@@ -200,10 +206,8 @@ impl<'a> Search<'a> {
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));
         let edges = self.base.taken().chain(trial.edges);
         let distances = Distances::to(self.automaton, edges, &suspects);
-        let (faults, levels) = (
-            distances.fewest_faults()?,
-            [Loops::WithoutFaults, Loops::All],
-        );
+        let faults = distances.fewest_faults()?;
+        let levels = [Loops::WithoutFaults, Loops::All];
         let mut witness = safety::refute(self.automaton, property, distances, faults, &levels)?;
         Sketch::of(&mut witness, property, &self.automaton.product, false)
     }

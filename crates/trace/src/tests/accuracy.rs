@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Source};
 use fencepost_oracle::Witness;
-use fencepost_semantics::interpreter::{Event, EventKind, Observation, Product};
+use fencepost_semantics::interpreter::{EventKind, Observation, Product};
 use fencepost_semantics::property::Property;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;

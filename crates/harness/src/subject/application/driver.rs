@@ -1,4 +1,8 @@
 //! Runs the copies of an application: starts each again after it exits, and ends when they have had time to recover.
+//!
+//! A *copy* is one process of the application, which the runner calls a worker. A *job* exits after its work, and a *daemon*
+//! keeps running. A set-up command or a check runs as a single copy, once. The runner calls [`Driver`] for each request that
+//! its proxy intercepts, with the `index` of the connection, and the results go into the run's [`Record`].
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -28,8 +32,9 @@ pub(super) struct Timing {
     pub(super) start: Millis,
     /// The time from a copy's exit to its next start. A command runs only once.
     pub(super) every: Option<Millis>,
-    /// The length of the faults that last 2.5 leases for workers.
+    /// How long a pause, a delay, a partition or an outage lasts.
     pub(super) pause: Millis,
+    /// How long the copies run after the last fault has ended.
     pub(super) recovery: Millis,
     /// How long a job may take.
     pub(super) work: Millis,
@@ -56,9 +61,9 @@ pub(super) struct Copies {
     extension: Option<Extension>,
     lease: Millis,
     faults_loose_matches: bool,
-    /// When each starts next.
+    /// When each copy starts next.
     due: [Option<Millis>; MOST_WORKERS],
-    /// How often each has started.
+    /// How often each copy has started.
     starts: [u32; MOST_WORKERS],
     last_write: Millis,
     /// The connections that have written since their last transaction ended.
@@ -78,10 +83,23 @@ impl Copies {
             ..Copies::default()
         }
     }
+
+    /// Whether a request may have changed data. The end of a transaction has, if its connection has written.
+    fn track_write(&mut self, connection: usize, request: &Request, reply: &Reply) -> bool {
+        match request.effect() {
+            Effect::Preparation | Effect::Read => false,
+            Effect::TransactionEnd => self.writers.remove(&connection),
+            Effect::Write if reply.changes_nothing => false,
+            Effect::Write | Effect::UncountedWrite => {
+                self.writers.insert(connection);
+                true
+            }
+        }
+    }
 }
 
 impl Driver for Copies {
-    /// Its work can be many reads. Each write starts the count again.
+    /// The work of a copy can be many reads. Each write starts the count again.
     const BURST: usize = 1000;
 
     /// Copies start one after the other, so that the same one always gets a port or a file that they share.
@@ -233,41 +251,19 @@ impl Driver for Copies {
         Ok(())
     }
 
-    /// The end of a run kills the copies, which must not act as one more crash. So a job that has begun to write may
-    /// finish, and a daemon may go on until it has written nothing for half a period.
     fn end_instant(run: &mut Run<'_, Self>) -> Millis {
-        let (timing, last_write) = (run.driver.timing, run.driver.last_write);
-        let connections = &run.connections;
-        run.record.open_requests.retain(|request| {
-            let mut open = connections.iter().filter(|it| it.id == request.connection);
-            open.any(|it| request.is_subscription || request.is_last && it.is_unanswered)
-        });
+        run.forget_closed_requests();
+        let timing = run.driver.timing;
         if let Some(extension) = &mut run.driver.extension {
-            run.lane
-                .workers
-                .iter_mut()
-                .for_each(Worker::forget_old_output);
+            let copies = run.lane.workers.iter_mut();
+            copies.for_each(Worker::forget_old_output);
             extension.instants += 1;
             if extension.instants == MOST_EXTRA_INSTANTS {
-                extension.end = extension
-                    .end
-                    .min(run.record.now.max(extension.start + timing.pause));
+                let earliest_end = run.record.now.max(extension.start + timing.pause);
+                extension.end = extension.end.min(earliest_end);
             }
         }
-        let end = run.recovery_end();
-        let is_job = run.record.exits.iter().any(|it| it.status.success());
-        let natural_end = match (timing.every, run.is_anyone_running()) {
-            (None, false) => run.record.now,
-            (Some(_), false)
-                if run.driver.extension.is_some() && Self::next_start(run).is_none() =>
-            {
-                run.record.now
-            }
-            (None, true) | (Some(_), false) => end,
-            (Some(_), true) if is_job => (last_write + timing.work).clamp(end, end + timing.work),
-            (Some(every), true) => (last_write + every / 2).clamp(end, end + every),
-        };
-        timing.end.unwrap_or(natural_end)
+        timing.end.unwrap_or_else(|| run.natural_end())
     }
 
     fn finish(run: &mut Run<'_, Self>) -> Result<()> {
@@ -291,15 +287,29 @@ pub(super) fn end_of_faults(record: &Record, lease: Millis) -> Millis {
 }
 
 impl Run<'_, Copies> {
+    /// When the copies have had their time to recover from the faults.
     fn recovery_end(&self) -> Millis {
-        let Copies {
-            timing,
-            lease,
-            extension,
-            ..
-        } = &self.driver;
-        let usual = end_of_faults(&self.record, *lease).max(timing.start) + timing.recovery;
-        extension.as_ref().map_or(usual, |it| it.end)
+        let (timing, lease) = (self.driver.timing, self.driver.lease);
+        let usual = end_of_faults(&self.record, lease).max(timing.start) + timing.recovery;
+        self.driver.extension.as_ref().map_or(usual, |it| it.end)
+    }
+
+    /// The end of a run kills the copies, which must not act as one more crash. So a job that has begun to write may
+    /// finish, and a daemon may go on until it has written nothing for half a period.
+    fn natural_end(&self) -> Millis {
+        let (timing, end) = (self.driver.timing, self.recovery_end());
+        if !self.is_anyone_running() {
+            let is_over = timing.every.is_none()
+                || self.driver.extension.is_some() && Copies::next_start(self).is_none();
+            return if is_over { self.record.now } else { end };
+        }
+        let is_job = self.record.exits.iter().any(|it| it.status.success());
+        let (quiet_time, longest_overrun) = match timing.every {
+            None => return end,
+            Some(_) if is_job => (timing.work, timing.work),
+            Some(period) => (period / 2, period),
+        };
+        (self.driver.last_write + quiet_time).clamp(end, end + longest_overrun)
     }
 
     /// Lets a run that has ended go on, for much longer.
@@ -334,7 +344,7 @@ impl Run<'_, Copies> {
         self.record.note(Some(copy), text).pattern = Some(text.clone());
     }
 
-    /// Called while the reply is still at the proxy.
+    /// Records the bytes of a request and its reply, which must still be at the proxy, so that a command can be replayed.
     fn add_call(&mut self, index: usize, request: &Request) {
         let connection = &self.connections[index];
         self.record.calls.push(Call {
@@ -347,7 +357,18 @@ impl Run<'_, Copies> {
         });
     }
 
-    /// Called before the exchange of a connection is added.
+    /// A request stays open while its connection does, if it is a subscription or still waits for its reply.
+    fn forget_closed_requests(&mut self) {
+        self.record.open_requests.retain(|request| {
+            let open = self
+                .connections
+                .iter()
+                .find(|it| it.id == request.connection);
+            open.is_some_and(|it| request.is_subscription || request.is_last && it.is_unanswered)
+        });
+    }
+
+    /// Notes whether the request of the next exchange stays open.
     fn note_open_request(&mut self, index: usize, is_subscription: bool) {
         let (connection, record) = (&self.connections[index], &mut self.record);
         for earlier in &mut record.open_requests {
@@ -363,84 +384,71 @@ impl Run<'_, Copies> {
         }
     }
 
-    /// Adds a request that a server has executed, and whose step is the last.
-    fn add_exchange(
-        &mut self,
-        index: usize,
-        point: FaultPoint,
-        mut request: Request,
-        reply: &Reply,
-    ) {
-        let (id, writers) = (self.connections[index].id, &mut self.driver.writers);
-        let is_write = match request.effect() {
-            Effect::Preparation | Effect::Read => false,
-            Effect::TransactionEnd => writers.remove(&id),
-            Effect::Write if reply.changes_nothing => false,
-            Effect::Write | Effect::UncountedWrite => {
-                writers.insert(id);
-                true
-            }
-        };
+    /// Records a request that a server has executed, with its reply. The timeline has a step for it already.
+    fn add_exchange(&mut self, index: usize, point: FaultPoint, request: Request, reply: &Reply) {
+        let connection = self.connections[index].id;
+        let is_write = self.driver.track_write(connection, &request, reply);
         let step = &mut self.record.steps[point.at.step];
-        // A timeline folds only steps with a pattern.
-        let pattern = if is_write {
-            step.pattern.take()
-        } else {
-            step.pattern.clone()
-        };
+        let pattern = step.pattern.clone().unwrap_or_default();
         if is_write {
+            // A timeline folds repeated steps by their pattern, but must show every write.
+            step.pattern = None;
             self.driver.last_write = self.record.now;
             self.traffic[point.worker].end_burst();
         }
-        if request.effect() != Effect::Preparation && !reply.asks_to_resend {
-            let connections = self.connections.iter();
-            let own_connections = connections.filter(|it| it.worker == point.worker).count();
-            let (file, has_file) = (
-                self.lane.nodes[point.node].file(),
-                self.lane.nodes.has_file(),
-            );
-            let is_opaque = file.is_some_and(|it| it.protocol == Protocol::Opaque);
-            let pattern = pattern.unwrap_or_default();
-            self.note_open_request(index, request.subscribes());
-            let operations = request.operations().filter(|_| !reply.is_error);
-            let operations = operations.map(|it| (point.node, it)).collect();
-            let accesses = request.accesses();
-            let random = Arc::clone(&self.driver.random_words);
-            if request.has_random_reply() {
-                Arc::make_mut(&mut self.driver.random_words).extend(split_words(&reply.text));
-            }
-            // The record keeps the request, which may be large.
-            if !is_opaque {
-                request.bytes = Vec::new();
-            }
-            self.record.exchanges.push(Exchange {
-                point,
-                pattern: format!("{pattern} {}", reply.is_in_transaction),
-                text: format!("{} → {}", request.whole_text(), reply.text),
-                words: LazyCell::new(Box::new(move || {
-                    &words(&request, is_opaque, has_file) - &random
-                })),
-                is_write,
-                has_other_connection: own_connections > 1,
-                operations,
-                accesses,
-                connection: id,
-                is_in_transaction: (!reply.text.is_empty()).then_some(reply.is_in_transaction),
-            });
-            self.faults
-                .count_request(Trigger::Request, point.worker, None, &mut self.record);
+        // Such a request does none of the application's work. A later one will.
+        if request.effect() == Effect::Preparation || reply.asks_to_resend {
+            return;
         }
+        self.note_open_request(index, request.subscribes());
+        let connections = self.connections.iter();
+        let operations = request.operations().filter(|_| !reply.is_error);
+        let exchange = Exchange {
+            point,
+            connection,
+            is_write,
+            pattern: format!("{pattern} {}", reply.is_in_transaction),
+            text: format!("{} → {}", request.whole_text(), reply.text),
+            has_other_connection: connections.filter(|it| it.worker == point.worker).count() > 1,
+            operations: operations.map(|it| (point.node, it)).collect(),
+            accesses: request.accesses(),
+            is_in_transaction: (!reply.text.is_empty()).then_some(reply.is_in_transaction),
+            words: LazyCell::new(self.stable_words(point.node, request, reply)),
+        };
+        self.record.exchanges.push(exchange);
+        self.faults
+            .count_request(Trigger::Request, point.worker, None, &mut self.record);
     }
-}
 
-/// With a server file, each run has another date and time, so its words with digits are left out.
-fn words(request: &Request, is_opaque: bool, has_file: bool) -> Words {
-    let text = match is_opaque {
-        true => long_runs(&request.bytes),
-        false => request.whole_text(),
-    };
-    let words = split_words(&text).filter(|it| !(has_file && it.contains(char::is_numeric)));
-    words.collect()
+    /// The words of a request that would be the same in another run. Few runs need them, so they are computed on demand.
+    fn stable_words(
+        &mut self,
+        node: usize,
+        mut request: Request,
+        reply: &Reply,
+    ) -> Box<dyn FnOnce() -> Words + Send> {
+        let random = Arc::clone(&self.driver.random_words);
+        if request.has_random_reply() {
+            Arc::make_mut(&mut self.driver.random_words).extend(split_words(&reply.text));
+        }
+        // With a server file, each run has another date and time.
+        let digits_vary = self.lane.nodes.has_file();
+        let file = self.lane.nodes[node].file();
+        let is_opaque = file.is_some_and(|it| it.protocol == Protocol::Opaque);
+        if !is_opaque {
+            // The decoded request is enough, and the bytes may be many.
+            request.bytes = Vec::new();
+        }
+        Box::new(move || {
+            let text = match is_opaque {
+                true => long_runs(&request.bytes),
+                false => request.whole_text(),
+            };
+            let varies =
+                |it: &str| random.contains(it) || digits_vary && it.contains(char::is_numeric);
+            split_words(&text).filter(|it| !varies(it)).collect()
+        })
+    }
 }
 
 pub(super) fn split_words(text: &str) -> impl Iterator<Item = String> {

@@ -73,7 +73,7 @@ impl Inputs {
             let version = version(&file_use);
             match &file_use {
                 FileUse::Write(path) if is_within(path, own) || is_sink(path) => {}
-                // Its clock.
+                // The file through which the command shares the virtual clock is in the lane's directory.
                 FileUse::Write(path) if path.parent() == Some(lane) => {}
                 FileUse::Inspect(path) | FileUse::Read(path) if !is_indirect(path) => {
                     if !is_within(path, lane) && !is_virtual(path) {

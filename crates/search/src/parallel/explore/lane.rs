@@ -1,4 +1,7 @@
-//! One thread's work in a round.
+//! The work that is queued for one thread.
+//!
+//! The search visits states by level: all states of one cost, then those of the next. A queue holds each state in its
+//! compressed form, a [`Root`].
 
 use crate::parallel::budget::Budget;
 use crate::parallel::queue::Queue;
@@ -10,27 +13,30 @@ use crate::parallel::tree::Root;
 pub(super) struct Lane {
     /// States from other processes, concatenated, with the faults of the transitions that led to them.
     pub(super) received: Vec<(u8, Vec<u64>)>,
-    /// States of the level that is expanded.
+    /// States of the current level, whose successors are not known yet.
     pub(super) open: Queue,
-    /// Pending states of the level that is filled.
+    /// States that a fault has reached earlier, at the cost of the next level. A cheaper path may have been found since.
     pub(super) pending: Queue,
 }
 
 pub(super) enum Task {
+    /// Add one entry of [`Lane::received`] to the visited set.
     Store(u8, Vec<u64>),
+    /// Compute the successors of some [open](Lane::open) states.
     Expand,
+    /// Add some [pending](Lane::pending) states to the next level, unless an earlier level has them.
     Settle,
 }
 
 impl Lane {
     /// The size of the work, roughly in states.
     pub(super) fn len(&self) -> usize {
-        let received: usize = self.received.iter().map(|it| it.1.len()).sum();
+        let received: usize = self.received.iter().map(|(_, states)| states.len()).sum();
         received + self.open.len() + self.pending.len()
     }
 
-    /// The next task, and its `roots` if it has any. Settling comes last, because its short tasks let the threads
-    /// finish together.
+    /// The next task. The states to expand or settle are moved to `roots`. Settling comes last, because its short tasks let
+    /// the threads finish together.
     pub(super) fn take(
         &mut self,
         roots: &mut Vec<Root>,
