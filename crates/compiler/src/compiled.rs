@@ -444,7 +444,7 @@ impl NextState for Compiled {
         [
             &self.cutoffs().bits().to_le_bytes()[..],
             &self.system.monitors.subjects().to_bytes(),
-            &self.coverage().to_bytes(),
+            &self.coverage().0.to_bytes(),
         ]
         .concat()
     }
@@ -453,7 +453,7 @@ impl NextState for Compiled {
         if let Some((cutoffs, rest)) = executed.split_first_chunk() {
             self.cutoffs().merge(u32::from_le_bytes(*cutoffs));
             let lines = self.system.monitors.subjects().merge(rest);
-            self.coverage().merge(lines);
+            self.coverage().0.merge(lines);
         }
     }
 

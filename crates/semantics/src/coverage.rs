@@ -2,22 +2,16 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::mem::{Discriminant, discriminant};
-use std::sync::atomic::{AtomicU8, Ordering};
 
+use crate::coverage_bits::{CoverageBits, EXECUTED, branch};
 use crate::interpreter::Event;
 use crate::property::{CheckId, Property};
 use crate::vacuity;
 use fencepost_language::program::{CodeId, Expr, Instruction, Pc, Program};
 
-const EXECUTED: u8 = 1;
-const WAS_TRUE: u8 = 2;
-const WAS_FALSE: u8 = 4;
-
 /// Coverage bits per instruction, shared by all search threads.
 #[derive(Debug)]
-pub struct CoverageRecorder {
-    lines: Vec<Vec<AtomicU8>>,
-}
+pub struct CoverageRecorder(CoverageBits);
 
 /// Whether [`CoverageRecorder::note`] would add nothing.
 pub fn has_noted(
@@ -25,42 +19,25 @@ pub fn has_noted(
     lines: &[(CodeId, Pc)],
     branches: &[(CodeId, Pc, bool)],
 ) -> bool {
-    let has = |code: CodeId, pc: Pc, bit: u8| {
-        let line = recorder.lines[usize::from(code)].get(usize::from(pc));
-        line.is_none_or(|it| it.load(Ordering::Relaxed) & bit != 0)
-    };
+    let has = |code, pc, bit| recorder.0.get(code, pc, bit) != Some(false);
     lines.iter().all(|it| has(it.0, it.1, EXECUTED))
-        && branches
-            .iter()
-            .all(|it| has(it.0, it.1, if it.2 { WAS_TRUE } else { WAS_FALSE }))
+        && branches.iter().all(|it| has(it.0, it.1, branch(it.2)))
 }
 
 impl CoverageRecorder {
     /// An empty recorder.
     #[must_use]
     pub fn of(program: &Program) -> CoverageRecorder {
-        let lines = program
-            .codes
-            .iter()
-            .map(|code| code.lines.iter().map(|_| AtomicU8::new(0)).collect());
-        CoverageRecorder {
-            lines: lines.collect(),
-        }
+        CoverageRecorder(CoverageBits::new(program))
     }
 
     /// Records the instructions and branches of one event.
     pub fn note(&self, _: &Event, lines: &[(CodeId, Pc)], branches: &[(CodeId, Pc, bool)]) {
         for (code, pc) in lines {
-            self.add(*code, *pc, EXECUTED);
+            self.0.set(*code, *pc, EXECUTED);
         }
         for (code, pc, was_true) in branches {
-            self.add(*code, *pc, if *was_true { WAS_TRUE } else { WAS_FALSE });
-        }
-    }
-
-    fn add(&self, code: CodeId, pc: Pc, bit: u8) {
-        if let Some(line) = self.lines[usize::from(code)].get(usize::from(pc)) {
-            line.fetch_or(bit, Ordering::Relaxed);
+            self.0.set(*code, *pc, branch(*was_true));
         }
     }
 }
@@ -296,12 +273,8 @@ impl Coverage {
     #[must_use]
     pub fn of(program: &Program, taken: &CoverageRecorder) -> Coverage {
         Coverage::new(program, |code, pc| {
-            let bits = taken.lines[usize::from(code)][usize::from(pc)].load(Ordering::Relaxed);
-            (
-                bits & EXECUTED != 0,
-                bits & WAS_TRUE != 0,
-                bits & WAS_FALSE != 0,
-            )
+            let has = |bit| taken.0.get(code, pc, bit) == Some(true);
+            (has(EXECUTED), has(branch(true)), has(branch(false)))
         })
     }
 }

@@ -4,6 +4,7 @@
 pub mod cancel;
 pub mod choice;
 pub mod coverage;
+pub mod coverage_bits;
 pub mod exact_rates;
 pub mod interpreter;
 pub mod naive;

@@ -33,7 +33,7 @@ pub(super) fn rest<'a>(
     thread: ThreadId,
 ) -> Option<&'a YieldPoint> {
     let pc = pc(now, thread)?;
-    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    let code = program.thread_code(thread);
     code.rests.iter().find(|point| point.pc == pc)
 }
 
@@ -48,7 +48,7 @@ pub(super) fn line<'a>(
     now: &Frame,
     thread: ThreadId,
 ) -> Option<&'a Instruction> {
-    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    let code = program.thread_code(thread);
     code.lines.get(usize::from(pc(now, thread)?))
 }
 
@@ -59,7 +59,7 @@ pub(super) fn is_stopped(now: &Frame, thread: ThreadId) -> bool {
 /// Whether the thread is in `wait any` or its initial wait.
 pub(super) fn is_idle(program: &Program, now: &Frame, thread: ThreadId) -> bool {
     let is_first = || {
-        let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+        let code = program.thread_code(thread);
         let first = code.first_wait().map(|it| it.pc);
         first.or(code.rests.first().map(|point| point.pc)) == pc(now, thread)
     };
@@ -351,7 +351,7 @@ pub(super) fn cells(
 /// A thread's non-empty locals: "token 1".
 pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<String> {
     let program = trace.program();
-    let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+    let code = program.thread_code(thread);
     let locals = &now.node.state.threads[usize::from(thread)].locals;
     named(trace, now, Scope::Thread(thread), &code.locals, locals)
 }

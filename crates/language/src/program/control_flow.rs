@@ -32,7 +32,7 @@ impl Code {
     #[must_use]
     pub fn first_wait(&self) -> Option<FirstWait> {
         let is_generated = *self.lines.first()? == Instruction::Step && self.spans[0].is_empty();
-        let pc = self.after_jumps(is_generated.into());
+        let pc = follow_jumps(&self.lines, is_generated.into());
         match self.lines.get(usize::from(pc))? {
             Instruction::Wait {
                 least: Expr::Value(Literal::Number(least)),
@@ -49,32 +49,30 @@ impl Code {
     /// A thread's initial yield point.
     #[must_use]
     pub fn rests_first(&self) -> Pc {
-        self.after_jumps(0)
+        follow_jumps(&self.lines, 0)
     }
+}
 
-    fn after_jumps(&self, mut at: Pc) -> Pc {
-        for _ in 0..self.lines.len() {
-            match self.lines.get(usize::from(at)) {
-                Some(Instruction::Jump(to)) => at = *to,
-                _ => break,
-            }
+/// Follows a chain of jumps. Their cycles are rejected on loading.
+pub fn follow_jumps(lines: &[Instruction], mut at: Pc) -> Pc {
+    for _ in 0..lines.len() {
+        match lines.get(usize::from(at)) {
+            Some(Instruction::Jump(to)) => at = *to,
+            _ => break,
         }
-        at
     }
+    at
+}
+
+/// Whether a line ends its code.
+pub fn ends(line: &Instruction) -> bool {
+    use Instruction::{End, NoAnswer, Refuse, Return, Stop};
+    matches!(line, Refuse | NoAnswer | Return(_) | Stop | End)
 }
 
 /// Whether execution can continue with the next line.
 pub(crate) fn falls_through(line: &Instruction) -> bool {
-    !matches!(
-        line,
-        Instruction::Jump(_)
-            | Instruction::Either(_)
-            | Instruction::Refuse
-            | Instruction::NoAnswer
-            | Instruction::Return(_)
-            | Instruction::Stop
-            | Instruction::End
-    )
+    !ends(line) && !matches!(line, Instruction::Jump(_) | Instruction::Either(_))
 }
 
 /// The lines that can follow a line.

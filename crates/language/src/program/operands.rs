@@ -205,7 +205,8 @@ impl<'a> Operand<'a> {
         })
     }
 
-    fn as_expr(self) -> Option<&'a Expr> {
+    /// The expression, if it is one.
+    pub fn as_expr(self) -> Option<&'a Expr> {
         match self {
             Operand::Expr(expr) => Some(expr),
             _ => None,

@@ -446,18 +446,11 @@ impl<'a, 'p> Lower<'a, 'p> {
     }
 
     pub(super) fn constant_number(&mut self, value: i64, span: &Span) -> Typed {
-        match i32::try_from(value) {
-            Ok(value) if (-30_000..=30_000).contains(&value) => Typed::new(
-                Expr::Value(Literal::Number(value)),
-                super::types::number(value, value),
-            ),
-            _ => {
-                self.report
-                    .error(span, format!("{value} is too large"))
-                    .note("numbers go from -30000 to 30000");
-                Typed::unknown()
-            }
-        }
+        let Some(value) = super::type_exprs::number_in_range(value, span, self.report) else {
+            return Typed::unknown();
+        };
+        let ty = super::types::number(value, value);
+        Typed::new(Expr::Value(Literal::Number(value)), ty)
     }
 
     pub(super) fn constant(&mut self, expr: &SpannedExpr) -> Option<i32> {

@@ -45,21 +45,19 @@ pub(super) fn constant_number(
     report: &mut Diagnostics,
 ) -> Option<i32> {
     let parameters = parameters(env, owner);
-    match constant::number(expr, &parameters, &mut env.used) {
-        Err(error) => {
-            error.report(report);
-            None
-        }
-        Ok(value) => match i32::try_from(value) {
-            Ok(value) if (-30_000..=30_000).contains(&value) => Some(value),
-            _ => {
-                report
-                    .error(&expr.span, format!("{value} is too large"))
-                    .note("numbers go from -30000 to 30000");
-                None
-            }
-        },
+    let value = constant::number(expr, &parameters, &mut env.used);
+    let value = value.map_err(|error| error.report(report)).ok()?;
+    number_in_range(value, &expr.span, report)
+}
+
+/// Reports a constant that no variable can hold.
+pub(super) fn number_in_range(value: i64, span: &Span, report: &mut Diagnostics) -> Option<i32> {
+    if let Ok(value @ -30_000..=30_000) = i32::try_from(value) {
+        return Some(value);
     }
+    let error = report.error(span, format!("{value} is too large"));
+    error.note("numbers go from -30000 to 30000");
+    None
 }
 
 fn has_unit(env: &mut Env<'_>, owner: &Owner, expr: &SpannedExpr) -> bool {

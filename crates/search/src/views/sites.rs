@@ -48,10 +48,7 @@ impl<'a> Site<'a> {
     }
 
     pub(super) fn expressions(&self) -> impl Iterator<Item = &'a Expr> {
-        self.operands.iter().filter_map(|it| match *it {
-            Operand::Expr(expr) => Some(expr),
-            _ => None,
-        })
+        self.operands.iter().filter_map(|it| it.as_expr())
     }
 
     pub(super) fn places(&self) -> impl Iterator<Item = &'a Place> {

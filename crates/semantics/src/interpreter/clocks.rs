@@ -260,8 +260,7 @@ impl Run<'_> {
                 }
             }
             for thread in client.threads.clone() {
-                let code = program.threads[usize::from(thread)].code;
-                let locals = &program.codes[usize::from(code)].locals;
+                let locals = &program.thread_code(thread).locals;
                 let state = &mut whole.threads[usize::from(thread)];
                 for (variable, value) in locals.iter().zip(&mut state.locals) {
                     pass(&variable.ty, value, elapsed, &mut none);

@@ -170,7 +170,7 @@ impl<'a> Run<'a> {
         state.holds.fill(None);
         for thread in it.threads.clone() {
             self.close_connections(thread);
-            let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
+            let code = program.thread_code(thread);
             let state = &mut self.state.threads[usize::from(thread)];
             *state = ThreadState {
                 running: false,

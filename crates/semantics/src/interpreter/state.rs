@@ -369,7 +369,7 @@ impl ThreadState {
         let code = &program.codes[usize::from(thread.code)];
         let kind = program.clients[usize::from(thread.client)].kind;
         let stopped = program.kinds[usize::from(kind)].threads[usize::from(thread.number)].stopped;
-        let pc = follow_jumps(&code.lines, 0);
+        let pc = code.rests_first();
         ThreadState {
             running: !stopped
                 && !matches!(
@@ -387,18 +387,6 @@ impl ThreadState {
             call: None,
         }
     }
-}
-
-/// Follows a chain of jumps.
-pub(super) fn follow_jumps(lines: &[Instruction], mut pc: Pc) -> Pc {
-    // Jump cycles are rejected at load time.
-    for _ in 0..=lines.len() {
-        match lines.get(usize::from(pc)) {
-            Some(Instruction::Jump(to)) => pc = *to,
-            _ => break,
-        }
-    }
-    pc
 }
 
 pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> {

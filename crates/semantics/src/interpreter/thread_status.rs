@@ -22,7 +22,7 @@ impl State {
     #[must_use]
     pub fn stands(&self, program: &Program, id: ThreadId) -> ThreadStatus {
         let thread = &self.threads[usize::from(id)];
-        let code = &program.codes[usize::from(program.threads[usize::from(id)].code)];
+        let code = program.thread_code(id);
         if !thread.running {
             return ThreadStatus::Done;
         }

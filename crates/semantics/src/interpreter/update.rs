@@ -408,7 +408,7 @@ impl Run<'_> {
         thread.running = true;
         thread.locals = super::state::initials(program, &code.locals);
         thread.acted = true;
-        thread.pc = super::state::follow_jumps(&code.lines, 0);
+        thread.pc = code.rests_first();
         thread.left = super::state::first_countdown(program, code);
         self.emit(Observation::Started(id));
         self.choose_first_wait(id)
@@ -471,8 +471,7 @@ impl Run<'_> {
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {
-        let code = self.program().threads[usize::from(id)].code;
-        let lines = &self.program().codes[usize::from(code)].lines;
+        let lines = &self.program().thread_code(id).lines;
         lines
             .iter()
             .any(|line| matches!(line, Instruction::Want(_)))

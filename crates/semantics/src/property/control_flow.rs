@@ -3,23 +3,12 @@
 //!
 //! Every `can_*` function over-approximates.
 
-use fencepost_language::program::control_flow::{reach_from, successors};
+use fencepost_language::program::control_flow::{ends, reach_from, successors};
 use fencepost_language::program::{Base, Code, Expr, Instruction, Literal, Place, Program};
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 type Pc = usize;
-
-fn ends(line: &Instruction) -> bool {
-    matches!(
-        line,
-        Instruction::Refuse
-            | Instruction::NoAnswer
-            | Instruction::Return(_)
-            | Instruction::Stop
-            | Instruction::End
-    )
-}
 
 /// The instructions reachable from `from`, inclusive, without continuing past `is_cut`.
 fn reached(code: &Code, from: Vec<Pc>, is_cut: impl Fn(&Instruction) -> bool) -> Vec<Pc> {

@@ -1,9 +1,9 @@
 //! Merges positions of a thread that differ only by a wait that takes no time.
 
+use fencepost_language::program::control_flow::follow_jumps;
 use fencepost_language::program::{Expr, Instruction, Literal, Program};
 
 use crate::interpreter::State;
-use crate::interpreter::state::follow_jumps;
 
 impl State {
     /// Moves threads from a wait that is always over to the label that follows it. Their next step is the same from
