@@ -8,7 +8,7 @@ use fencepost_test_support::catalogue;
 #[test]
 fn a_choice_holds_a_delay_of_more_than_32_bits() {
     let file = ModelFile::parse("test", catalogue::text("redis-single")).unwrap();
-    let model = file.model(Some("defaults"), &[Override::new("time.step", "'6s'")]);
+    let model = file.model(Some("defaults"), &[Override::new("time.step", "6s")]);
     let product = Product::new(&model.unwrap().program, PropertySet::EMPTY);
     let mut node = product.initial();
     if !node.state.has_begun {
