@@ -1,9 +1,14 @@
-//! The rule for passing: which properties a model requires, by its `require` key or by default.
+//! Which properties a model requires, by its `require` key or by default.
+//!
+//! A property that is not required is a *note*, or is *tolerated* because the chosen fencing rule does not promise it.
+
+mod older_files;
+mod released;
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Node;
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::model::Required;
 use crate::{Fencing, Model};
@@ -39,33 +44,19 @@ impl Model {
     /// Whether a violation is only informational in this model.
     ///
     /// With `require`, that is so for every property that it leaves out. Otherwise it is so for `unlocked-write`, and
-    /// for `belief-overlap` where its harm is checked. Before format 4, `belief-overlap` needed a fencing rule.
-    /// Before format 5, `leaked-lock` is a note.
+    /// for `belief-overlap` where its harm is checked.
     #[must_use]
     pub fn is_note(&self, id: PropertyId) -> bool {
-        match (&self.required, id.built_in()) {
-            (Required::Listed(listed), _) => !listed.contains(&id),
-            (Required::Default(rule), Some(Property::BeliefOverlap)) => {
-                match self.format.predates_require() {
-                    true => rule.is_some(),
-                    false => {
-                        self.checks_harm()
-                            && (self.format.predates_contenders() || !self.has_unchecked_overlap())
-                    }
-                }
-            }
-            _ if id.is_leak(&self.program) => self.format.predates_contenders(),
-            (_, property) => property.is_some_and(Property::is_note),
+        let by_default = || match id.built_in() {
+            Some(Property::BeliefOverlap) => self.checks_harm() && !self.has_unchecked_overlap(),
+            property => property.is_some_and(Property::is_note),
+        };
+        match &self.required {
+            Required::Listed(listed) => !listed.contains(&id),
+            Required::Default(rule) => self
+                .is_note_in_older_format(id, *rule)
+                .unwrap_or_else(by_default),
         }
-    }
-
-    /// Whether the property is required only because the file is older than format 4.
-    #[must_use]
-    pub fn requires_by_older_format(&self, id: PropertyId) -> bool {
-        id == Property::BeliefOverlap.into()
-            && self.format.predates_require()
-            && self.requires(id)
-            && self.checks_harm()
     }
 
     /// The properties that `require` lists; empty without the key.
@@ -83,18 +74,6 @@ impl Model {
         let can_decide = |id: &PropertyId| !id.built_in().is_some_and(Property::is_note);
         self.required = Required::Listed(properties.iter().copied().filter(can_decide).collect());
         self
-    }
-
-    /// [`Model::is_note`] for a built-in property, or the carrier of a selected one.
-    #[must_use]
-    pub fn notes(&self, property: Property) -> bool {
-        self.is_note(PropertyInfo::of(&self.program, property).id)
-    }
-
-    /// [`Model::requires`] for a built-in property, or the carrier of a selected one.
-    #[must_use]
-    pub fn decides(&self, property: Property) -> bool {
-        self.requires(PropertyInfo::of(&self.program, property).id)
     }
 
     fn checks_harm(&self) -> bool {
