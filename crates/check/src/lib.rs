@@ -1,13 +1,12 @@
-//! The check pipeline: from model files to verdicts and an exit code.
+//! The steps of a check, which `fencepost_pipeline::check` runs in order.
 //!
-//! 1. A [`Request`] expands a model file into one [`CheckPlan`] per configuration (a variant plus overrides).
-//! 2. A [`Budget`] runs each [`Query`] of the plans under shared limits. [`Query::search`] calls the driver, and has the
+//! 1. [`Options::plan`] expands model files into one [`CheckPlan`] per configuration (a variant plus overrides).
+//! 2. A [`Session`] runs each [`Query`] of the plans within a [`Budget`]. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
-//! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
+//! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
 //! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
 //! 5. For a model in ticks, `pace` repeats these steps for the proofs of safety, without lockstep.
-//! 6. If a report will print a fix, `fix` checks the candidates and adds its advice to the result.
-//! 7. On request, `try_faults` checks a passing configuration again with each further fault.
+//! 6. [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
@@ -22,7 +21,7 @@ mod evidence;
 pub mod expectations;
 mod fault_table;
 pub mod faults;
-mod fix;
+pub mod fix;
 mod named_properties;
 mod older_files;
 mod options;
@@ -32,7 +31,6 @@ mod place;
 mod plan;
 mod plan_error;
 pub mod released;
-mod remedy;
 mod request;
 mod result;
 mod runtime_error;
@@ -51,7 +49,6 @@ pub use options::{Mode, Options, Plans};
 pub use place::place;
 pub use plan::CheckPlan;
 pub use plan_error::{LoadError, PlanError, RequestError, rendered};
-pub use remedy::{Fix, Verdicts};
 pub use request::Request;
 pub use result::harm_first;
 pub use result::{Answer, CheckResult, PropertyResult};

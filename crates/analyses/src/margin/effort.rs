@@ -1,30 +1,24 @@
 //! The budgets of the searches that follow a bisection. A smaller one can lose a remedy or an explanation, but changes no
 //! verdict.
 
-/// What one question may cost.
-#[derive(Clone, Copy)]
-pub(super) struct Effort {
-    pub(super) checks: usize,
-    /// In all of these checks together.
-    pub(super) zones: usize,
-}
+use fencepost_check::fix::Effort;
 
 /// For each stage of `--tolerate`, which the user has asked for.
 pub(super) const TOLERATE: Effort = Effort {
     checks: 24,
-    zones: usize::MAX,
+    states: usize::MAX,
 };
 
 /// For each kind of remedy.
 pub(super) const REMEDY: Effort = Effort {
     checks: 12,
-    zones: 10_000,
+    states: 10_000,
 };
 
 /// For each fault. Only a counterexample matters here, and most come early.
 pub(super) const FAULT: Effort = Effort {
     checks: 1,
-    zones: 7_000,
+    states: 7_000,
 };
 
 /// The margin of the data may take this many zones. It is a bisection like the first, and needs proofs.
@@ -36,11 +30,11 @@ pub(super) const FURTHER_DATA_ZONES: usize = 30_000;
 /// For the inequality of a remedy. Each further counterexample may add only one step to it.
 pub(super) const INEQUALITY: Effort = Effort {
     checks: 16,
-    zones: 20_000,
+    states: 20_000,
 };
 
 /// For the inequality of the margin's key. These checks are like those of the bisection.
 pub(super) const EDGE: Effort = Effort {
     checks: 4,
-    zones: usize::MAX,
+    states: usize::MAX,
 };

@@ -10,9 +10,9 @@ use super::faults::Fault;
 use super::inequality::{Inequality, Reason, Threshold};
 use super::remedy::{Goal, Remedies};
 use super::schedule::Schedule;
-use super::trials::{Searcher, Trials};
 use super::verdict::{Probe, Verdict};
 use super::{Margin, Plan, first_failure};
+use fencepost_check::fix::{Searcher, Trials};
 use fencepost_check::{CheckResult, is_progress};
 
 /// Why no checked value of the key is safe.
@@ -227,7 +227,7 @@ impl Plan<'_> {
         };
         while let Some(crossed) = threshold
             && let Some((plan, inequality)) = beyond(&crossed)
-            && let Some(check) = trials.check(plan, None)?
+            && let Some(check) = trials.refute(plan, None)?
         {
             if Verdict::of(&check) == Verdict::Safe {
                 return Ok((property == [inequality.property.into()]).then_some(inequality));

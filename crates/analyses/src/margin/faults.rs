@@ -9,9 +9,9 @@ use indexmap::IndexSet;
 
 use super::plan::{Plan, with_setting};
 use super::schedule::sketch_of;
-use super::trials::Trials;
 use super::verdict::Probe;
 use fencepost_check::CheckResult;
+use fencepost_check::fix::Trials;
 
 /// The values of a fault that is off.
 const OFF: [&str; 3] = ["none", "0", "false"];
@@ -139,7 +139,7 @@ impl Plan<'_> {
         let mut turns = VecDeque::from_iter(used.into_iter().map(|it| (it, true)));
         while let Some((fault, is_first)) = turns.pop_front() {
             trials.begin_question();
-            let check = without(&overrides, &fault).map(|it| trials.check(it, None));
+            let check = without(&overrides, &fault).map(|it| trials.refute(it, None));
             match check.transpose()?.flatten() {
                 Some(it) if Probe::of(&it) == Probe::Violated => {
                     overrides.clone_from(&it.plan().overrides);

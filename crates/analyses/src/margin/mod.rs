@@ -20,7 +20,6 @@ mod schedule;
 mod switches;
 mod text;
 mod tolerate;
-mod trials;
 mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,15 +4,14 @@ use std::collections::VecDeque;
 
 use fencepost_language::document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
-use fencepost_semantics::property::PropertyId;
 
 use super::adjustment::{Adjustment, round_values};
 use super::inequality::Threshold;
 use super::plan::with_setting;
 use super::schedule::{Schedule, sketch_of};
-use super::trials::Trials;
 use super::verdict::Verdict;
 use super::{Plan, first_failure};
+use fencepost_check::fix::{Trials, promising_variants};
 use fencepost_check::{CheckPlan, CheckResult};
 
 /// The round values in each direction that are tried to meet a limit. They span at least a factor of 10.
@@ -269,7 +268,7 @@ impl<E> Search<'_, '_, E> {
             return Ok(None);
         };
         let other = first.map(str::to_owned).or(partner.map(|it| it.argument()));
-        let check = self.trials.check(changed, sketch_of(violated))?;
+        let check = self.trials.refute(changed, sketch_of(violated))?;
         Ok(check.map(|check| Attempt {
             variant: None,
             duration: other
@@ -287,16 +286,11 @@ impl<E> Search<'_, '_, E> {
         let Some(property) = first_failure(violated).map(|it| it.id) else {
             return Ok(());
         };
-        let mut wanted = Model::HARM.map(PropertyId::from).to_vec();
-        wanted.retain(|it| violated.plan().properties.contains(it));
-        wanted.push(property);
-        let switches = plan
-            .switches(&violated.plan().model, &wanted)
-            .into_iter()
-            .map(|it| (None, it));
-        let variants = plan
-            .comparable_variants(&wanted)
-            .map(|it| (Some(it), Vec::new()));
+        let variants = promising_variants(violated, plan.file, &[property]);
+        let switches = plan.switches(&violated.plan().model, &variants);
+        let switches = switches.into_iter().map(|it| (None, it));
+        let variants = variants.into_iter().filter(|it| plan.is_comparable(it));
+        let variants = variants.map(|it| (Some(it.name.as_str()), Vec::new()));
         for (variant, settings) in switches.chain(variants) {
             let changes = settings.iter().flat_map(|it| Override::parse(it));
             let overrides = changes.fold(violated.plan().overrides.clone(), |all, it| {
@@ -313,7 +307,7 @@ impl<E> Search<'_, '_, E> {
             }) else {
                 continue;
             };
-            let Some(check) = self.trials.check(changed, None)? else {
+            let Some(check) = self.trials.refute(changed, None)? else {
                 break;
             };
             let attempt = Attempt {

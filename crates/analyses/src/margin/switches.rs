@@ -2,32 +2,16 @@
 
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 use fencepost_loader::{Change, Model, Variant, VariantKind};
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
 use super::Plan;
 use super::inequality::PAUSE_KEY;
 
 impl Plan<'_> {
-    /// The variants that a user of the system can run, unless they expect one of the properties to fail.
-    fn promising_variants(&self, properties: &[PropertyId]) -> Vec<&Variant> {
-        let is_promising = |variant: &&Variant| {
-            let mut expected = properties
-                .iter()
-                .filter_map(|it| variant.expectations.get(it));
-            variant.kind.is_none_or(VariantKind::is_available)
-                && expected.all(|it| it.word.starts_with("proved"))
-        };
-        self.file.variants.iter().filter(is_promising).collect()
-    }
-
     /// Lists of one or two settings, as `--set` takes them. If the file describes a real system, only its variants
     /// show which parameters are options of that system.
-    pub(super) fn switches(
-        &self,
-        model: &Model,
-        properties: &[PropertyId],
-    ) -> IndexSet<Vec<String>> {
+    pub(super) fn switches(&self, model: &Model, variants: &[&Variant]) -> IndexSet<Vec<String>> {
         let mut all = IndexSet::new();
         if self.file.variants.iter().all(|it| it.kind.is_none()) {
             all.extend(
@@ -41,7 +25,7 @@ impl Plan<'_> {
         let base = self.file.model(None, &[]);
         let known = base.iter().chain([model]).flat_map(|it| &it.parameters);
         let known = Vec::from_iter(known.filter_map(setting));
-        for variant in self.promising_variants(properties) {
+        for variant in variants {
             let other = self.file.model(Some(&variant.name), &[]);
             let settings = other
                 .iter()
@@ -54,25 +38,15 @@ impl Plan<'_> {
         all
     }
 
-    /// The other variants that have real durations and the same faults.
-    pub(super) fn comparable_variants(
-        &self,
-        properties: &[PropertyId],
-    ) -> impl Iterator<Item = &str> {
-        let own = self
-            .file
-            .settings(self.variant, self.overrides)
-            .unwrap_or_default();
-        let names = self
-            .promising_variants(properties)
-            .into_iter()
-            .map(|it| it.name.as_str());
-        names.filter(move |name| {
-            let other = self.file.settings(Some(name), self.overrides);
-            let changes = other.map(|it| own.changes_to(&it)).unwrap_or_default();
-            let is_option = |it: &Change| self.is_setting(&it.key) && !it.key.contains(".copies");
-            !changes.is_empty() && changes.iter().all(is_option)
-        })
+    /// Whether another variant has real durations and the same faults.
+    pub(super) fn is_comparable(&self, variant: &Variant) -> bool {
+        let settings = |variant| self.file.settings(variant, self.overrides);
+        let (Ok(own), Ok(other)) = (settings(self.variant), settings(Some(&variant.name))) else {
+            return false;
+        };
+        let changes = own.changes_to(&other);
+        let is_option = |it: &Change| self.is_setting(&it.key) && !it.key.contains(".copies");
+        !changes.is_empty() && changes.iter().all(is_option)
     }
 
     /// A variant that expects a proof against harm to the data under unlimited pauses, if the key is the pause.
@@ -85,9 +59,12 @@ impl Plan<'_> {
         properties
             .filter(|_| self.tunable.key == PAUSE_KEY)
             .find_map(|property| {
-                let mut variants = self.promising_variants(&[property.into()]).into_iter();
-                let variant = variants
-                    .find(|it| it.expectations.contains_key(&property.into()) && has_any_pause(it));
+                let variant = self.file.variants.iter().find(|it| {
+                    let expected = it.expectations.get(&property.into());
+                    expected.is_some_and(|it| it.word.starts_with("proved"))
+                        && it.kind.is_none_or(VariantKind::is_available)
+                        && has_any_pause(it)
+                });
                 Some((variant?, property))
             })
     }

@@ -6,8 +6,8 @@ use fencepost_search::Hints;
 use super::effort;
 use super::inequality::Reason;
 use super::remedy::{Goal, Remedies};
-use super::trials::Trials;
 use super::{Margin, Target};
+use fencepost_check::fix::Trials;
 use fencepost_check::{CheckPlan, CheckResult};
 
 /// The answer to a [`Target`].

@@ -12,8 +12,9 @@ use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
 use super::effect::{Assessment, Assessments, Goal};
+use super::expected::Verdicts;
 use crate::plan::CheckPlanExt;
-use crate::{CheckPlan, CheckResult, Request, Verdicts, arguments, faults};
+use crate::{CheckPlan, CheckResult, Request, arguments, faults};
 
 /// A variant that differs in more is another scenario.
 const MAX_CHANGES: usize = 3;
@@ -72,9 +73,12 @@ pub(super) struct Configuration<'a> {
 }
 
 impl<'a> Configuration<'a> {
-    pub(super) fn of(check: &'a CheckResult, violated: &[PropertyId]) -> Option<Self> {
+    pub(super) fn of(
+        check: &'a CheckResult,
+        file: &'a ModelFile,
+        violated: &[PropertyId],
+    ) -> Option<Self> {
         let plan = &check.plan;
-        let file = plan.file.as_deref().filter(|_| !violated.is_empty())?;
         let own = file.settings(plan.variant.as_deref(), &plan.overrides);
         let own = own.ok()?;
         let variants = file.variants.iter().filter_map(|variant| {
@@ -95,7 +99,7 @@ impl<'a> Configuration<'a> {
 
     /// The nearest first, and among these the ones that do more than undo the user's options. Expectations only choose and
     /// order them. A check of all variants takes those that it has searched under the same faults.
-    pub(super) fn sources(&self) -> Vec<Source<'a>> {
+    fn sources(&self) -> Vec<Source<'a>> {
         let without_options = |variant| self.file.settings(variant, &[]).unwrap_or_default();
         let base = without_options(None);
         let undoing = self
@@ -140,8 +144,11 @@ impl<'a> Configuration<'a> {
             ));
         }
         sources.sort_by_key(|(rank, _)| *rank);
-        let mut seen = BTreeSet::new();
-        let sources = sources.into_iter().map(|(_, it)| it);
+        sources.into_iter().map(|(_, it)| it).collect()
+    }
+
+    pub(super) fn nearest_sources(&self) -> Vec<Source<'a>> {
+        let (sources, mut seen) = (self.sources().into_iter(), BTreeSet::new());
         let distinct = sources.filter(|it| seen.insert(it.changes.clone()));
         distinct.take(MAX_SOURCES).collect()
     }
@@ -274,6 +281,20 @@ impl<'a> Configuration<'a> {
         let bare = bare.filter(|it| it.entry().node.text() == Some(text));
         Some(bare.unwrap_or(option))
     }
+}
+
+/// The variants whose settings may remove a violation, and that a user of the real system can run. The nearest are first.
+pub fn promising_variants<'a>(
+    check: &'a CheckResult,
+    file: &'a ModelFile,
+    violated: &[PropertyId],
+) -> Vec<&'a Variant> {
+    let own = Configuration::of(check, file, violated);
+    let variants = own
+        .iter()
+        .flat_map(Configuration::sources)
+        .map(|it| it.variant);
+    variants.filter(|it| !is_hypothetical(it)).collect()
 }
 
 fn is_hypothetical(variant: &Variant) -> bool {

@@ -2,11 +2,15 @@
 //! configuration.
 //!
 //! `candidates` says what to try, `trials` checks it within a count of states, and `effect` compares the verdicts.
+//! `margin` adds durations as candidates. The catalogue's pages run no search, and use `expected` alone.
 
+mod assessor;
 mod candidates;
 mod effect;
+mod expected;
 mod trials;
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{Model, Tunable};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
@@ -17,17 +21,21 @@ use super::status::Waiver;
 use super::status::{Conclusion, Status};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
-pub use candidates::Candidate;
+use assessor::{Assessor, weight};
 use candidates::Configuration;
 pub(crate) use candidates::DESCRIPTIONS;
+pub use candidates::{Candidate, promising_variants};
 pub use effect::Assessment;
 use effect::Effect;
-use trials::Trials;
+pub use expected::{Fix, Verdicts};
+pub use trials::{Effort, Searcher, Trials};
 
 /// The searches for a fix get twice the states of the check itself, within these limits. The variants of a model
 /// share the lower one.
 const MIN_STATES: usize = 100_000;
 const MAX_STATES: usize = 1_000_000;
+/// For each search with faster steps. It follows only one that has finished within the limits above.
+const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
 
 /// What to do about the violations of a check.
 #[derive(Debug, Default)]
@@ -88,16 +96,34 @@ pub fn advise(
         all if of_variants && all.iter().all(is_as_expected) => (expected(all), MIN_STATES),
         _ => return,
     };
-    let mut trials = Trials::new(checks, states, session);
+    let effort = Effort {
+        checks: usize::MAX,
+        // A fix takes nothing that a later verdict may need.
+        states: if session.budget.is_reserved() {
+            0
+        } else {
+            states
+        },
+    };
+    let mut search = |plan, states: usize| {
+        session.check_repeatably(
+            plan,
+            &|query, _, spent| match has_fast_steps(&query.model.program) {
+                true => MAX_STATES_WITH_FAST_STEPS,
+                false => states.saturating_sub(spent),
+            },
+        )
+    };
+    let mut assessor = Assessor::new(checks, Trials::new(&mut search, effort));
     let all = checks.iter().zip(violations);
-    let all = Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &mut trials)));
+    let all = Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &mut assessor)));
     for (check, advice) in checks.iter_mut().zip(all) {
         check.advice = advice;
     }
 }
 
 fn allowed_states(check: &CheckResult) -> usize {
-    let states = trials::cost(&check.plan, check.statistics().states).saturating_mul(2);
+    let states = (2 * weight(&check.plan)).saturating_mul(check.statistics().states);
     // So many zones take longer than the check did, and would rarely be enough for a proof of all properties.
     match states > MAX_STATES && check.plan.model.program.timing.is_some() {
         true => MIN_STATES,
@@ -142,15 +168,16 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
     variants.iter().map(|it| violations(it, is_meant)).collect()
 }
 
-fn advice(check: &CheckResult, violated: Vec<PropertyId>, trials: &mut Trials) -> Advice {
-    let Some(own) = Configuration::of(check, &violated) else {
+fn advice(check: &CheckResult, violated: Vec<PropertyId>, assessor: &mut Assessor) -> Advice {
+    let file = check.plan.file.as_deref().filter(|_| !violated.is_empty());
+    let Some(own) = file.and_then(|it| Configuration::of(check, it, &violated)) else {
         return Advice::default();
     };
     let mut unchecked = None;
-    for source in own.sources() {
+    for source in own.nearest_sources() {
         let mut best: Option<CheckedFix> = None;
         for candidate in own.candidates(&source) {
-            match trial(&own, candidate, trials) {
+            match trial(&own, candidate, assessor) {
                 Trial::Fixes(fix) => {
                     let both = best.into_iter().chain([*fix]);
                     best = both.min_by_key(|it| it.effect.flaws());
@@ -164,7 +191,7 @@ fn advice(check: &CheckResult, violated: Vec<PropertyId>, trials: &mut Trials) -
         }
         if let Some(fix) = best {
             return Advice {
-                fix: Some(without_needless_settings(&own, fix, trials)),
+                fix: Some(without_needless_settings(&own, fix, assessor)),
                 violated,
                 ..Advice::default()
             };
@@ -182,13 +209,13 @@ fn advice(check: &CheckResult, violated: Vec<PropertyId>, trials: &mut Trials) -
 fn without_needless_settings(
     own: &Configuration,
     mut fix: CheckedFix,
-    trials: &mut Trials,
+    assessor: &mut Assessor,
 ) -> CheckedFix {
     for index in (0..fix.candidate.changes.len()).rev() {
         let mut rest = fix.candidate.changes.clone();
         rest.remove(index);
         if let Some(candidate) = own.changed(&rest)
-            && let Trial::Fixes(smaller) = trial(own, candidate, trials)
+            && let Trial::Fixes(smaller) = trial(own, candidate, assessor)
             && smaller.effect.is_as_good_as(&fix.effect)
         {
             fix = *smaller;
@@ -197,12 +224,12 @@ fn without_needless_settings(
     fix
 }
 
-fn trial(own: &Configuration, candidate: Candidate, trials: &mut Trials) -> Trial {
+fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> Trial {
     let (plan, goal) = (&candidate.plan, &own.goal);
     if !goal.needed().all(|id| plan.properties.contains(&id)) {
         return Trial::Refuted;
     }
-    let after = trials.check(plan, &candidate.settings);
+    let after = assessor.check(plan, &candidate.settings);
     let mut before = own.assessments.clone();
     if goal.is_refuted(&before, &after) {
         return Trial::Refuted;
@@ -214,7 +241,10 @@ fn trial(own: &Configuration, candidate: Candidate, trials: &mut Trials) -> Tria
     let mut earlier = (*own.check.plan).clone();
     earlier.properties = before.missing(&earlier.model, &after);
     if !earlier.properties.is_empty() {
-        before.extend(&trials.check(&earlier, &own.settings), &earlier.properties);
+        before.extend(
+            &assessor.check(&earlier, &own.settings),
+            &earlier.properties,
+        );
         if goal.is_refuted(&before, &after) {
             return Trial::Refuted;
         }

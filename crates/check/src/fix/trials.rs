@@ -1,98 +1,77 @@
-//! [`Trials`]: checks configurations within a count of states, and none of them twice.
+//! [`Trials`]: checks changed configurations. Counts bound the effort, so results are deterministic.
 
-use fencepost_language::pace::has_fast_steps;
-use fencepost_loader::Settings;
+use std::sync::Arc;
 
-use super::effect::Assessments;
-use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
-use crate::{CheckPlan, CheckResult, Query, Session};
+use fencepost_search::{Hints, Limit, Sketch};
 
-/// A zone takes about as long as this many states.
-const STATES_PER_ZONE: usize = 20;
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::result::{CheckResult, CheckResultExt};
 
-const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
-
-pub(super) struct Trials<'a> {
-    done: Vec<Done>,
-    states_left: usize,
-    session: &'a mut Session,
+/// What one question may cost.
+#[derive(Clone, Copy)]
+pub struct Effort {
+    pub checks: usize,
+    /// The states or zones of all these checks together.
+    pub states: usize,
 }
 
-struct Done {
-    settings: Settings,
-    has_any_clients: bool,
-    assessments: Assessments,
+/// Checks one configuration, and gives up beyond a number of states or zones.
+pub type Searcher<'a, E> = dyn FnMut(CheckPlan, usize) -> Result<CheckResult, E> + 'a;
+
+pub struct Trials<'a, E> {
+    searcher: &'a mut Searcher<'a, E>,
+    effort: Effort,
+    left: Effort,
+    /// Whether a limit of the command has stopped a check.
+    is_stopped: bool,
+    /// Whether a check was left out or cut off.
+    pub is_incomplete: bool,
 }
 
-/// The states or zones of a search, as a number of states.
-pub(super) fn cost(plan: &CheckPlan, count: usize) -> usize {
-    match plan.model.program.timing {
-        Some(_) => count.saturating_mul(STATES_PER_ZONE),
-        None => count,
-    }
-}
-
-impl<'a> Trials<'a> {
-    /// It reuses the results of the variants among `checks`, and takes nothing that a later verdict may need.
-    pub(super) fn new(checks: &[CheckResult], states: usize, session: &'a mut Session) -> Self {
-        let variants = checks.iter().filter(|it| it.plan.checks_expectations());
-        let done = variants.map(|check| Done {
-            settings: check.plan.settings.clone(),
-            has_any_clients: check.plan.any_clients.is_some(),
-            assessments: Assessments::of(check),
-        });
+impl<'a, E> Trials<'a, E> {
+    pub fn new(searcher: &'a mut Searcher<'a, E>, effort: Effort) -> Self {
         Trials {
-            done: done.collect(),
-            states_left: if session.budget.is_reserved() {
-                0
-            } else {
-                states
-            },
-            session,
+            searcher,
+            effort,
+            left: effort,
+            is_stopped: false,
+            is_incomplete: false,
         }
     }
 
-    /// The results for the plan's properties. `settings` are those of its configuration.
-    pub(super) fn check(&mut self, plan: &CheckPlan, settings: &Settings) -> Assessments {
-        let has_any_clients = plan.any_clients.is_some();
-        let same = self
-            .done
-            .iter()
-            .filter(|it| it.settings == *settings && it.has_any_clients == has_any_clients);
-        let mut known = same.filter_map(|it| it.assessments.only(&plan.properties));
-        if let Some(assessments) = known.next() {
-            return assessments;
-        }
-        let assessments = match self.run(plan) {
-            Some(check) => Assessments::of(&check),
-            None => Assessments::unfinished(&plan.properties),
-        };
-        self.done.push(Done {
-            settings: settings.clone(),
-            has_any_clients,
-            assessments: assessments.clone(),
-        });
-        assessments
+    /// Restores the whole effort.
+    pub fn begin_question(&mut self) {
+        self.left = self.effort;
     }
 
-    fn run(&mut self, plan: &CheckPlan) -> Option<CheckResult> {
-        if self.states_left == 0 {
-            return None;
+    /// A check for which one violation is answer enough. A large search tries the sketch first.
+    pub fn refute(
+        &mut self,
+        plan: CheckPlan,
+        sketch: Option<&Arc<Sketch>>,
+    ) -> Result<Option<CheckResult>, E> {
+        let (sketch, pauses) = (sketch.cloned(), None);
+        self.check(plan.refuting(Hints { sketch, pauses }), 1)
+    }
+
+    /// `None` if the effort is used up. Each state of this check counts `weight` times.
+    pub(super) fn check(
+        &mut self,
+        plan: CheckPlan,
+        weight: usize,
+    ) -> Result<Option<CheckResult>, E> {
+        if self.is_stopped || self.left.checks == 0 || self.left.states == 0 {
+            self.is_incomplete = true;
+            return Ok(None);
         }
-        let left = self.states_left / cost(plan, 1);
-        let max_states = |query: &Query, _: &_, spent| match has_fast_steps(&query.model.program) {
-            // This search follows only one that has finished within the count.
-            true => MAX_STATES_WITH_FAST_STEPS,
-            false => left.saturating_sub(spent),
-        };
-        let check = self
-            .session
-            .check_repeatably(plan.clone(), &max_states)
-            .ok()?;
-        self.states_left = self
-            .states_left
-            .saturating_sub(cost(plan, check.statistics().states));
-        Some(check)
+        let check = (self.searcher)(plan, self.left.states / weight)?;
+        let spent = check.statistics().states.saturating_mul(weight);
+        self.left.checks -= 1;
+        self.left.states = self.left.states.saturating_sub(spent);
+        if let Some(limit) = check.cut_off() {
+            (self.is_incomplete, self.left.states) = (true, 0);
+            self.is_stopped = !matches!(limit, Limit::States(_));
+        }
+        Ok(Some(check))
     }
 }

@@ -1,4 +1,8 @@
 //! [`Job`]: one query of a [`CheckPlan`], and the functions that plan jobs.
+//!
+//! A job names its properties by the released enum [`Property`], which has no variant for a user's property, `starvation`
+//! or `leaked-lock`. Each of those gets a job of its own, whose program is specialised for it. There a built-in property,
+//! its *carrier*, stands for it: `GrantOverlap` for a user's safety property, for example.
 
 use std::collections::BTreeMap;
 
@@ -72,13 +76,18 @@ impl Job {
 
     fn new(plan: &CheckPlan, query: &Query) -> Job {
         let selected = PropertyId::selected_in(&query.model.program);
-        let own = |id: &PropertyId| match selected {
+        // `None` for the properties of other jobs.
+        let released_name = |id: &PropertyId| match selected {
             Some(selected) => (*id == selected).then(|| query.carrier(selected)),
             None => id.built_in(),
         };
         let mut model = query.model.clone();
-        model.expected = plan.expected.iter().filter_map(own).collect();
-        model.expected_unknown = plan.expected_unknown.iter().filter_map(own).collect();
+        model.expected = plan.expected.iter().filter_map(released_name).collect();
+        model.expected_unknown = plan
+            .expected_unknown
+            .iter()
+            .filter_map(released_name)
+            .collect();
         model.must_not_leak = selected.is_none()
             && query.checks().contains(CheckId::LeakedLock)
             && plan.must_hold(PropertyId::LEAKED_LOCK);
@@ -93,16 +102,16 @@ impl Job {
             overrides: plan.overrides.clone(),
             settings: plan.settings.clone(),
             model,
-            asked: query.properties.iter().filter_map(own).collect(),
+            asked: query.properties.iter().filter_map(released_name).collect(),
             asked_by_name: plan.asked_by_name,
             judge: match &plan.criterion {
                 Criterion::Expectations(all) => PassCriterion::Expectations(
                     all.iter()
-                        .filter_map(|(id, it)| Some((own(id)?, *it)))
+                        .filter_map(|(id, it)| Some((released_name(id)?, *it)))
                         .collect(),
                 ),
                 Criterion::Deciding(all) => PassCriterion::Properties {
-                    deciding: all.iter().filter_map(own).collect(),
+                    deciding: all.iter().filter_map(released_name).collect(),
                 },
             },
         }
@@ -121,6 +130,7 @@ impl Job {
 
 #[easy_ext::ext(JobExt)]
 pub impl Job {
+    /// The property that a member of `asked` stands for.
     fn id(&self, property: Property) -> PropertyId {
         PropertyInfo::of(&self.model.program, property).id
     }

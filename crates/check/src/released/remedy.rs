@@ -1,10 +1,12 @@
 //! [`VariantVerdicts`]: the fixes for a violation, for built-in properties only.
 
+use fencepost_language::collections::IntoTree;
 use fencepost_loader::{Change, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 
-use super::run::{Run, check_of};
-use crate::remedy::{Fix, Verdicts};
+use super::run::Run;
+use super::search::Verdict;
+use crate::fix::{Fix, Verdicts};
 
 /// A setting that fixes the violation of a built-in property.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,7 +34,16 @@ impl<'a> VariantVerdicts<'a> {
     /// Takes the verdicts from a finished run.
     #[must_use]
     pub fn found(run: &'a Run) -> VariantVerdicts<'a> {
-        VariantVerdicts::of(&Verdicts::found(&check_of(run, &[])), &run.job.settings)
+        let holds = run.rows.iter().map(|row| {
+            let holds = match row.verdict {
+                Verdict::Proved | Verdict::ProvedWithin(_) => Some(true),
+                Verdict::Violated(_) => Some(false),
+                Verdict::Reached(_) | Verdict::Unknown(_) => None,
+            };
+            (run.info(row).id, holds)
+        });
+        let (settings, holds) = (&run.job.settings, holds.into_map());
+        VariantVerdicts::of(&Verdicts { settings, holds }, settings)
     }
 
     /// Takes the verdicts from the variant's expectations.

@@ -7,7 +7,8 @@ use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexMap;
 
 use super::cell::item;
-use fencepost_check::{Fix, Verdicts, harm_first};
+use fencepost_check::fix::{Fix, Verdicts};
+use fencepost_check::harm_first;
 
 /// The properties in the summary, the most harmful first.
 const PROPERTIES: [Property; 4] = [

@@ -76,7 +76,7 @@ impl Verdict {
     /// The verdict's name in reports and model expectations.
     #[must_use]
     pub fn word(&self) -> &'static str {
-        inner_verdict(&self).word()
+        inner_verdict(self).word()
     }
 
     /// The counterexample or witness, if any.

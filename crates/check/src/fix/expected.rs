@@ -1,13 +1,9 @@
-//! Derives fixes for a violation from variants that differ in exactly one setting, faults excluded.
+//! What the variants of a model expect, and the fixes that follow if a check has confirmed those expectations.
 
 use std::collections::BTreeMap;
 
 use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
-use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
-
-use super::result::CheckResult;
-use crate::result::CheckResultExt;
 
 /// A setting that fixes a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -19,29 +15,12 @@ pub struct Fix {
 
 /// A variant's settings and verdicts.
 pub struct Verdicts<'a> {
-    pub(super) settings: &'a Settings,
+    pub(crate) settings: &'a Settings,
     /// Whether each applicable property holds; `None` if it is unknown or a reached note.
-    pub(super) holds: BTreeMap<PropertyId, Option<bool>>,
+    pub(crate) holds: BTreeMap<PropertyId, Option<bool>>,
 }
 
 impl<'a> Verdicts<'a> {
-    pub(crate) fn found(check: &'a CheckResult) -> Verdicts<'a> {
-        let holds = check.rows().map(|row| {
-            let is_goal = row.info().is_goal();
-            let holds = match row.verdict {
-                Verdict::Proved | Verdict::ProvedWithin(_) => Some(!is_goal),
-                Verdict::Violated(_) => Some(false),
-                Verdict::Reached(_) => is_goal.then_some(true),
-                Verdict::Unknown(_) => None,
-            };
-            (row.id, holds)
-        });
-        Verdicts {
-            settings: &check.plan.settings,
-            holds: holds.collect(),
-        }
-    }
-
     pub fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
         let holds = variant.expectations.iter().map(|(id, it)| {
             let holds = it.expected.and_then(|expected| match expected.verdict {

@@ -1,0 +1,45 @@
+//! [`Assessor`]: the verdicts of candidates, without checking a configuration twice.
+
+use fencepost_loader::Settings;
+
+use super::effect::Assessments;
+use super::trials::Trials;
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::result::CheckResult;
+use crate::session::SearchError;
+
+/// A zone takes about as long as 20 states.
+pub(super) fn weight(plan: &CheckPlan) -> usize {
+    plan.model.program.timing.as_ref().map_or(1, |_| 20)
+}
+
+pub(super) struct Assessor<'a> {
+    /// By the settings, and whether any number of clients was asked for.
+    done: Vec<((Settings, bool), Assessments)>,
+    trials: Trials<'a, SearchError>,
+}
+
+impl<'a> Assessor<'a> {
+    /// It reuses the results of the variants among `checks`.
+    pub(super) fn new(checks: &[CheckResult], trials: Trials<'a, SearchError>) -> Self {
+        let key = |plan: &CheckPlan| (plan.settings.clone(), plan.has_any_clients());
+        let variants = checks.iter().filter(|it| it.plan.checks_expectations());
+        let done = Vec::from_iter(variants.map(|it| (key(&it.plan), Assessments::of(it))));
+        Assessor { done, trials }
+    }
+
+    /// The results for the plan's properties. `settings` are those of its configuration.
+    pub(super) fn check(&mut self, plan: &CheckPlan, settings: &Settings) -> Assessments {
+        let key = (settings.clone(), plan.has_any_clients());
+        let mut same = self.done.iter().filter(|(known, _)| *known == key);
+        if let Some(assessments) = same.find_map(|(_, it)| it.only(&plan.properties)) {
+            return assessments;
+        }
+        let assessments = match self.trials.check(plan.clone(), weight(plan)) {
+            Ok(Some(check)) => Assessments::of(&check),
+            _ => Assessments::unfinished(&plan.properties),
+        };
+        self.done.push((key, assessments.clone()));
+        assessments
+    }
+}
