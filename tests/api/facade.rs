@@ -183,3 +183,14 @@ fn a_liveness_counterexample_ends_in_a_cycle() {
     let counterexample = report.assert_violated(StuckLock);
     assert!(counterexample.cycle_start().unwrap() < counterexample.steps().len());
 }
+
+#[test]
+fn a_report_has_the_checked_fix() {
+    let checker = Checker::from_catalogue("study-guide").unwrap();
+    let text = checker
+        .set("resource.fencing", "off")
+        .run()
+        .unwrap()
+        .to_string();
+    assert!(text.contains("`--fencing reads` (checked)"), "{text}");
+}

@@ -250,7 +250,7 @@ fn the_counterexample_opens_in_the_explorer() {
 #[test]
 fn the_released_run_has_the_counterexample_beside_those_of_lockstep() {
     use fencepost::Property::{LostUpdate, StaleOverwrite, StuckLock};
-    let run = crate::runs::checked("shedlock", &["clock-of=node", "clock.offset=3"]);
+    let run = crate::runs::released_run("shedlock", &["clock-of=node", "clock.offset=3"]);
     for property in [LostUpdate, StaleOverwrite] {
         assert!(
             run.counterexample(property)

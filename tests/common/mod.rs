@@ -5,9 +5,10 @@ pub(crate) use fencepost_test_support::effort;
 use std::sync::Arc;
 
 use fencepost::catalogue;
-use fencepost::search::Outcome;
 use fencepost_loader::{Fencing, Model, ModelFile, Override};
-use fencepost_search::{Limits, Reference, Task};
+use fencepost_search::{
+    Abort, Engine, Failure, Findings, Limits, Pass, Reference, Restart, Task, Until, driver,
+};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
@@ -116,15 +117,48 @@ pub(crate) fn checked(model: &Model) -> Product {
     Product::new(&model.program, violable(model))
 }
 
+/// Runs the driver as the command does, but through all states, so that counts can be compared.
+pub(crate) fn search(
+    engine: &dyn Engine,
+    model: &Model,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<Findings, Failure> {
+    driver::check_until(engine, &task(model, asked), Until::Complete, limits).map(|it| it.findings)
+}
+
+/// One pass of an engine; `None` if an abstraction was not enough.
+pub(crate) fn try_pass(
+    engine: &dyn Engine,
+    pass: &Pass,
+    limits: &Limits,
+) -> Result<Option<Findings>, Failure> {
+    match driver::run_pass(engine, pass, limits) {
+        Ok(findings) => Ok(Some(findings)),
+        Err(Abort::Failure(failure)) => Err(failure),
+        Err(Abort::Restart(Restart::InexactRanks(_) | Restart::TooManyIds)) => Ok(None),
+        Err(other) => panic!("{other:?}"),
+    }
+}
+
+/// One pass of an engine, on a model that needs no other.
+pub(crate) fn one_pass(
+    engine: &dyn Engine,
+    task: &Task,
+    limits: &Limits,
+) -> Result<Findings, Failure> {
+    Ok(try_pass(engine, &Pass::new(task), limits)?.expect("the abstractions are exact"))
+}
+
 /// Explores the whole state space for every applicable property.
-pub(crate) fn explore(model: &Model) -> Outcome {
-    fencepost::search::explore(&Reference, model, asked_of(model), &Limits::default())
-        .expect("no runtime error")
+pub(crate) fn explore(model: &Model) -> Findings {
+    search(&Reference, model, asked_of(model), &Limits::default()).expect("no runtime error")
 }
 
 /// The properties that a search found violated.
-pub(crate) fn violated(outcome: &Outcome) -> PropertySet {
-    outcome.violations.keys().copied().collect()
+pub(crate) fn violated(outcome: &Findings) -> PropertySet {
+    let is_violated = |it: &Property| outcome.violations.contains_key(&(*it).into());
+    Property::ALL.into_iter().filter(is_violated).collect()
 }
 
 /// A client of an arbitrary model.

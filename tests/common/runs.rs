@@ -1,11 +1,12 @@
 //! Finished checks as test fixtures: built-in models, names that attempt injection, and long counterexamples.
 
 use fencepost::catalogue;
-use fencepost::check::{Row, Run, Status, plan};
-use fencepost::report::Invocation;
-use fencepost::search::{Fast, Outcome, Verdict};
-use fencepost_loader::Override;
-use fencepost_search::{Counterexample, Limits};
+use fencepost_check::released::search::Verdict;
+use fencepost_check::released::{self, Row, Run};
+use fencepost_check::{Backend, CheckResult, Mode, Options, Session, Status, WantedFixes};
+use fencepost_loader::{ModelFile, Override};
+use fencepost_report::Invocation;
+use fencepost_search::{Counterexample, Fast, Limits};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 
@@ -18,18 +19,46 @@ pub(crate) fn invocation() -> Invocation {
 }
 
 /// Checks one catalogue model with these settings.
-pub(crate) fn checked(model: &str, settings: &[&str]) -> Run {
+pub(crate) fn checked(model: &str, settings: &[&str]) -> CheckResult {
     asked(model, settings, &[])
 }
 
 /// Like `checked`, for these properties only.
-pub(crate) fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
-    let file = catalogue::get(model).expect("a model of the catalogue");
-    let overrides = settings.iter().map(|set| Override::parse(set));
-    let overrides: Vec<_> = overrides.collect::<Result<_, _>>().expect("settings");
-    let jobs = plan(&file, None, &overrides, properties).expect("a plan");
-    let job = jobs.into_iter().next().expect("a job");
-    Run::of(job, &Fast::default(), &Limits::default()).expect("no runtime error")
+pub(crate) fn asked(model: &str, settings: &[&str], properties: &[Property]) -> CheckResult {
+    let options = Options {
+        set: overrides(settings),
+        property: properties.iter().map(|it| (*it).into()).collect(),
+        ..Options::default()
+    };
+    check(&catalogue::get(model).expect("a built-in model"), options)
+}
+
+/// Checks one configuration, without a search for a fix.
+pub(crate) fn check(file: &ModelFile, mut options: Options) -> CheckResult {
+    (options.mode, options.fixes) = (Mode::FixedClients, WantedFixes::None);
+    let result = fencepost_pipeline::check::<()>(&[file], &options, |_| Ok(session()), |_| Ok(()));
+    result.expect("no error").0.checks.remove(0)
+}
+
+fn session() -> Session {
+    Session::new(Backend::Fast(Fast::default()), &Limits::default())
+}
+
+fn overrides(settings: &[&str]) -> Vec<Override> {
+    let parse = |it: &&str| Override::parse(it).expect("a setting");
+    settings.iter().map(parse).collect()
+}
+
+/// Like `checked`, through the released adapters.
+pub(crate) fn released_run(model: &str, settings: &[&str]) -> Run {
+    let file = catalogue::get(model).expect("a built-in model");
+    let mut jobs = released::plan(&file, None, &overrides(settings), &[]).expect("a plan");
+    Run::of(
+        jobs.remove(0),
+        &released::search::Fast::default(),
+        &Limits::default(),
+    )
+    .expect("no runtime error")
 }
 
 /// Text that tries to break out of HTML, XML, Mermaid, templates and terminals.
@@ -37,23 +66,27 @@ pub(crate) const HOSTILE: &str = "</script><script>hacked=1</script><img src=x o
                            \"' onmouseover=hacked=1 x=' ]]> --> \u{1b}[2J\u{7}\r\n\u{202e}; end\n%%{init: {}}%% $$x$$ #lt; {{script}}";
 
 /// The study guide's model with [`HOSTILE`] in every name.
-pub(crate) fn hostile() -> Run {
-    let mut run = checked("study-guide", &["resource.fencing=on"]);
-    run.job.name = HOSTILE.to_string();
-    run.job.summary = HOSTILE.to_string();
-    run.job.origin = HOSTILE.to_string();
-    run.job.argument = HOSTILE.to_string();
-    run.job.variant = Some(HOSTILE.to_string());
-    let program = std::sync::Arc::make_mut(&mut run.job.model.program);
+pub(crate) fn hostile() -> CheckResult {
+    let file = catalogue::get("study-guide").expect("a built-in model");
+    let set = overrides(&["resource.fencing=on"]);
+    let mut plan = fencepost_check::Request::new(&file, &set, &[])
+        .plan(None)
+        .expect("a plan");
+    plan.name = HOSTILE.to_string();
+    plan.summary = HOSTILE.to_string();
+    plan.origin = HOSTILE.to_string();
+    plan.argument = HOSTILE.to_string();
+    plan.variant = Some(HOSTILE.to_string());
+    let program = std::sync::Arc::make_mut(&mut plan.model.program);
     for client in &mut program.clients {
         client.name = format!("{}{HOSTILE}", client.name);
     }
-    run
+    session().check_one(plan, None).expect("no error")
 }
 
-/// A run whose only finding is an arbitrary path of `steps` steps.
-pub(crate) fn long_run(settings: &[&str], steps: usize) -> Run {
-    let mut run = checked("study-guide", settings);
+/// A run whose only finding is an arbitrary path of `steps` steps. Only the released types let a test make up a result.
+pub(crate) fn long_run(settings: &[&str], steps: usize) -> CheckResult {
+    let mut run = released_run("study-guide", settings);
     let asked = run.job.asked.iter().copied().collect();
     let found = varied_path(&Product::new(&run.job.model.program, asked), steps);
     let row = Row {
@@ -61,12 +94,9 @@ pub(crate) fn long_run(settings: &[&str], steps: usize) -> Run {
         verdict: Verdict::Reached(found),
         standing: Status::Note,
     };
-    run.outcome = Outcome {
-        violations: Default::default(),
-        ..run.outcome
-    };
+    run.outcome.violations.clear();
     run.rows = vec![row];
-    run
+    released::check_of(&run, &[])
 }
 
 /// A deterministic path that takes many different events.

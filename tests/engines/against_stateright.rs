@@ -3,48 +3,47 @@
 //! Each stateright run checks one property plus an unreachable one, so that it does not stop at the first
 //! discovery.
 
-use fencepost::search::Fast;
-use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model as Spec};
 use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
 use fencepost_search::stateright_bfs::ExhaustiveModel;
-use fencepost_search::{Limits, Reference, StaterightBfs};
+use fencepost_search::{Fast, Findings, Limits, Pass, Reference, StaterightBfs};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;
 use stateright::{Checker, Model};
 
 use crate::common::effort::cases;
-use crate::common::{any_model, max_states, models_of_the_catalogue, study_guide, task, violable};
+use crate::common::{
+    any_model, max_states, models_of_the_catalogue, study_guide, task, try_pass, violable,
+};
 
 /// Returns false if the model's counters cannot be reduced to ranks, which makes the counts meaningless.
 #[must_use]
 fn compare(model: &Spec) -> bool {
     for property in violable(model).iter() {
         let asked: PropertySet = [property].into_iter().collect();
-        let ours = Reference.explore(&task(model, asked), &Limits::default());
-        let ours = ours.unwrap_or_else(|failure| panic!("{failure}"));
-        if ours.lagged.is_some() {
+        let pass = Pass::new(&task(model, asked));
+        let Some(ours) = try_pass(&Reference, &pass, &Limits::default()).unwrap() else {
             return false;
-        }
+        };
         let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked), property);
         let theirs = to_the_end.checker().spawn_bfs().join();
         let name = property.name();
         assert_eq!(
-            ours.states,
+            ours.statistics.states,
             theirs.unique_state_count(),
             "distinct states, asking {name}"
         );
         // stateright counts the initial state among the states it generates.
         assert_eq!(
-            ours.transitions + 1,
+            ours.statistics.transitions + 1,
             theirs.state_count(),
             "transitions, asking {name}"
         );
         let violated = theirs.discovery(name).is_some();
         assert_eq!(
-            ours.violations.contains_key(&property),
+            ours.violations.contains_key(&property.into()),
             violated,
             "verdict on {name}"
         );
@@ -67,31 +66,31 @@ fn the_plain_engine_matches_stateright_on_the_study_guide() {
 fn the_fast_engine_matches_stateright_on_the_catalogue() {
     let (mut compared, mut left_out) = (0, 0);
     for (name, model) in models_of_the_catalogue() {
-        let task = task(&model, violable(&model));
+        let pass = Pass::new(&task(&model, violable(&model)));
         let fast = Fast {
             threads: 2,
             reductions: Reductions::NONE,
         };
         let limits = max_states(2_500);
-        let ours = cross_checked(|| fast.explore(&task, &limits)).unwrap();
-        if ours.cut_off.is_some() {
+        let ours = cross_checked(|| try_pass(&fast, &pass, &limits)).unwrap();
+        if ours.as_ref().is_some_and(|it| it.limit().is_some()) {
             left_out += 1;
             continue;
         }
-        compared += usize::from(ours.lagged.is_none());
-        let theirs = StaterightBfs { threads: 2 }
-            .explore(&task, &Limits::default())
-            .unwrap();
-        assert_eq!(summary(&ours), summary(&theirs), "{name}");
+        compared += usize::from(ours.is_some());
+        let theirs = try_pass(&StaterightBfs { threads: 2 }, &pass, &Limits::default()).unwrap();
+        assert_eq!(ours.map(summary), theirs.map(summary), "{name}");
     }
     assert!(compared >= 75, "{left_out} left out, {compared} compared");
 }
 
-/// The results that two engines must agree on, or `None` if ranks were inexact.
-fn summary(outcome: &Outcome) -> Option<(usize, usize, Vec<&'static str>)> {
-    let violated = outcome.violations.keys().map(|property| property.name());
-    let summary = (outcome.states, outcome.transitions, violated.collect());
-    outcome.lagged.is_none().then_some(summary)
+/// The results that two engines must agree on.
+fn summary(outcome: Findings) -> (usize, usize, PropertySet) {
+    (
+        outcome.statistics.states,
+        outcome.statistics.transitions,
+        crate::common::violated(&outcome),
+    )
 }
 
 proptest! {

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost::search::{Engine, Fast, Outcome, Verdict};
-use fencepost_search::{Limit, Limits, Reference, StaterightBfs};
+use fencepost_search::{
+    Engine, Fast, Findings, Limit, Limits, Reference, StaterightBfs, Undecided, Verdict,
+};
 
-use crate::common::{asked_of, model};
+use crate::common::{asked_of, model, search};
 
 /// A model whose only step has `2^choices` outcomes.
 fn wide(choices: usize) -> String {
@@ -18,10 +19,13 @@ fn wide(choices: usize) -> String {
     )
 }
 
-fn assert_unknown(outcome: &Outcome, limit: Limit) {
+fn assert_unknown(outcome: &Findings, limit: Limit) {
     assert!(!outcome.asked.is_empty());
     for property in outcome.asked.iter() {
-        assert_eq!(outcome.verdict(property, &[]), Verdict::Unknown(limit));
+        assert_eq!(
+            outcome.verdict(property, &[]),
+            Verdict::Unknown(Undecided::Limit(limit))
+        );
     }
 }
 
@@ -39,7 +43,7 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
     ];
     for engine in engines {
         assert_unknown(
-            &fencepost::search::explore(engine, &model, asked_of(&model), limits).unwrap(),
+            &search(engine, &model, asked_of(&model), limits).unwrap(),
             limit,
         );
     }
@@ -119,13 +123,16 @@ fn a_memory_limit_ends_a_step() {
 #[ignore = "exhaustive"]
 fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
     let model = model(&wide(16));
-    let outcome = fencepost::search::explore(
+    let outcome = search(
         &Fast::default(),
         &model,
         asked_of(&model),
         &Limits::default(),
     )
     .unwrap();
-    assert!(outcome.is_whole() && outcome.violations.is_empty());
-    assert!(outcome.transitions > 2 << 16, "each client can be first");
+    assert!(outcome.limit().is_none() && outcome.violations.is_empty());
+    assert!(
+        outcome.statistics.transitions > 2 << 16,
+        "each client can be first"
+    );
 }

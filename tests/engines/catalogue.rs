@@ -4,26 +4,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use fencepost::catalogue;
-use fencepost::check::{Request, Run};
-use fencepost::search::{Engine, Fast, Outcome, Verdict};
+use fencepost_check::Options;
+use fencepost_check::prelude::*;
 use fencepost_loader::{Model, ModelFile, Override, SpecError, Variant};
-use fencepost_search::{Limits, Reference};
+use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::property::Property;
 
 use crate::common::effort::{sample, scale};
-use crate::common::{asked_of, max_states};
+use crate::common::{asked_of, max_states, search};
 use crate::process::{fencepost, stderr, stdout};
 
 /// The verdict of a complete search on every applicable property.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
-    let outcome = fencepost::search::explore(engine, model, asked_of(model), &Limits::default());
+    let outcome = search(engine, model, asked_of(model), &Limits::default());
     of_outcome(model, &outcome.expect("no runtime error"))
 }
 
-fn of_outcome(model: &Model, outcome: &Outcome) -> BTreeMap<Property, Verdict> {
-    let bounds = outcome.bounds(model);
+fn of_outcome(model: &Model, outcome: &Findings) -> BTreeMap<Property, Verdict> {
+    let bounds = model.bounds();
     let verdict = |property| (property, outcome.verdict(property, &bounds));
-    outcome.asked.iter().map(verdict).collect()
+    asked_of(model).iter().map(verdict).collect()
 }
 
 fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
@@ -62,25 +62,26 @@ fn small_variants_meet_their_expectations() {
         let file = catalogue::get(name).unwrap();
         for variant in &file.variants {
             let model = file.model(Some(&variant.name), &[]).unwrap();
-            let found = fencepost::search::explore(
+            let found = search(
                 &Fast::default(),
                 &model,
                 asked_of(&model),
                 &max_states(scale(1_000, 3_000)),
             )
             .unwrap();
-            if found.cut_off.is_none() {
-                // A run also has the counterexamples that need faster steps.
-                let request = Request::new(&file, &[], &[]);
-                let mut job = request
-                    .configuration(Some(&variant.name))
-                    .unwrap()
-                    .remove(0);
-                job.model.must_not_leak = false;
-                let run = Run::of(job, &Fast::default(), &Limits::default()).unwrap();
-                let verdict = |it| Some((it, run.verdict(it)?.clone()));
+            if found.limit().is_none() {
+                // A check also has the counterexamples that need faster steps.
+                let options = Options {
+                    variant: Some(variant.name.clone()),
+                    property: asked_of(&model).iter().map(Into::into).collect(),
+                    ..Options::default()
+                };
+                let check = crate::runs::check(&file, options);
+                let verdicts = check
+                    .rows()
+                    .filter_map(|it| Some((it.id.built_in()?, it.verdict.clone())));
                 assert_eq!(
-                    words(&found.asked.iter().filter_map(verdict).collect()),
+                    words(&verdicts.collect()),
                     expected(&file, &variant.name),
                     "{name}, {}",
                     variant.name
@@ -107,12 +108,7 @@ fn every_system_accepts_a_third_client() {
             .unwrap()
             .model(None, &[three])
             .unwrap();
-        let outcome = fencepost::search::explore(
-            &Fast::default(),
-            &model,
-            asked_of(&model),
-            &max_states(500),
-        );
+        let outcome = search(&Fast::default(), &model, asked_of(&model), &max_states(500));
         assert!(outcome.is_ok(), "{name}: {:?}", outcome.err());
     }
 }

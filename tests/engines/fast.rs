@@ -1,65 +1,69 @@
 //! Differential tests of the fast engine (compiled model) against the plain one (interpreter): states,
 //! transitions, verdicts and counterexamples, for various thread counts, with and without symmetry reduction.
 
-use fencepost::search::Fast;
-use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Limits, Reference};
+use fencepost_search::{Fast, Findings, Limits, Pass, Reference};
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 use crate::common::effort::{cases, scale};
 use crate::common::{
-    any_model, any_symmetric_model, asked_of, max_states, model, models_of_the_catalogue,
-    short_form, study_guide, study_guide_with, task, workers,
+    any_model, any_symmetric_model, asked_of, max_states, model, models_of_the_catalogue, search,
+    short_form, study_guide, study_guide_with, task, try_pass, workers,
 };
 
 /// State limit for the hand-written models, none of which may reach it.
 const MAX_STATES: usize = 30_000;
 
-fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
+fn fast(model: &Model, threads: usize, reductions: Reductions) -> Findings {
     let engine = Fast {
         threads,
         reductions,
     };
-    cross_checked(|| {
-        fencepost::search::explore(&engine, model, asked_of(model), &Limits::default())
-    })
-    .expect("no runtime error")
+    cross_checked(|| search(&engine, model, asked_of(model), &Limits::default()))
+        .expect("no runtime error")
 }
 
 /// The plain engine's outcome, or `None` if the model has more than `limit` states.
-fn reference(model: &Model, limit: usize) -> Option<Outcome> {
+fn reference(model: &Model, limit: usize) -> Option<Findings> {
     // The fast engine finds out much sooner that a model is too large.
     let probe = Fast {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let probed = fencepost::search::explore(
+    let probed = search(
         &probe,
         model,
         asked_of(model),
         &max_states(limit + limit / 4),
     );
-    if probed.is_ok_and(|it| it.cut_off.is_some()) {
+    if probed.is_ok_and(|it| it.limit().is_some()) {
         return None;
     }
-    let found = fencepost::search::explore(&Reference, model, asked_of(model), &max_states(limit))
-        .expect("no runtime error");
-    found.cut_off.is_none().then_some(found)
+    let found =
+        search(&Reference, model, asked_of(model), &max_states(limit)).expect("no runtime error");
+    found.limit().is_none().then_some(found)
 }
 
-fn assert_same(one: &Outcome, other: &Outcome, name: &str) {
-    assert_eq!(one.states, other.states, "states of {name}");
-    assert_eq!(one.transitions, other.transitions, "transitions of {name}");
+fn assert_same(one: &Findings, other: &Findings, name: &str) {
+    assert_eq!(
+        one.statistics.states, other.statistics.states,
+        "states of {name}"
+    );
+    assert_eq!(
+        one.statistics.transitions, other.statistics.transitions,
+        "transitions of {name}"
+    );
     assert_same_verdicts(one, other, name);
 }
 
-fn assert_same_verdicts(one: &Outcome, other: &Outcome, name: &str) {
+fn assert_same_verdicts(one: &Findings, other: &Findings, name: &str) {
     assert_eq!(one.violations, other.violations, "violations in {name}");
-    assert_eq!(one.cut_off, other.cut_off, "limit in {name}");
+    assert_eq!(one.limit(), other.limit(), "limit in {name}");
+    assert_eq!(one.cutoffs, other.cutoffs, "cutoffs of {name}");
+    assert_eq!(one.undecided, other.undecided, "undecided in {name}");
     assert_eq!(one.bounds, other.bounds, "bounds of {name}");
     assert_eq!(
         one.coverage, other.coverage,
@@ -68,7 +72,7 @@ fn assert_same_verdicts(one: &Outcome, other: &Outcome, name: &str) {
 }
 
 /// Rejects a random model that is too large, so that proptest draws another in its place.
-fn reference_or_reject(model: &Model) -> Result<Outcome, TestCaseError> {
+fn reference_or_reject(model: &Model) -> Result<Findings, TestCaseError> {
     reference(model, scale(1_000, MAX_STATES))
         .ok_or_else(|| TestCaseError::reject("too many states"))
 }
@@ -77,34 +81,42 @@ fn compare(model: &Model) {
     compare_with(model, &reference(model, MAX_STATES).expect("it is small"));
 }
 
-fn compare_with(model: &Model, plain: &Outcome) {
+fn compare_with(model: &Model, plain: &Findings) {
     let name = model.line();
     assert_same(&fast(model, 1, Reductions::NONE), plain, &name);
     assert_rules_out_what_holds(model, plain, &name);
     for (servers, clients) in [(true, false), (false, true), (true, true)] {
         let reduced = fast(model, 1, Reductions { servers, clients });
         assert_same_verdicts(&reduced, plain, &name);
-        assert!(reduced.states <= plain.states, "{name}");
+        assert!(
+            reduced.statistics.states <= plain.statistics.states,
+            "{name}"
+        );
     }
 }
 
 /// Without client symmetry, one search rules out exactly the liveness properties that hold.
-fn assert_rules_out_what_holds(model: &Model, plain: &Outcome, name: &str) {
+fn assert_rules_out_what_holds(model: &Model, plain: &Findings, name: &str) {
     let is_liveness = |property: &Property| property.is_about_loops();
     let liveness: PropertySet = asked_of(model).iter().filter(is_liveness).collect();
-    let others = |property: &Property| !property.is_about_loops();
-    let others: PropertySet = asked_of(model).iter().filter(others).collect();
-    let holds = |property: &Property| !plain.violations.contains_key(property);
+    let holds = |property: &Property| !plain.violations.contains_key(&(*property).into());
     let engine = Fast {
         threads: 2,
         reductions: Reductions::NONE,
     };
-    let found = cross_checked(|| {
-        engine.explore_and_rule_out(&task(model, others), liveness, &Limits::default())
-    });
-    let (_, ruled_out) = found.expect("no runtime error");
+    let pass = Pass {
+        builds_lassos: false,
+        ..Pass::new(&task(model, asked_of(model)))
+    };
+    let found =
+        cross_checked(|| try_pass(&engine, &pass, &Limits::default())).expect("no runtime error");
+    let unviolated = found.unwrap_or_default().unviolated;
+    let ruled_out: PropertySet = liveness
+        .iter()
+        .filter(|it| unviolated.contains(*it))
+        .collect();
     let expected: PropertySet = liveness.iter().filter(holds).collect();
-    if plain.bounds.is_empty() {
+    if plain.bounds.is_empty() && plain.cutoffs.is_empty() {
         assert_eq!(ruled_out, expected, "ruled out in {name}");
     }
 }
@@ -181,7 +193,7 @@ fn matches_the_plain_engine_on_ids_created_by_a_service() {
          pick: retry j = jobs.next\n  run:  effect backup for j\n  mark: jobs.mark(j)\n'''\n[adversary]\n\
          jobs.twice = 2\n",
     );
-    assert!(reference(&jobs, MAX_STATES).is_some_and(|found| found.states > 100));
+    assert!(reference(&jobs, MAX_STATES).is_some_and(|found| found.statistics.states > 100));
     compare(&jobs);
 }
 
@@ -198,7 +210,7 @@ fn the_study_guide_without_expiry_gets_stuck() {
     let model = study_guide_with(&["lock.expiry=never"]);
     compare(&model);
     let found = fast(&model, 2, Reductions::ALL);
-    assert!(found.violations.contains_key(&Property::StuckLock));
+    assert!(found.violations.contains_key(&Property::StuckLock.into()));
 }
 
 #[test]
@@ -209,10 +221,10 @@ fn symmetry_reduction_shrinks_three_clients_fivefold() {
     let reduced = fast(&model, 1, Reductions::ALL);
     assert_same_verdicts(&reduced, &plain, "three clients");
     assert!(
-        reduced.states * 5 < plain.states,
+        reduced.statistics.states * 5 < plain.statistics.states,
         "{} of {}",
-        reduced.states,
-        plain.states
+        reduced.statistics.states,
+        plain.statistics.states
     );
 }
 
@@ -224,7 +236,7 @@ fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
     for threads in [1, 2] {
         let found = fast(&model, threads, Reductions::NONE);
         assert_eq!(
-            (found.states, found.transitions),
+            (found.statistics.states, found.statistics.transitions),
             (154_631, 364_279),
             "{threads} threads"
         );

@@ -4,18 +4,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use fencepost::search::Fast;
-use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{
-    Cause, Counterexample, Limit, Limits, ProgressHandle, Reference, StaterightBfs,
+    Cause, Counterexample, Engine, Fast, Findings, Limit, Limits, ProgressHandle, Reference,
+    StaterightBfs,
 };
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, Property, PropertySet};
 
 use crate::common::effort::scale;
-use crate::common::{asked_of, model, short_form, study_guide, task, workers};
+use crate::common::{asked_of, model, one_pass, search, short_form, study_guide, task, workers};
 
 /// Millions of states.
 fn large() -> Model {
@@ -23,16 +22,20 @@ fn large() -> Model {
     model(&short_form(lock, &workers(4, ""), Fencing::Off, r#""any""#))
 }
 
-fn fast(model: &Model, limits: &Limits, threads: usize) -> Outcome {
+fn fast(model: &Model, limits: &Limits, threads: usize) -> Findings {
     let engine = Fast {
         threads,
         reductions: Reductions::NONE,
     };
-    fencepost::search::explore(&engine, model, asked_of(model), limits).expect("no runtime error")
+    search(&engine, model, asked_of(model), limits).expect("no runtime error")
 }
 
 /// Whether the path can be replayed and its last event violates the property.
-fn ends_in_violation(model: &Model, property: Property, counterexample: &Counterexample) -> bool {
+fn ends_in_violation(
+    model: &Model,
+    property: impl Into<CheckId>,
+    counterexample: &Counterexample,
+) -> bool {
     let checked = Product::new(&model.program, asked_of(model));
     let mut node = checked.initial();
     for choice in &counterexample.choices {
@@ -41,14 +44,14 @@ fn ends_in_violation(model: &Model, property: Property, counterexample: &Counter
             .step(&node, &event)
             .expect("it was found by a search");
     }
-    node.violated.contains(property)
+    node.violated.checks().contains(property)
 }
 
 fn stops_at(limits: &Limits, expected: Limit) {
     let model = large();
     for threads in [1, 2] {
         let outcome = fast(&model, limits, threads);
-        assert_eq!(outcome.cut_off, Some(expected));
+        assert_eq!(outcome.limit(), Some(expected));
         for (property, counterexample) in &outcome.violations {
             assert!(ends_in_violation(&model, *property, counterexample));
         }
@@ -66,20 +69,20 @@ fn the_state_limit_stops_the_search_and_keeps_violations() {
     };
     stops_at(&limits, Limit::States(200_000));
     let found = fast(&large(), &limits, 1).violations;
-    assert!(found.contains_key(&Property::StaleOverwrite));
+    assert!(found.contains_key(&Property::StaleOverwrite.into()));
 }
 
 #[test]
 fn a_limit_equal_to_the_state_count_does_not_cut_off() {
     let model = study_guide(Fencing::Off);
-    let all = fast(&model, &Limits::default(), 1).states;
+    let all = fast(&model, &Limits::default(), 1).statistics.states;
     let limit = |states| Limits {
         states: Some(states),
         ..Limits::default()
     };
-    assert_eq!(fast(&model, &limit(all), 2).cut_off, None);
+    assert_eq!(fast(&model, &limit(all), 2).limit(), None);
     assert_eq!(
-        fast(&model, &limit(all - 1), 2).cut_off,
+        fast(&model, &limit(all - 1), 2).limit(),
         Some(Limit::States(all - 1))
     );
 }
@@ -113,8 +116,8 @@ fn an_interrupt_stops_every_engine() {
     let others: [&dyn Engine; 2] = [&Reference, &StaterightBfs { threads: 2 }];
     for engine in others {
         let large = large();
-        let found = engine.explore(&task(&large, asked_of(&large)), &limits);
-        let cut_off = found.expect("no error").cut_off;
+        let found = one_pass(engine, &task(&large, asked_of(&large)), &limits);
+        let cut_off = found.expect("no error").limit();
         assert_eq!(cut_off, Some(Limit::Interrupted));
     }
 }
@@ -129,10 +132,8 @@ fn the_time_limit_stops_stateright() {
     };
     let asked = [Property::GrantOverlap, Property::StaleOverwrite];
     let task = task(&large(), asked.into_iter().collect::<PropertySet>());
-    let found = StaterightBfs { threads: 1 }
-        .explore(&task, &limits)
-        .expect("no error");
-    assert_eq!(found.cut_off, Some(Limit::Time(time)));
+    let found = one_pass(&StaterightBfs { threads: 1 }, &task, &limits).expect("no error");
+    assert_eq!(found.limit(), Some(Limit::Time(time)));
     assert_eq!(found.verdict(Property::GrantOverlap, &[]).word(), "unknown");
 }
 
@@ -147,10 +148,13 @@ fn stateright_keeps_violations_found_before_the_time_limit() {
             time: Some(Duration::from_millis(time)),
             ..Limits::default()
         };
-        let found = StaterightBfs { threads: 2 }.explore(&task(&model, asked), &limits);
+        let found = one_pass(&StaterightBfs { threads: 2 }, &task(&model, asked), &limits);
         let found = found.expect("no panic");
-        assert!(found.cut_off.is_some(), "there is more than that");
-        found.violations.get(&Property::UnlockedWrite).cloned()
+        assert!(found.limit().is_some(), "there is more than that");
+        found
+            .violations
+            .get(&Property::UnlockedWrite.into())
+            .cloned()
     });
     let found = found.expect("it is some steps away");
     assert!(ends_in_violation(&model, Property::UnlockedWrite, &found));
@@ -159,7 +163,7 @@ fn stateright_keeps_violations_found_before_the_time_limit() {
 #[test]
 fn earlier_usage_counts_against_shared_limits() {
     let model = study_guide(Fencing::Off);
-    let all = fast(&model, &Limits::default(), 1).states;
+    let all = fast(&model, &Limits::default(), 1).statistics.states;
     let mut limits = Limits {
         states: Some(2 * all),
         time: Some(Duration::from_secs(3600)),
@@ -167,16 +171,16 @@ fn earlier_usage_counts_against_shared_limits() {
     }
     .begun();
     limits.spent.states = all;
-    assert_eq!(fast(&model, &limits, 1).cut_off, None);
+    assert_eq!(fast(&model, &limits, 1).limit(), None);
     limits.spent.states = all + 1;
     let too_many = Some(Limit::States(2 * all));
-    assert_eq!(fast(&model, &limits, 1).cut_off, too_many);
+    assert_eq!(fast(&model, &limits, 1).limit(), too_many);
     limits.spent.states = 0;
     let time = Duration::from_secs(10);
     limits.time = Some(time);
     limits.spent.since = Instant::now().checked_sub(time);
     let time_is_up = Some(Limit::Time(time));
-    assert_eq!(fast(&model, &limits, 1).cut_off, time_is_up);
+    assert_eq!(fast(&model, &limits, 1).limit(), time_is_up);
 }
 
 /// A client whose round counter overflows its range.
@@ -207,9 +211,7 @@ fn a_runtime_error_is_a_failure_with_the_same_path_in_every_engine() {
 
 fn fails_with_a_path(model: &Model, why: &str) {
     let task = task(model, asked_of(model));
-    let plain = Reference
-        .explore(&task, &Limits::default())
-        .expect_err("a runtime error");
+    let plain = one_pass(&Reference, &task, &Limits::default()).expect_err("a runtime error");
     assert!(plain.message.contains(why), "{}", plain.message);
     assert_eq!(plain.cause, Cause::Model);
     for reductions in [Reductions::NONE, Reductions::ALL] {
@@ -218,9 +220,8 @@ fn fails_with_a_path(model: &Model, why: &str) {
                 threads,
                 reductions,
             };
-            let failure = engine
-                .explore(&task, &Limits::default())
-                .expect_err("a runtime error");
+            let failure =
+                one_pass(&engine, &task, &Limits::default()).expect_err("a runtime error");
             assert_eq!(failure.cause, Cause::Model);
             assert_eq!(failure.message, plain.message);
             assert_eq!(failure.choices, plain.choices, "the same path for all");
@@ -240,10 +241,8 @@ fn the_progress_handle_reports_states_depth_and_queue() {
             watch: Some(Arc::clone(&watch)),
             ..Limits::default()
         };
-        let outcome = engine
-            .explore(&task(&model, asked_of(&model)), &limits)
-            .expect("no error");
-        assert!(outcome.cut_off.is_some());
+        let outcome = one_pass(engine, &task(&model, asked_of(&model)), &limits).expect("no error");
+        assert!(outcome.limit().is_some());
         assert!(watch.states.load(Ordering::Relaxed) > scale(3_000, 20_000));
         assert!(watch.depth.load(Ordering::Relaxed) > 0);
         assert!(watch.waiting.load(Ordering::Relaxed) > 0);

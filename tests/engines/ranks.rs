@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use fencepost::search::{Engine, Fast};
 use fencepost_language::program::Program;
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::{Limits, Reference, Task};
+use fencepost_search::{Engine, Fast, Limits, Reference, Task};
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
-use crate::common::{any_bounded_model, asked_of, explore, model, short_form, violated, workers};
+use crate::common::{
+    any_bounded_model, asked_of, explore, model, one_pass, search, short_form, violated, workers,
+};
 
 /// The program with concrete counter values. Finite only if rounds are bounded.
 fn without_ranks(model: &Model) -> Program {
@@ -27,17 +28,18 @@ fn explore_without_ranks(model: &Model) -> (PropertySet, usize) {
         program: Arc::new(without_ranks(model)),
         asked: asked_of(model),
     };
-    let found = Reference
-        .explore(&task, &Limits::default())
-        .expect("no runtime error");
-    (violated(&found), found.states)
+    let found = one_pass(&Reference, &task, &Limits::default()).expect("no runtime error");
+    (violated(&found), found.statistics.states)
 }
 
 fn compare(model: &Model) {
     let renamed = explore(model);
     let (found, states) = explore_without_ranks(model);
     assert_eq!(violated(&renamed), found, "{}", model.line());
-    assert!(renamed.states <= states, "renaming only ever merges states");
+    assert!(
+        renamed.statistics.states <= states,
+        "renaming only ever merges states"
+    );
 }
 
 /// The study guide's lock with one server and two clients of two rounds.
@@ -72,10 +74,13 @@ fn a_counter_that_is_reset_is_bounded_and_violates_token_order() {
     let asked: PropertySet = [Property::TokenOrder].into_iter().collect();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
-        let found = fencepost::search::explore(engine, &model, asked, &Limits::default());
+        let found = search(engine, &model, asked, &Limits::default());
         let found = found.expect("no runtime error");
         assert_eq!(violated(&found), asked);
-        assert_eq!(found.bounds, ["lock.first, lock.last counts up to 15"]);
+        assert_eq!(
+            found.all_bounds(&[]),
+            ["lock.first, lock.last counts up to 15"]
+        );
     }
 }
 

@@ -1,13 +1,11 @@
 //! A reachable state from which time can never pass is a model error, in every engine.
 
 use fencepost::check::RuntimeError;
-use fencepost::search::Engine;
-use fencepost::search::Fast;
 use fencepost_loader::Model;
 use fencepost_search::fast::Reductions;
-use fencepost_search::{Failure, Limits, Reference, StaterightBfs};
+use fencepost_search::{Engine, Failure, Fast, Limits, Reference, StaterightBfs};
 
-use crate::common::{asked_of, model};
+use crate::common::{asked_of, model, search};
 
 const WORKER: &str = "loop\n  wait any\n  acquire: lock.acquire";
 const POKER: &str = "wait any\nacquire: lock.acquire\npoke: lock.poke";
@@ -27,9 +25,8 @@ fn text(service: &str, client: &str, tables: &str) -> String {
 
 /// The failure on which all engines agree, or `None` if all complete their search.
 fn failure(model: &Model) -> Option<Failure> {
-    let run = |engine: &dyn Engine| {
-        fencepost::search::explore(engine, model, asked_of(model), &Limits::default()).err()
-    };
+    let run =
+        |engine: &dyn Engine| search(engine, model, asked_of(model), &Limits::default()).err();
     let plain = run(&Reference);
     assert_eq!(run(&StaterightBfs { threads: 2 }), plain);
     for (threads, reductions) in [

@@ -6,16 +6,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use fencepost::search::Fast;
-use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::fast::Reductions;
+use fencepost_search::fast::{Distributed, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
-use fencepost_search::{Cause, Failure, Limit, Limits, Task};
+use fencepost_search::{Cause, Failure, Fast, Findings, Limit, Limits, Task};
 use fencepost_semantics::property::PropertySet;
 
 use super::hosts;
-use crate::common::{asked_of, study_guide, study_guide_with, task};
+use crate::common::{asked_of, one_pass, study_guide, study_guide_with, task};
 
 /// All safety properties.
 fn safety_task(model: &Model) -> Task {
@@ -62,7 +60,7 @@ fn member(task: Task, engine: Fast, cluster: Cluster) -> Member {
 }
 
 impl Member {
-    fn search(&self) -> Result<Option<Outcome>, Failure> {
+    fn search(&self) -> Result<Option<Findings>, Failure> {
         let threads = self.engine.threads;
         let team = self.cluster.meet(threads, &self.limits, &|_| {})?;
         if let Some(interrupt) = self
@@ -73,9 +71,14 @@ impl Member {
         {
             interrupt.store(true, Ordering::Relaxed);
         }
-        let outcome = self
-            .engine
-            .explore_together(&self.task, &self.limits, &team)?;
+        let outcome = one_pass(
+            &Distributed {
+                engine: self.engine,
+                session: &team,
+            },
+            &self.task,
+            &self.limits,
+        )?;
         let reports = team.reports();
         let exit_code = team.finish(reports.then_some(7))?;
         assert_eq!(exit_code, 7, "every process gets the exit code");
@@ -84,7 +87,7 @@ impl Member {
 }
 
 /// Runs each member in a thread of its own and returns their results.
-fn run_all(members: Vec<Member>) -> Vec<Result<Option<Outcome>, Failure>> {
+fn run_all(members: Vec<Member>) -> Vec<Result<Option<Findings>, Failure>> {
     let running: Vec<_> = members
         .into_iter()
         .map(|member| std::thread::spawn(move || member.search()))
@@ -96,18 +99,16 @@ fn run_all(members: Vec<Member>) -> Vec<Result<Option<Outcome>, Failure>> {
 }
 
 fn assert_matches_local(task: &Task, engine: Fast, processes: usize) {
-    let alone = engine
-        .explore(task, &Limits::default())
-        .expect("no runtime error");
+    let alone = one_pass(&engine, task, &Limits::default()).expect("no runtime error");
     let hosts = hosts(processes);
     let member = |process| member(task.clone(), engine, cluster(&hosts, process));
     let mut found = run_all((0..processes).map(member).collect()).into_iter();
     let first = found.next().expect("process 0");
     let outcome = first.expect("no failure").expect("the outcome");
-    assert_eq!(outcome.states, alone.states);
-    assert_eq!(outcome.transitions, alone.transitions);
-    assert_eq!(outcome.depth, alone.depth);
-    assert_eq!(outcome.cut_off, None);
+    assert_eq!(outcome.statistics.states, alone.statistics.states);
+    assert_eq!(outcome.statistics.transitions, alone.statistics.transitions);
+    assert_eq!(outcome.statistics.depth, alone.statistics.depth);
+    assert_eq!(outcome.limit(), None);
     assert_eq!(outcome.violations, alone.violations);
     for other in found {
         assert!(other.expect("no failure").is_none());
@@ -138,7 +139,7 @@ fn three_processes_match_a_local_liveness_search() {
     assert_matches_local(&task, engine(2, Reductions::NONE), 3);
 }
 
-fn causes(found: Vec<Result<Option<Outcome>, Failure>>) -> Vec<Cause> {
+fn causes(found: Vec<Result<Option<Findings>, Failure>>) -> Vec<Cause> {
     found
         .into_iter()
         .map(|result| result.expect_err("it fails").cause)
@@ -266,7 +267,7 @@ fn interrupting_one_process_stops_all() {
         let members = (0..2).map(member).collect();
         let mut found = run_all(members);
         let outcome = found.remove(0).expect("no failure").expect("the outcome");
-        assert_eq!(outcome.cut_off, Some(Limit::Interrupted));
+        assert_eq!(outcome.limit(), Some(Limit::Interrupted));
     }
 }
 
@@ -306,9 +307,14 @@ fn different_numbers_of_searches_are_a_mismatch() {
                 let team = member.cluster.meet(1, &member.limits, &|_| {})?;
                 let searches = if process == eager { 2 } else { 1 };
                 for _ in 0..searches {
-                    member
-                        .engine
-                        .explore_together(&member.task, &member.limits, &team)?;
+                    one_pass(
+                        &Distributed {
+                            engine: member.engine,
+                            session: &team,
+                        },
+                        &member.task,
+                        &member.limits,
+                    )?;
                 }
                 team.finish((process == 0).then_some(0))
             })
@@ -368,5 +374,5 @@ fn connections_without_a_handshake_are_ignored() {
     }
     assert!(other.search().expect("no failure").is_none());
     let found = one.join().expect("no panic").expect("no failure");
-    assert_eq!(found.expect("the outcome").cut_off, None);
+    assert_eq!(found.expect("the outcome").limit(), None);
 }

@@ -2,13 +2,12 @@
 
 mod relays;
 
-use fencepost::search::Fast;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Limits, Reference, StaterightBfs};
+use fencepost_search::{Fast, Limits, Reference, StaterightBfs};
 use fencepost_semantics::property::{Property, PropertySet};
 
-use crate::common::{asked_of, model, violable, violated};
+use crate::common::{asked_of, model, search, violable, violated};
 
 /// A lock without expiry.
 const LOCK: &str = "name = \"messages\"
@@ -44,11 +43,9 @@ loop
 fn violations(model: &Model) -> PropertySet {
     let limits = Limits::default();
     let asked = asked_of(model);
-    let plain = fencepost::search::explore(&Reference, model, asked, &limits).expect("no error");
-    let fast =
-        cross_checked(|| fencepost::search::explore(&Fast::default(), model, asked, &limits))
-            .expect("no error");
-    let stateright = fencepost::search::explore(
+    let plain = search(&Reference, model, asked, &limits).expect("no error");
+    let fast = cross_checked(|| search(&Fast::default(), model, asked, &limits)).expect("no error");
+    let stateright = search(
         &StaterightBfs { threads: 1 },
         model,
         violable(model),
@@ -58,12 +55,7 @@ fn violations(model: &Model) -> PropertySet {
     assert_eq!(violated(&fast), found);
     for (property, one) in &plain.violations {
         let other = &fast.violations[property];
-        assert_eq!(
-            one.choices.len(),
-            other.choices.len(),
-            "{}",
-            property.name()
-        );
+        assert_eq!(one.choices.len(), other.choices.len(), "{property:?}");
     }
     let stateright = violated(&stateright.expect("no error"));
     let transitions = found.iter().filter(|property| !property.is_about_loops());
@@ -81,7 +73,7 @@ fn work_done_can_be_checked_alone() {
     let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
     let model = file.expect("no error").model(None, &[]);
     let asked = [Property::WorkDone].into_iter().collect();
-    let found = fencepost::search::explore(
+    let found = search(
         &Fast::default(),
         &model.expect("no error"),
         asked,
@@ -245,9 +237,9 @@ fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
             .model(None, &set.collect::<Vec<_>>());
         let model = model.expect("no error");
         let limits = Limits::default();
-        let fast = fencepost::search::explore(&Fast::default(), &model, violable(&model), &limits);
+        let fast = search(&Fast::default(), &model, violable(&model), &limits);
         let fast = fast.expect("no runtime error");
-        assert!(fast.cut_off.is_none());
+        assert!(fast.limit().is_none());
         violated(&fast)
     };
     let unsafe_data = [
@@ -270,7 +262,7 @@ fn each_property_has_the_same_verdict_when_checked_alone() {
     let model = file
         .model(Some("plain-delete"), &[])
         .expect("a variant of it");
-    let together = fencepost::search::explore(
+    let together = search(
         &Fast::default(),
         &model,
         asked_of(&model),
@@ -279,7 +271,7 @@ fn each_property_has_the_same_verdict_when_checked_alone() {
     let together = violated(&together.expect("no error"));
     for property in asked_of(&model).iter() {
         let alone = [property].into_iter().collect();
-        let alone = fencepost::search::explore(&Fast::default(), &model, alone, &Limits::default());
+        let alone = search(&Fast::default(), &model, alone, &Limits::default());
         let is_violated = violated(&alone.expect("no error")).contains(property);
         assert_eq!(
             is_violated,

@@ -1,7 +1,8 @@
 //! Sequence diagrams, parsed and drawn by Mermaid itself.
 
-use fencepost::check::Run;
-use fencepost::report::{TraceFormat, files};
+use fencepost_check::CheckResult;
+use fencepost_report::TraceFormat;
+use fencepost_report::formats::files;
 
 use super::chrome::Chrome;
 use crate::runs::{checked, hostile, invocation, long_run};
@@ -24,7 +25,7 @@ fn page(text: &str) -> String {
 }
 
 /// Has Mermaid draw every counterexample of the run.
-fn draw(chrome: &Chrome, run: Run, name: &str) {
+fn draw(chrome: &Chrome, run: CheckResult, name: &str) {
     for diagram in files::in_form(TraceFormat::Mermaid, &[run], &invocation()).unwrap() {
         let file = tempfile::Builder::new().suffix(".html").tempfile().unwrap();
         std::fs::write(file.path(), page(&diagram.content)).unwrap();

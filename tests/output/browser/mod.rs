@@ -22,7 +22,7 @@ use chrome::Chrome;
 /// The address of the counterexample of a property, and how many steps it has.
 fn counterexample(server: &Server, fencing: Fencing, property: Property) -> (String, usize) {
     let outcome = crate::common::explore(&crate::common::study_guide(fencing));
-    let found = &outcome.violations[&property];
+    let found = &outcome.violations[&property.into()];
     (explore::address(server.addr, found), found.choices.len())
 }
 

@@ -1,15 +1,16 @@
 //! The HTML report in Chromium: content, navigation, printing and small screens.
 
-use fencepost::check::Run;
-use fencepost::report::{TraceFormat, files, html};
+use fencepost_check::CheckResult;
+use fencepost_report::formats::files;
+use fencepost_report::{TraceFormat, html};
 use tempfile::NamedTempFile;
 
 use super::chrome::Chrome;
 use crate::runs::{checked, hostile, invocation, long_run};
 
 /// The page on disk, and its address.
-fn on_disk(runs: &[Run]) -> (NamedTempFile, String) {
-    written(".html", &html::page(runs, &invocation()).unwrap())
+fn on_disk(runs: &[CheckResult]) -> (NamedTempFile, String) {
+    written(".html", &html::render(runs, &invocation()).unwrap())
 }
 
 fn written(suffix: &str, text: &str) -> (NamedTempFile, String) {
@@ -23,7 +24,7 @@ fn step(chrome: &Chrome) -> String {
     chrome.text("document.querySelector('.shown .now').textContent")
 }
 
-fn both() -> [Run; 2] {
+fn both() -> [CheckResult; 2] {
     ["off", "on"].map(|rule| checked("study-guide", &[&format!("resource.fencing={rule}")]))
 }
 

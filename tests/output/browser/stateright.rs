@@ -3,6 +3,7 @@
 use std::sync::atomic::AtomicBool;
 
 use fencepost::explore::{self, Stateright};
+use fencepost_check::prelude::*;
 use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;
@@ -71,11 +72,11 @@ fn the_two_pages_link_to_the_same_step_of_a_lasso() {
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn markup_in_a_model_stays_text() {
     let run = hostile();
-    let stateright = Stateright::start(std::slice::from_ref(&run)).unwrap();
+    let stateright = Stateright::serve(&run).unwrap();
     let server = explore::Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
     let link = explore::stateright_address(
         server.addr(),
-        &run.outcome.violations[&Property::LostUpdate],
+        &run.searches()[0].found().violations[&Property::LostUpdate.into()],
     );
     std::thread::spawn(move || server.serve_with(&stateright, &AtomicBool::new(false)));
 

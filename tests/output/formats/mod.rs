@@ -7,14 +7,15 @@ mod itf_types;
 mod names;
 mod schema;
 
-use fencepost::check::{Conclusion, Run};
-use fencepost::report::{TraceFormat, files};
+use fencepost_check::{CheckResult, Conclusion};
+use fencepost_report::TraceFormat;
+use fencepost_report::formats::files;
 use fencepost_semantics::property::Property;
 
 use crate::runs::{asked, checked, invocation, long_run};
 
 /// The first counterexample in this format.
-fn first(trace_format: TraceFormat, run: Run) -> String {
+fn first(trace_format: TraceFormat, run: CheckResult) -> String {
     let files = files::in_form(trace_format, &[run], &invocation()).expect("a form");
     files.into_iter().next().expect("a counterexample").content
 }
@@ -112,4 +113,21 @@ fn report_files_are_deterministic() {
             .collect::<Vec<_>>()
     };
     assert_eq!(files(), files());
+}
+
+#[test]
+fn released_runs_give_the_same_counterexample_files() {
+    let set = ["resource.fencing=on"];
+    let (runs, checks) = (
+        [crate::runs::released_run("study-guide", &set)],
+        [checked("study-guide", &set)],
+    );
+    for format in [TraceFormat::Svg, TraceFormat::Json] {
+        let released = fencepost::report::files::in_form(format, &runs, &invocation()).unwrap();
+        assert!(!released.is_empty());
+        assert_eq!(
+            released,
+            files::in_form(format, &checks, &invocation()).unwrap()
+        );
+    }
 }

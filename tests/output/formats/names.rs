@@ -1,6 +1,7 @@
 //! Names from a model cannot inject markup, diagram syntax or terminal commands into a trace.
 
-use fencepost::report::{TraceFormat, files, human};
+use fencepost_report::TraceFormat;
+use fencepost_report::formats::{files, text};
 
 use crate::runs::{HOSTILE, hostile, invocation};
 
@@ -30,9 +31,8 @@ fn text_formats_have_no_control_characters() {
             assert_printable(&file.content);
         }
     }
-    let options = human::ReportOptions::plain(invocation());
-    assert_printable(&human::model_heading(&hostile(), &options));
-    assert_printable(&human::run(&hostile(), &options));
+    let options = fencepost_report::ReportOptions::plain(invocation());
+    assert_printable(&text::models(&[hostile()], &options, true));
 }
 
 #[test]

@@ -7,8 +7,9 @@ use std::path::Path;
 use std::process::Command;
 
 use fencepost::catalogue;
-use fencepost::check::{Conclusion, Run};
-use fencepost::report::{TraceFormat, files, json};
+use fencepost_check::{CheckResult, Conclusion};
+use fencepost_report::TraceFormat;
+use fencepost_report::formats::{files, json};
 
 use crate::runs::{checked, hostile, invocation, long_run};
 
@@ -46,7 +47,7 @@ fn validation_errors(schema: &str, documents: &[&str]) -> String {
     errors
 }
 
-fn runs() -> Vec<Run> {
+fn runs() -> Vec<CheckResult> {
     let short = vec![
         checked("study-guide", &["resource.fencing=off"]),
         checked("study-guide", &["resource.fencing=on"]),
@@ -59,7 +60,7 @@ fn runs() -> Vec<Run> {
 
 /// Long-form models, which define their own services, values and effects, and may have grants
 /// without a token.
-fn long() -> impl Iterator<Item = Run> {
+fn long() -> impl Iterator<Item = CheckResult> {
     let entries = catalogue::entries().iter();
     let long = entries.filter(|(_, text)| text.contains("[service."));
     long.map(|(name, _)| checked(name, &[]))

@@ -1,14 +1,13 @@
 //! Fixtures for trace tests: small models and their counterexamples.
 
 use fencepost::catalogue;
-use fencepost::search::Fast;
 use fencepost_loader::{Fencing, Model, Override};
-use fencepost_search::{Counterexample, Limits};
+use fencepost_search::{Counterexample, Fast, Limits};
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
 
-pub(crate) use crate::common::{checked, model, study_guide, study_guide_with};
+pub(crate) use crate::common::{checked, model, search, study_guide, study_guide_with};
 
 /// The study guide's steps.
 pub(crate) const GUIDE: &str = r#""acquire", "read", "write", "release""#;
@@ -79,11 +78,11 @@ pub(crate) fn without_expiry() -> Model {
 /// The cheapest path that violates the property.
 pub(crate) fn counterexample(model: &Model, property: Property) -> Option<Counterexample> {
     let asked = [property].into_iter().collect();
-    let outcome = fencepost::search::explore(&Fast::default(), model, asked, &Limits::default());
+    let outcome = search(&Fast::default(), model, asked, &Limits::default());
     outcome
         .expect("no runtime error")
         .violations
-        .remove(&property)
+        .remove(&property.into())
 }
 
 /// The cheapest path that violates the property, replayed.
