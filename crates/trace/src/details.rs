@@ -13,6 +13,7 @@ use fencepost_semantics::interpreter::journal::Scope;
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 use serde::Serialize;
 
+use super::rule::Rule;
 use crate::calls::{self, Call, Stage};
 use crate::narrate::grouped;
 use crate::phrase::{self, plain, prefixed};
@@ -152,17 +153,7 @@ impl Trace {
     /// The first line of the rule or declared fault that a step runs.
     pub(crate) fn header(&self, position: usize, sources: &[Source]) -> Option<SourceLine> {
         let program = self.program();
-        let (code, span) = match self.steps[position].event {
-            Event::Serve { service, act, .. } => {
-                let it = &program.services[usize::from(service)].acts[usize::from(act)];
-                (it.code, &it.span)
-            }
-            Event::Fault { service, fault, .. } => {
-                let it = &program.services[usize::from(service)].faults[usize::from(fault)];
-                (it.code, &it.span)
-            }
-            _ => return None,
-        };
+        let Rule { code, span, .. } = Rule::of(program, &self.steps[position].event)?;
         source_line(sources, program.codes[usize::from(code)].source, span)
     }
 

@@ -58,7 +58,7 @@ impl Trace {
                 let name = service.faults[usize::from(it.number)].name.clone();
                 *faults.declared.entry(name).or_default() += 1;
             }
-            _ if step.seen.iter().any(is_duplicated) => faults.doubled_requests += 1,
+            _ if step.observes(is_duplicated) => faults.doubled_requests += 1,
             _ if is_partial(step) => faults.partial_attempts += 1,
             _ => faults.lost_messages += 1,
         }
@@ -68,7 +68,7 @@ impl Trace {
 fn is_partial(step: &Step) -> bool {
     let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
     let arrived = |seen: &Observation| matches!(seen, Observation::Called { .. });
-    step.seen.iter().any(is_lost) && step.seen.iter().any(arrived)
+    step.observes(is_lost) && step.observes(arrived)
 }
 
 fn is_duplicated(seen: &Observation) -> bool {
@@ -93,41 +93,24 @@ impl Faults {
 
 impl Display for Faults {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let mut kinds = Vec::new();
-        if self.pauses > 0 {
-            kinds.push(counted(self.pauses, "pause"));
-        }
-        if self.partial_attempts > 0 {
-            let attempts = counted(self.partial_attempts, "attempt");
-            kinds.push(format!("{attempts} that reached only some servers"));
-        }
-        if self.lost_messages > 0 {
-            kinds.push(counted(self.lost_messages, "lost message"));
-        }
-        if self.doubled_requests > 0 {
-            kinds.push(counted(self.doubled_requests, "doubled request"));
-        }
-        if self.crashes > 0 {
-            kinds.push(match self.crashes {
-                1 => "1 crash".to_string(),
-                crashes => format!("{crashes} crashes"),
-            });
-        }
-        if self.restarts > 0 {
-            kinds.push(counted(self.restarts, "restart"));
-        }
-        if self.partitions > 0 {
-            kinds.push(counted(self.partitions, "partition"));
-        }
-        if self.jumps > 0 {
-            kinds.push(counted(self.jumps, "clock jump"));
-        }
+        let some = |count: u64, noun| (count > 0).then(|| counted(count, noun));
+        let built_in = [
+            some(self.pauses, "pause"),
+            some(self.partial_attempts, "attempt").map(|it| it + " that reached only some servers"),
+            some(self.lost_messages, "lost message"),
+            some(self.doubled_requests, "doubled request"),
+            match self.crashes {
+                crashes @ 2.. => Some(format!("{crashes} crashes")),
+                crashes => some(crashes, "crash"),
+            },
+            some(self.restarts, "restart"),
+            some(self.partitions, "partition"),
+            some(self.jumps, "clock jump"),
+        ];
+        let mut kinds: Vec<_> = built_in.into_iter().flatten().collect();
         for (name, count) in &self.declared {
             let name = printable(&name.replace('-', " "));
-            kinds.push(match count {
-                1 => format!("1 fault ({name})"),
-                _ => format!("{count} faults ({name})"),
-            });
+            kinds.push(format!("{} ({name})", counted(count, "fault")));
         }
         if kinds.is_empty() {
             kinds.push("no fault".to_string());

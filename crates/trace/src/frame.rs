@@ -69,6 +69,11 @@ impl Frame {
         usize::from(server) * fields + usize::from(client) % fields
     }
 
+    /// Whether the server records the client's lease.
+    pub(crate) fn records(&self, program: &Program, (lock, server, client): LeaseKey) -> bool {
+        self.holders[usize::from(lock)][Frame::field(program, lock, server, client)] == Some(client)
+    }
+
     /// Whether a client is paused: as a whole, with its node, or in all of its threads.
     #[must_use]
     pub fn is_paused(&self, program: &Program, client: ClientId) -> bool {
@@ -79,3 +84,6 @@ impl Frame {
 /// A protected value, as the list of its writers, oldest first. A write appends the client to what
 /// it read.
 pub type DataValue = Vec<ClientId>;
+
+/// Identifies a client's lease of a lock on one server.
+pub(crate) type LeaseKey = (LockId, ServerId, ClientId);

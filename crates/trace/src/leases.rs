@@ -7,6 +7,7 @@ use fencepost_language::program::{ClientId, LockId, Program, ServerId, Sharing};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, ObservedValue, Response};
 use fencepost_semantics::property::{Monitors, Property};
 
+use crate::frame::LeaseKey;
 use crate::time;
 
 /// One server's promise of a lock to a client.
@@ -57,7 +58,52 @@ pub enum LeaseEnd {
     Forgotten(u64),
 }
 
+/// The lease that an observation begins, renews or ends.
+pub(crate) fn lease_of(seen: &Observation) -> Option<LeaseKey> {
+    match *seen {
+        Observation::Granted {
+            lock,
+            server,
+            client,
+            ..
+        }
+        | Observation::Joined {
+            lock,
+            server,
+            client,
+        }
+        | Observation::Expired {
+            lock,
+            server,
+            client,
+        }
+        | Observation::Cleared {
+            lock,
+            server,
+            client,
+            ..
+        }
+        | Observation::GivenBack {
+            lock,
+            server,
+            client,
+            ..
+        } => Some((lock, server, client)),
+        _ => None,
+    }
+}
+
+/// Whether an observation grants, renews or copies the lease.
+pub(crate) fn grants(seen: &Observation, key: LeaseKey) -> bool {
+    use Observation::{Granted, Joined};
+    matches!(seen, Granted { .. } | Joined { .. }) && lease_of(seen) == Some(key)
+}
+
 impl LeaseInterval {
+    pub(crate) fn key(&self) -> LeaseKey {
+        (self.lock, self.server, self.client)
+    }
+
     /// Whether the promise covers this tick.
     #[must_use]
     pub fn covers(&self, tick: u64) -> bool {
@@ -76,10 +122,6 @@ impl LeaseInterval {
 
 #[derive(Debug)]
 pub(super) struct LeaseTracker {
-    /// The client of each thread and message id.
-    clients: Vec<ClientId>,
-    /// The service of each lock.
-    services: Vec<u8>,
     sharing: Sharing,
     /// Decides which calls end a promise; `memory` is its state.
     ledger: Monitors,
@@ -96,11 +138,6 @@ impl LeaseTracker {
             memory: ledger.initial(),
             checked_at: 0,
             ledger,
-            clients: (0..)
-                .take(program.threads_and_letters())
-                .map(|thread| program.client_of(thread))
-                .collect(),
-            services: program.locks.iter().map(|lock| lock.service).collect(),
             sharing: program.sharing.clone(),
             intervals: Vec::new(),
         }
@@ -136,90 +173,60 @@ impl LeaseTracker {
 
     fn record(&mut self, program: &Program, tick: u64, first: usize, observation: &Observation) {
         self.ledger.observe(&mut self.memory, observation);
-        match observation {
-            Observation::Granted {
-                lock,
-                server,
-                client,
-                lease,
-                ..
-            } => {
+        if let Some(key) = lease_of(observation) {
+            self.change(program, tick, key, observation);
+        } else if let Observation::Called {
+            thread,
+            service,
+            server,
+            answer: Response::Yes,
+            values,
+            ..
+        } = observation
+        {
+            let client = program.client_of(*thread);
+            let token = values.iter().find_map(|value| match value {
+                // A counter that was never raised numbers no grant.
+                ObservedValue::Counter(token @ 1..) => Some(*token),
+                _ => None,
+            });
+            let lease = self.intervals[first..].iter_mut().rev().find(|lease| {
+                (lease.server, lease.client) == (*server, client)
+                    && program.locks[usize::from(lease.lock)].service == *service
+            });
+            if let Some(lease) = lease {
+                lease.token = lease.token.or(token);
+            }
+        }
+    }
+
+    fn change(&mut self, program: &Program, tick: u64, key: LeaseKey, observation: &Observation) {
+        match *observation {
+            Observation::Granted { lease, .. } => {
                 let end = lease.map(|ticks| tick + time::length(program, ticks));
-                self.granted(tick, *lock, *server, *client, end);
+                self.granted(tick, key, end);
             }
-            Observation::Joined {
-                lock,
-                server,
-                client,
-            } => self.joined(tick, *lock, *server, *client),
-            Observation::Called {
-                thread,
-                service,
-                server,
-                answer: Response::Yes,
-                values,
-                ..
-            } => {
-                let client = self.clients[usize::from(*thread)];
-                let token = values.iter().find_map(|value| match value {
-                    // A counter that was never raised numbers no grant.
-                    ObservedValue::Counter(token @ 1..) => Some(*token),
-                    _ => None,
-                });
-                let services = &self.services;
-                let lease = self.intervals[first..].iter_mut().rev().find(|lease| {
-                    (lease.server, lease.client) == (*server, client)
-                        && services[usize::from(lease.lock)] == *service
-                });
-                if let Some(lease) = lease {
-                    lease.token = lease.token.or(token);
-                }
-            }
-            Observation::Expired {
-                lock,
-                server,
-                client,
-            } => {
-                if let Some(outstanding) = self.outstanding(*lock, *server, *client) {
+            Observation::Joined { .. } => self.joined(tick, key),
+            Observation::Expired { .. } => {
+                if let Some(outstanding) = self.outstanding(key) {
                     outstanding.ended = Some(match outstanding.covers(tick) {
                         true => LeaseEnd::TooEarly(tick),
                         false => LeaseEnd::Expired,
                     });
                 }
             }
-            Observation::Cleared {
-                lock,
-                server,
-                client,
-                by,
-                ..
-            } => {
-                self.cleared(tick, *lock, *server, *client, *by);
-            }
-            Observation::GivenBack {
-                lock,
-                server,
-                client,
-                ..
-            } => {
-                self.truncate(tick, *lock, *server, *client);
-            }
+            Observation::Cleared { by, .. } => self.cleared(tick, key, by),
+            Observation::GivenBack { .. } => self.truncate(tick, key),
             _ => {}
         }
     }
 
-    fn granted(
-        &mut self,
-        tick: u64,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        end: Option<u64>,
-    ) {
-        if self.renewed(tick, lock, server, client, end) {
+    fn granted(&mut self, tick: u64, key: LeaseKey, end: Option<u64>) {
+        let (lock, server, client) = key;
+        if self.renewed(tick, key, end) {
             return;
         }
-        if let Some(outstanding) = self.outstanding(lock, server, client) {
+        if let Some(outstanding) = self.outstanding(key) {
             outstanding.ended = Some(LeaseEnd::GrantedOver(client, tick));
         }
         self.intervals.push(LeaseInterval {
@@ -237,17 +244,11 @@ impl LeaseTracker {
     }
 
     /// Extends the client's live lease at this server. Returns whether it had one.
-    fn renewed(
-        &mut self,
-        tick: u64,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        end: Option<u64>,
-    ) -> bool {
-        let renewed = self.intervals.iter_mut().find(|lease| {
-            (lease.lock, lease.server, lease.client) == (lock, server, client) && lease.covers(tick)
-        });
+    fn renewed(&mut self, tick: u64, key: LeaseKey, end: Option<u64>) -> bool {
+        let renewed = self
+            .intervals
+            .iter_mut()
+            .find(|lease| lease.key() == key && lease.covers(tick));
         let Some(lease) = renewed else {
             return false;
         };
@@ -260,16 +261,17 @@ impl LeaseTracker {
     }
 
     /// Replicates the client's longest live lease to a server, replacing that server's current one.
-    fn joined(&mut self, tick: u64, lock: LockId, server: ServerId, client: ClientId) {
+    fn joined(&mut self, tick: u64, key: LeaseKey) {
+        let (lock, server, client) = key;
         let last = self.live(lock, client, tick);
         let last = last.max_by_key(|lease| (lease.end.is_none(), lease.end));
         let Some(last) = last.cloned() else {
             return;
         };
-        if self.renewed(tick, lock, server, client, last.end) {
+        if self.renewed(tick, key, last.end) {
             return;
         }
-        if let Some(outstanding) = self.outstanding(lock, server, client) {
+        if let Some(outstanding) = self.outstanding(key) {
             outstanding.ended = Some(LeaseEnd::Forgotten(tick));
         }
         self.intervals.push(LeaseInterval {
@@ -295,12 +297,7 @@ impl LeaseTracker {
     }
 
     /// The server's outstanding lease. A shared grant has one per client.
-    fn outstanding(
-        &mut self,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-    ) -> Option<&mut LeaseInterval> {
+    fn outstanding(&mut self, (lock, server, client): LeaseKey) -> Option<&mut LeaseInterval> {
         self.intervals
             .iter_mut()
             .rev()
@@ -309,16 +306,10 @@ impl LeaseTracker {
             .filter(|lease| lease.ended.is_none())
     }
 
-    fn cleared(
-        &mut self,
-        tick: u64,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        by: ClearedBy,
-    ) {
-        let runs_on = self.is_promised(lock, server, client);
-        if let Some(outstanding) = self.outstanding(lock, server, client) {
+    fn cleared(&mut self, tick: u64, key: LeaseKey, by: ClearedBy) {
+        let (_, _, client) = key;
+        let runs_on = self.is_promised(key);
+        if let Some(outstanding) = self.outstanding(key) {
             outstanding.ended = Some(match by {
                 ClearedBy::Client(own) if own == client && runs_on => LeaseEnd::FreedLate(tick),
                 ClearedBy::Client(own) if own == client => LeaseEnd::Released,
@@ -327,23 +318,21 @@ impl LeaseTracker {
                 ClearedBy::Nobody => LeaseEnd::Forgotten(tick),
             });
         }
-        self.truncate(tick, lock, server, client);
+        self.truncate(tick, key);
     }
 
-    fn is_promised(&self, lock: LockId, server: ServerId, client: ClientId) -> bool {
+    fn is_promised(&self, (lock, server, client): LeaseKey) -> bool {
         let place = self.ledger.promise(lock, server, client);
         place.is_some_and(|(runs, _)| self.memory[usize::from(runs)] == 1)
     }
 
     /// Ends the lease at `tick` if the monitor considers its promise over.
-    fn truncate(&mut self, tick: u64, lock: LockId, server: ServerId, client: ClientId) {
-        if self.is_promised(lock, server, client) {
+    fn truncate(&mut self, tick: u64, key: LeaseKey) {
+        if self.is_promised(key) {
             return;
         }
         for lease in &mut self.intervals {
-            if (lease.lock, lease.server, lease.client) == (lock, server, client)
-                && lease.covers(tick)
-            {
+            if lease.key() == key && lease.covers(tick) {
                 lease.end = Some(tick);
             }
         }

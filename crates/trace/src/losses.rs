@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::collections::IntoTree;
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::Observation;
 
 use crate::calls::{self, Call, Stage};
 use crate::narrate::grouped;
@@ -19,6 +19,7 @@ pub(crate) struct LossRun {
     positions: Vec<usize>,
 }
 
+#[derive(Default)]
 pub(crate) struct LossRuns {
     /// By the position of the first loss.
     runs: BTreeMap<usize, LossRun>,
@@ -48,10 +49,7 @@ impl LossRun {
 
 impl LossRuns {
     pub(crate) fn of(trace: &Trace) -> LossRuns {
-        let mut all = LossRuns {
-            runs: BTreeMap::new(),
-            covered: BTreeSet::new(),
-        };
+        let mut all = LossRuns::default();
         let lost = (0..trace.steps.len())
             .filter_map(|it| Some((it, lost_request(trace, it)?)))
             .into_map();
@@ -83,9 +81,8 @@ impl LossRuns {
         let (first, last) = (run.positions[0], run.positions[run.positions.len() - 1]);
         let thread = trace.program().sender(run.call.thread);
         let only_retries = |position: &usize| {
-            let step = &trace.steps[*position];
             let resends = |it: &Call| it.stage == Stage::Sent && it.has_callee_of(&run.call);
-            matches!(step.event, Event::Act { thread: it, .. } if it == thread)
+            trace.steps[*position].runs(thread)
                 && is_uneventful(trace, *position)
                 && calls::of_step(trace, *position).iter().all(resends)
         };
@@ -118,12 +115,8 @@ fn kind(trace: &Trace, position: usize) -> impl PartialEq {
             it.server,
         )
     });
-    let lines = trace.steps[position].lines.iter().filter(|(code, pc)| {
-        let line = program.codes[usize::from(*code)]
-            .lines
-            .get(usize::from(*pc));
-        !line.is_some_and(is_passive)
-    });
+    let lines = trace.steps[position].lines.iter();
+    let lines = lines.filter(|it| !trace.instruction(**it).is_some_and(is_passive));
     (requests.collect::<Vec<_>>(), lines.collect::<Vec<_>>())
 }
 
@@ -153,12 +146,12 @@ fn is_uneventful(trace: &Trace, position: usize) -> bool {
             Held { .. } | Believes { .. } | Effect { .. } | Served(..)
         )
     };
-    step.violated.is_empty() && !step.seen.iter().any(matters)
+    step.violated.is_empty() && !step.observes(matters)
 }
 
 /// Whether a step executes such a request of the same client.
 fn executes(trace: &Trace, position: usize, call: &Call) -> bool {
-    trace.steps[position].seen.iter().any(|seen| {
+    trace.steps[position].observes(|seen| {
         matches!(*seen, Observation::Called { thread, service, operation, server, .. }
             if (service, operation, server) == (call.service, call.operation, call.server)
                 && trace.client_of(thread) == trace.client_of(call.thread))

@@ -9,11 +9,10 @@ use fencepost_semantics::property::{CheckId, carrier};
 
 use super::narrate::network::Delivery;
 use super::rounding::Rounding;
-use super::timeline;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, unmarked};
-use super::{Trace, clocks, phrase, time};
+use super::{Trace, clocks, phrase, time, timeline};
 
 /// The diagram, with the violation of `property` highlighted.
 #[must_use]
@@ -61,7 +60,7 @@ impl Diagram<'_> {
     }
 
     fn participants(&mut self) {
-        for client in self.clients() {
+        for client in self.trace.active_clients() {
             let name = text(&phrase::name(self.trace.program(), client));
             self.put(&format!("participant {} as {name}", id(client)));
         }
@@ -78,10 +77,6 @@ impl Diagram<'_> {
                 text(&name)
             ));
         }
-    }
-
-    fn clients(&self) -> Vec<ClientId> {
-        self.trace.active_clients()
     }
 
     fn row(&mut self, row: &Row) {
@@ -117,13 +112,13 @@ impl Diagram<'_> {
         for (_, does, _) in &row.actions {
             self.put(&format!("{client}{arrow}{role_of}: {tick} {}", text(does)));
         }
-        let reply_text = words(&row.services[usize::from(callee)], |style| !is_mark(style));
+        let reply_text = words(&row.services[usize::from(callee)]);
         if !reply_text.is_empty() {
             let arrow = if refuses(row) { "--x" } else { "-->>" };
             self.put(&format!("{role_of}{arrow}{client}: {}", text(&reply_text)));
         }
         for (other, cell) in (0..).zip(&row.services) {
-            let other_text = words(cell, |style| !is_mark(style));
+            let other_text = words(cell);
             if other != callee && !other_text.is_empty() {
                 self.note(&role(self.trace, other), &other_text);
             }
@@ -170,7 +165,7 @@ impl Diagram<'_> {
         for (service, cell) in (0..).zip(&row.services) {
             let is_there = usize::from(service == delivery.service);
             let rest = Cell(cell.0.iter().skip(is_there).cloned().collect());
-            let what = words(&rest, |style| !is_mark(style));
+            let what = words(&rest);
             if !what.is_empty() {
                 self.note(&role(self.trace, service), &what);
             }
@@ -186,11 +181,11 @@ impl Diagram<'_> {
         let last = self.trace.program().services.len().saturating_sub(1);
         let last = ServiceId::try_from(last).unwrap_or(ServiceId::MAX);
         for (service, cell) in (0..).zip(&row.services) {
-            let what = words(cell, |style| !is_mark(style));
+            let what = words(cell);
             if what.is_empty() {
                 continue;
             }
-            let over = match (row.folded, self.clients().first()) {
+            let over = match (row.folded, self.trace.active_clients().first()) {
                 (Some(_), Some(first)) => format!("{},{}", id(*first), role(self.trace, last)),
                 _ => role(self.trace, service),
             };
@@ -201,7 +196,7 @@ impl Diagram<'_> {
 
     fn marks(&mut self, row: &Row) {
         for (service, cell) in (0..).zip(&row.services) {
-            for (mark, _) in cell.0.iter().filter(|(_, style)| is_mark(*style)) {
+            for (mark, _) in cell.0.iter().filter(|(_, style)| style.is_mark()) {
                 self.note(&role(self.trace, service), &unmarked(mark).to_uppercase());
             }
         }
@@ -252,10 +247,6 @@ fn role(trace: &Trace, service: ServiceId) -> String {
     }
 }
 
-fn is_mark(style: TextStyle) -> bool {
-    matches!(style, TextStyle::Violation | TextStyle::Note)
-}
-
 fn is_violation(cell: &Cell) -> bool {
     cell.0
         .iter()
@@ -268,8 +259,9 @@ fn refuses(row: &Row) -> bool {
         .any(|(_, _, style)| *style == TextStyle::Refused)
 }
 
-fn words(cell: &Cell, wanted: impl Fn(TextStyle) -> bool) -> String {
-    let wanted = cell.0.iter().filter(|(_, style)| wanted(*style));
+/// The text of a cell without its marks.
+fn words(cell: &Cell) -> String {
+    let wanted = cell.0.iter().filter(|(_, style)| !style.is_mark());
     let texts: Vec<_> = wanted.map(|(text, _)| text.replace(NBSP, " ")).collect();
     texts.join(", ")
 }

@@ -3,7 +3,7 @@
 
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    ClientId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
 
 use super::escape::printable;
@@ -79,6 +79,10 @@ pub(super) fn server(program: &Program, service: ServiceId, server: ServerId) ->
     }
 }
 
+pub(super) fn machine(program: &Program, machine: Machine) -> String {
+    printable(&program.machine_name(machine))
+}
+
 /// The prefix "server 2 ", or nothing for a single server.
 pub(super) fn which(program: &Program, service: ServiceId, server: ServerId) -> String {
     match program.services[usize::from(service)].servers {
@@ -116,6 +120,14 @@ pub(super) fn some(
     match usize::from(program.services[usize::from(service)].servers) {
         all if all == servers.len() => String::new(),
         _ => prefixed(prefix, &numbers(servers)),
+    }
+}
+
+/// "server 1" or "servers 1, 2", or nothing for all servers.
+pub(super) fn some_servers(program: &Program, service: ServiceId, servers: &[ServerId]) -> String {
+    match servers {
+        [_] => some(program, "server ", service, servers),
+        _ => some(program, "servers ", service, servers),
     }
 }
 
@@ -174,14 +186,10 @@ pub(super) fn third_person(verb: &str) -> String {
     let (first, rest) = verb
         .split_once('-')
         .map_or((verb, None), |(a, b)| (a, Some(b)));
-    let consonant_y = first.ends_with('y')
-        && !first.ends_with("ay")
-        && !first.ends_with("ey")
-        && !first.ends_with("oy")
-        && !first.ends_with("uy");
+    let stem = first.strip_suffix('y');
     let sibilants = ["s", "x", "z", "ch", "sh", "o"];
-    let first = if consonant_y {
-        format!("{}ies", &first[..first.len() - 1])
+    let first = if let Some(stem) = stem.filter(|it| !it.ends_with(['a', 'e', 'o', 'u'])) {
+        format!("{stem}ies")
     } else if sibilants.iter().any(|end| first.ends_with(end)) {
         format!("{first}es")
     } else {
@@ -216,22 +224,14 @@ pub(super) fn calls(operation: &str) -> String {
 
 /// Sorted server ids as 1-based ranges: "1-3, 5".
 pub(super) fn numbers(servers: &[ServerId]) -> String {
-    let mut runs: Vec<(u16, u16)> = Vec::new();
-    for server in servers.iter().map(|server| u16::from(*server) + 1) {
-        match runs.last_mut() {
-            Some((_, last)) if *last + 1 == server => *last = server,
-            _ => runs.push((server, server)),
-        }
-    }
-    let runs: Vec<_> = runs
-        .into_iter()
-        .map(|(first, last)| match last - first {
-            0 => format!("{first}"),
-            1 => format!("{first}, {last}"),
-            _ => format!("{first}-{last}"),
-        })
-        .collect();
-    runs.join(", ")
+    let numbers: Vec<_> = servers.iter().map(|it| u16::from(*it) + 1).collect();
+    let runs = numbers.chunk_by(|one, next| one + 1 == *next);
+    let texts = runs.map(|run| match run {
+        [first, last] => format!("{first}, {last}"),
+        [first, .., last] => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    });
+    texts.collect::<Vec<_>>().join(", ")
 }
 
 /// "the only server", "all 5 servers", "server 2 of 3", "servers 1, 2 of 3".

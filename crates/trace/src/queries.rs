@@ -4,25 +4,20 @@
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    ClientId, DataId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
-    ThreadId,
+    ClientId, CodeId, DataId, Instruction, LockId, Machine, PauseTarget, Pc, Program, ServerId,
+    ServiceId, ThreadId,
 };
 use fencepost_semantics::interpreter::{Event, EventKind, Observation};
 use fencepost_semantics::property::{CheckId, PropertyInfo, carrier};
 
+use super::leases::grants;
 use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time, variables};
 
 /// Leases that differ only in their server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct LeaseGroup {
-    pub lock: LockId,
-    pub client: ClientId,
-    pub token: Option<u16>,
-    pub start: u64,
-    pub end: Option<u64>,
-    pub promised: Option<u64>,
-    pub ended: Option<LeaseEnd>,
-    pub is_copy: bool,
+pub(super) struct LeaseGroup<'a> {
+    /// The lease on the first of the servers.
+    pub lease: &'a LeaseInterval,
     /// Sorted.
     pub servers: Vec<ServerId>,
 }
@@ -46,10 +41,10 @@ impl Step {
     /// The client that the event concerns; for a node, its first.
     #[must_use]
     pub fn client(&self, program: &Program) -> Option<ClientId> {
-        let of_thread = |thread: ThreadId| program.client_of(thread);
         match EventKind::of(&self.event) {
-            EventKind::Act(thread) | EventKind::Proceed(thread, _) => Some(of_thread(thread)),
-            EventKind::Deliver(message_id) => Some(of_thread(message_id)),
+            EventKind::Act(id) | EventKind::Proceed(id, _) | EventKind::Deliver(id) => {
+                Some(program.client_of(id))
+            }
             EventKind::Pause(target) | EventKind::Resume(target) => {
                 paused_by(program, target).first().copied()
             }
@@ -90,6 +85,15 @@ impl Step {
         matches!(self.event, Event::Act { .. } | Event::Handle { .. })
             && self.client(program) == Some(client)
     }
+
+    /// Whether the thread runs its own code in this step.
+    pub(crate) fn runs(&self, thread: ThreadId) -> bool {
+        matches!(self.event, Event::Act { thread: it, .. } if it == thread)
+    }
+
+    pub(crate) fn observes(&self, is_it: impl FnMut(&Observation) -> bool) -> bool {
+        self.seen.iter().any(is_it)
+    }
 }
 
 impl Trace {
@@ -97,6 +101,11 @@ impl Trace {
     #[must_use]
     pub fn program(&self) -> &Program {
         &self.model.world.program
+    }
+
+    pub(crate) fn instruction(&self, (code, pc): (CodeId, Pc)) -> Option<&Instruction> {
+        let code = &self.program().codes[usize::from(code)];
+        code.lines.get(usize::from(pc))
     }
 
     pub(super) fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
@@ -192,13 +201,13 @@ impl Trace {
     }
 
     /// When a server expired a lease, if that is later than it had promised.
-    pub(crate) fn late_expiry(&self, lease: &LeaseGroup) -> Option<u64> {
+    pub(crate) fn late_expiry(&self, lease: &LeaseInterval) -> Option<u64> {
         let promised = lease
             .end
             .filter(|_| lease.ended == Some(LeaseEnd::Expired))?;
         let expiry = Observation::Expired {
             lock: lease.lock,
-            server: lease.servers[0],
+            server: lease.server,
             client: lease.client,
         };
         let step = self
@@ -277,27 +286,18 @@ impl Trace {
             })
     }
 
-    pub(super) fn lease_groups(&self) -> Vec<LeaseGroup> {
-        let mut groups: Vec<LeaseGroup> = Vec::new();
+    pub(super) fn lease_groups(&self) -> Vec<LeaseGroup<'_>> {
+        let key = |it: &LeaseInterval| {
+            let times = (it.start, it.end, it.promised);
+            (it.lock, it.client, it.token, times, it.ended, it.is_copy)
+        };
+        let mut groups: Vec<LeaseGroup<'_>> = Vec::new();
         for lease in &self.leases {
-            let matching = groups.iter_mut().rev().find(|group| {
-                (group.lock, group.client, group.token) == (lease.lock, lease.client, lease.token)
-                    && (group.start, group.end, group.promised)
-                        == (lease.start, lease.end, lease.promised)
-                    && (group.ended, group.is_copy) == (lease.ended, lease.is_copy)
-                    && group.servers.last() < Some(&lease.server)
-            });
-            match matching {
+            let mut alike = groups.iter_mut().filter(|it| key(it.lease) == key(lease));
+            match alike.rfind(|it| it.servers.last() < Some(&lease.server)) {
                 Some(group) => group.servers.push(lease.server),
                 None => groups.push(LeaseGroup {
-                    lock: lease.lock,
-                    client: lease.client,
-                    token: lease.token,
-                    start: lease.start,
-                    end: lease.end,
-                    promised: lease.promised,
-                    ended: lease.ended,
-                    is_copy: lease.is_copy,
+                    lease,
                     servers: vec![lease.server],
                 }),
             }
@@ -382,15 +382,10 @@ impl Trace {
     /// The leases, each with the position of the step in which it was granted.
     pub(super) fn leases_with_steps(&self) -> impl Iterator<Item = (usize, &LeaseInterval)> {
         self.leases.iter().map(|lease| {
-            let grants = |seen: &Observation| {
-                matches!(seen, Observation::Granted { lock, server, client, .. }
-                    | Observation::Joined { lock, server, client }
-                    if (*lock, *server, *client) == (lease.lock, lease.server, lease.client))
-            };
             let first = self.steps.partition_point(|it| it.seen_at() < lease.start);
             let step = self.steps[first..]
                 .iter()
-                .position(|it| it.seen.iter().any(grants));
+                .position(|it| it.seen.iter().any(|it| grants(it, lease.key())));
             (first + step.unwrap_or(0), lease)
         })
     }
@@ -440,7 +435,7 @@ pub(super) fn locks_of(program: &Program, service: ServiceId) -> impl Iterator<I
         .map(|(id, _)| id)
 }
 
-pub(super) fn first_client(program: &Program, machine: Machine) -> Option<ClientId> {
+fn first_client(program: &Program, machine: Machine) -> Option<ClientId> {
     match machine {
         Machine::Node(node) => program.inhabitants(node).next(),
         Machine::Server(..) => None,

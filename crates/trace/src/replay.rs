@@ -6,7 +6,7 @@ use fencepost_semantics::choice::Choice;
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, ModelError, Observation, Product, ProductState};
 
-use super::leases::LeaseTracker;
+use super::leases::{LeaseTracker, lease_of};
 
 use super::{Frame, Grant, LeaseInterval, Step, Trace, contents, time};
 
@@ -234,35 +234,18 @@ impl Replay<'_> {
 
     fn record(&mut self, observation: &Observation) {
         let now = &mut self.now;
+        if let Some((lock, server, client)) = lease_of(observation) {
+            let field = Frame::field(self.program, lock, server, client);
+            let holders = &mut now.holders[usize::from(lock)];
+            match observation {
+                Observation::Granted { .. } | Observation::Joined { .. } => {
+                    holders[field] = Some(client);
+                }
+                Observation::Cleared { .. } | Observation::Expired { .. } => holders[field] = None,
+                _ => {}
+            }
+        }
         match *observation {
-            Observation::Granted {
-                lock,
-                server,
-                client,
-                ..
-            }
-            | Observation::Joined {
-                lock,
-                server,
-                client,
-            } => {
-                now.holders[usize::from(lock)][Frame::field(self.program, lock, server, client)] =
-                    Some(client);
-            }
-            Observation::Cleared {
-                lock,
-                server,
-                client,
-                ..
-            }
-            | Observation::Expired {
-                lock,
-                server,
-                client,
-            } => {
-                now.holders[usize::from(lock)][Frame::field(self.program, lock, server, client)] =
-                    None;
-            }
             Observation::Held {
                 client,
                 lock,
@@ -283,10 +266,10 @@ impl Replay<'_> {
                 now.believes[usize::from(client)][usize::from(lock)] = false;
                 now.tokens[usize::from(client)][usize::from(lock)] = None;
             }
-            Observation::ClockSet { clock, ahead, .. } => {
-                now.clocks[usize::from(clock)] += time::signed(self.program, ahead);
+            Observation::ClockSet {
+                clock, ahead: by, ..
             }
-            Observation::Jumped { clock, by } => {
+            | Observation::Jumped { clock, by } => {
                 now.clocks[usize::from(clock)] += time::signed(self.program, by);
             }
             Observation::Paused(of) => now.paused.push(of),

@@ -1,6 +1,7 @@
 //! The `when` rule or declared fault that an event runs.
 
-use fencepost_language::program::{Domain, Program, ServerId, ServiceId, Variable};
+use fencepost_language::program::{CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable};
+use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::{Event, EventKind, Value};
 
 pub(crate) struct Rule<'a> {
@@ -12,6 +13,10 @@ pub(crate) struct Rule<'a> {
     pub trigger: Option<&'a str>,
     /// The values of its `for any` variables.
     pub bindings: Vec<(&'a Variable, Value)>,
+    pub code: CodeId,
+    pub condition: Option<&'a Expr>,
+    /// The place of its header.
+    pub span: &'a Span,
 }
 
 impl<'a> Rule<'a> {
@@ -21,32 +26,45 @@ impl<'a> Rule<'a> {
             return None;
         };
         let declared = &program.services[usize::from(instance.service)];
-        let (name, trigger, code, binders, is_per_server) = if let EventKind::Serve(_) = kind {
-            let it = &declared.acts[usize::from(instance.number)];
-            let (name, trigger) = (it.given_name(), Some(it.trigger()));
-            (name, trigger, it.code, &it.binders, it.of_each_server)
-        } else {
-            let it = &declared.faults[usize::from(instance.number)];
-            let name = Some(&*it.name);
-            (name, None, it.code, &it.binders, it.of_each_server)
+        let number = usize::from(instance.number);
+        let bindings = |code: CodeId, binders: &[Domain]| {
+            let values = binders
+                .iter()
+                .zip(&instance.bound)
+                .map(|(domain, &index)| match domain {
+                    Domain::Client => Value::Client(index),
+                    Domain::Server(_) => Value::Server(index),
+                    Domain::Number(low, _) => Value::Number(low + i32::from(index)),
+                    Domain::Choice(_) => Value::Choice(index),
+                    Domain::YesNo => Value::YesNo(index == 1),
+                });
+            let locals = &program.codes[usize::from(code)].locals;
+            locals.iter().zip(values).collect()
         };
-        let values = binders
-            .iter()
-            .zip(&instance.bound)
-            .map(|(domain, &index)| match domain {
-                Domain::Client => Value::Client(index),
-                Domain::Server(_) => Value::Server(index),
-                Domain::Number(low, _) => Value::Number(low + i32::from(index)),
-                Domain::Choice(_) => Value::Choice(index),
-                Domain::YesNo => Value::YesNo(index == 1),
-            });
-        let locals = &program.codes[usize::from(code)].locals;
-        Some(Rule {
-            service: instance.service,
-            server: is_per_server.then_some(instance.server),
-            name,
-            trigger,
-            bindings: locals.iter().zip(values).collect(),
+        Some(if let EventKind::Serve(_) = kind {
+            let it = &declared.acts[number];
+            Rule {
+                service: instance.service,
+                server: it.of_each_server.then_some(instance.server),
+                name: it.given_name(),
+                trigger: Some(it.trigger()),
+                bindings: bindings(it.code, &it.binders),
+                code: it.code,
+                condition: Some(&it.condition),
+                span: &it.span,
+            }
+        } else {
+            let it = &declared.faults[number];
+            Rule {
+                service: instance.service,
+                server: it.of_each_server.then_some(instance.server),
+                name: Some(&it.name),
+                trigger: None,
+                bindings: bindings(it.code, &it.binders),
+                code: it.code,
+                condition: it.condition.as_ref(),
+                span: &it.span,
+            }
         })
     }
 }

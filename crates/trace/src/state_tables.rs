@@ -3,6 +3,7 @@
 use fencepost_language::program::{ClientId, Machine, ServiceId};
 use serde::Serialize;
 
+use super::narrate::grouped;
 use super::phrase::{self, capital};
 use super::{Frame, Trace, state_messages, time, variables};
 
@@ -88,23 +89,13 @@ impl Trace {
         };
         let servers = self.program().services[usize::from(service)].servers;
         let is_up = |server: u8| now.1.node.state.is_up(Machine::Server(service, server));
-        let mut rows: Vec<(Vec<String>, Vec<u8>)> = Vec::new();
-        for server in 0..servers {
-            let own = cells(now, server);
-            let is_same_group = |(other, group): &&mut (Vec<String>, Vec<u8>)| {
-                *other == own && is_up(group[0]) == is_up(server)
-            };
-            match rows.iter_mut().find(is_same_group) {
-                Some((_, group)) => group.push(server),
-                None => rows.push((own, vec![server])),
-            }
-        }
-        let row = |(own, group): (Vec<String>, Vec<u8>)| {
+        let rows = grouped((0..servers).map(|it| ((cells(now, it), is_up(it)), it)));
+        let row = |((own, is_up), group): ((Vec<String>, bool), Vec<u8>)| {
             // Merged servers may have differed before; compare with one that changed.
             let were = group.iter().map(|server| cells(before, *server));
             let were = were.into_iter().find(|were| *were != own);
             let mut name = capital(&variables::servers(self.program(), service, &group));
-            if !is_up(group[0]) {
+            if !is_up {
                 name += ", down";
             }
             row(name, &were.unwrap_or_else(|| own.clone()), own)
@@ -131,14 +122,11 @@ impl Trace {
         let mut does = Vec::new();
         let mut memory = Vec::new();
         let mut more = Vec::new();
-        for thread in threads.clone() {
+        for thread in threads {
             let thread_status = self.does(tick, now, thread);
-            does.push(match threads.len() {
-                1 => thread_status,
-                _ => format!(
-                    "{}: {thread_status}",
-                    phrase::plain(&program.threads[usize::from(thread)].name)
-                ),
+            does.push(match phrase::thread_of_several(program, thread) {
+                Some(name) => format!("{name}: {thread_status}"),
+                None => thread_status,
             });
             let values = now.memory[usize::from(thread)].iter().flatten();
             memory.extend(values.map(|value| self.show(value)));

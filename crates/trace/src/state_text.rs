@@ -6,6 +6,8 @@ use fencepost_language::program::{Machine, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::property::PropertyInfo;
 use serde::Serialize;
 
+use super::narrate::grouped;
+use super::timeline::cell::{self, padded};
 use crate::details::StepDetails;
 use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
@@ -186,14 +188,8 @@ fn server_rows(trace: &Trace, before: &Frame, now: &Frame, service: ServiceId) -
             .chain((!is_up).then(|| "is down".to_string()))
             .collect()
     };
-    let mut groups: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
-    for server in 0..program.services[usize::from(service)].servers {
-        let own = cells(now, server);
-        match groups.iter_mut().find(|it| it.0 == own) {
-            Some((_, group)) => group.push(server),
-            None => groups.push((own, vec![server])),
-        }
-    }
+    let servers = 0..program.services[usize::from(service)].servers;
+    let groups = grouped(servers.map(|it| (cells(now, it), it)));
     let row = |(own, group): (Vec<String>, Vec<ServerId>)| {
         let name = phrase::capital(&variables::servers(program, service, &group));
         let before: Vec<_> = group.iter().map(|it| cells(before, *it)).collect();
@@ -251,17 +247,15 @@ fn table(rows: Vec<Vec<String>>) -> Vec<String> {
     let width = |column: usize| {
         let cells = rows.iter().filter(|row| column + 1 < row.len());
         cells
-            .map(|row| textwrap::core::display_width(&row[column]))
+            .map(|row| cell::width(&row[column]))
             .max()
             .unwrap_or(0)
     };
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let widths: Vec<_> = (0..columns).map(width).collect();
     let line = |row: &Vec<String>| {
-        let cells = row.iter().zip(&widths).map(|(text, width)| {
-            let missing = width.saturating_sub(textwrap::core::display_width(text));
-            format!("{text}{}", " ".repeat(missing))
-        });
+        let cells = row.iter().zip(&widths);
+        let cells = cells.map(|(text, width)| padded(text, *width));
         format!("  {}", cells.collect::<Vec<_>>().join("  "))
             .trim_end()
             .to_string()

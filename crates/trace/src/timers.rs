@@ -161,7 +161,7 @@ fn concerns_lock(trace: &Trace, position: usize) -> bool {
     let (before, step) = (trace.before(position), &trace.steps[position]);
     before.holders != step.after.holders
         || before.believes != step.after.believes
-        || step.seen.iter().any(|seen| match *seen {
+        || step.observes(|seen| match *seen {
             Observation::Held { .. } => true,
             Observation::LookedAtTimer(thread, _) => {
                 before.believes[usize::from(trace.client_of(thread))].contains(&true)

@@ -4,6 +4,8 @@ use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId
 use fencepost_semantics::interpreter::{Observation, Response};
 use serde::Serialize;
 
+use super::leases::lease_of;
+use super::queries::paused_by;
 use super::{LeaseInterval, Trace, clocks, describe_event, time};
 
 /// A summary of one step.
@@ -147,6 +149,19 @@ impl<'a> ObservationView<'a> {
             kind,
             ..ObservationView::default()
         };
+        let of_any = |kind, client: Option<ClientId>| client.map_or(alone(kind), |it| of(kind, it));
+        let of_pause = |kind, target| of_any(kind, paused_by(program, target).first().copied());
+        let of_machine = |kind, machine| match machine {
+            Machine::Node(node) => of_any(kind, program.inhabitants(node).next()),
+            Machine::Server(service, server) => ObservationView {
+                server: Some(u16::from(server) + 1),
+                ..about(&program.services[usize::from(service)].name, alone(kind))
+            },
+        };
+        let of_lease = |kind| {
+            let (of_lock, server, client) = lease_of(observation).expect("it concerns a lease");
+            about(lock(of_lock), at(kind, server, client))
+        };
         match observation {
             Observation::Wanted(client, of_lock) => about(lock(*of_lock), of("asked", *client)),
             Observation::Rests(client) => of("round-over", *client),
@@ -171,64 +186,31 @@ impl<'a> ObservationView<'a> {
                 };
                 about(&format!("{}.{operation}", service.name), view)
             }
-            Observation::Granted {
-                lock: of_lock,
-                server,
-                client,
-                lease,
-                ..
-            } => about(
-                lock(*of_lock),
-                ObservationView {
-                    lease: lease.map(|it| time::length(program, it)),
-                    ..at("granted", *server, *client)
-                },
-            ),
-            Observation::Joined {
-                lock: of_lock,
-                server,
-                client,
-            } => about(lock(*of_lock), at("joined", *server, *client)),
-            Observation::Cleared {
-                lock: of_lock,
-                server,
-                client,
-                ..
-            } => about(lock(*of_lock), at("released", *server, *client)),
-            Observation::GivenBack {
-                lock: of_lock,
-                server,
-                client,
-                ..
-            } => about(lock(*of_lock), at("given-back", *server, *client)),
-            Observation::Expired {
-                lock: of_lock,
-                server,
-                client,
-            } => about(lock(*of_lock), at("expired", *server, *client)),
+            Observation::Granted { lease, .. } => ObservationView {
+                lease: lease.map(|it| time::length(program, it)),
+                ..of_lease("granted")
+            },
+            Observation::Joined { .. } => of_lease("joined"),
+            Observation::Cleared { .. } => of_lease("released"),
+            Observation::GivenBack { .. } => of_lease("given-back"),
+            Observation::Expired { .. } => of_lease("expired"),
             Observation::Held {
                 client,
                 lock: of_lock,
                 token,
                 ..
-            } => about(
-                lock(*of_lock),
-                ObservationView {
-                    token: *token,
-                    ..of("acquired", *client)
-                },
-            ),
+            } => ObservationView {
+                token: *token,
+                ..about(lock(*of_lock), of("acquired", *client))
+            },
             Observation::Believes {
                 client,
                 lock: of_lock,
                 now,
-            } => about(
-                lock(*of_lock),
-                ObservationView {
-                    answer: Some(*now),
-                    ..of("believes", *client)
-                },
-            ),
+            } => ObservationView {
+                answer: Some(*now),
+                ..about(lock(*of_lock), of("believes", *client))
+            },
             Observation::Dropped(client, of_lock) => about(lock(*of_lock), of("dropped", *client)),
             Observation::Idle(client, of_lock) => about(lock(*of_lock), of("idle", *client)),
             Observation::Read(thread, of_data) => {
@@ -271,9 +253,7 @@ impl<'a> ObservationView<'a> {
                 about(&format!("{}.{operation}", service.name), view)
             }
             Observation::Heard { thread, .. } => by("heard", *thread),
-            Observation::Doubled {
-                letter: message_id, ..
-            } => by("message-doubled", *message_id),
+            Observation::Doubled { letter, .. } => by("message-doubled", *letter),
             Observation::Gone(message_id) => by("message-over", *message_id),
             Observation::Renumbered { to, .. } => by("message-renumbered", *to),
             Observation::Notified(client, notice) => about(
@@ -286,12 +266,12 @@ impl<'a> ObservationView<'a> {
             ),
             Observation::Started(thread) => by("started", *thread),
             Observation::Stopped(thread) => by("stopped", *thread),
-            Observation::Paused(it) => paused(program, "paused", *it),
-            Observation::Resumed(it) => paused(program, "resumed", *it),
-            Observation::Crashed(machine) => crashed(program, "crashed", *machine),
-            Observation::Restarted(machine) => crashed(program, "restarted", *machine),
-            Observation::CutOff(machine) => crashed(program, "cut-off", *machine),
-            Observation::Rejoined(machine) => crashed(program, "rejoined", *machine),
+            Observation::Paused(it) => of_pause("paused", *it),
+            Observation::Resumed(it) => of_pause("resumed", *it),
+            Observation::Crashed(machine) => of_machine("crashed", *machine),
+            Observation::Restarted(machine) => of_machine("restarted", *machine),
+            Observation::CutOff(machine) => of_machine("cut-off", *machine),
+            Observation::Rejoined(machine) => of_machine("rejoined", *machine),
             Observation::Acted { service, act, .. } => {
                 let service = &program.services[usize::from(*service)];
                 about(service.acts[usize::from(*act)].trigger(), alone("acted"))
@@ -311,40 +291,5 @@ impl<'a> ObservationView<'a> {
             },
             Observation::Ticked => alone("ticked"),
         }
-    }
-}
-
-fn crashed<'a>(program: &'a Program, kind: &'static str, machine: Machine) -> ObservationView<'a> {
-    let client = super::queries::first_client(program, machine)
-        .map(|client| program.clients[usize::from(client)].name.as_str());
-    let (server, what) = match machine {
-        Machine::Node(_) => (None, None),
-        Machine::Server(service, server) => {
-            let service = &program.services[usize::from(service)].name;
-            (Some(u16::from(server) + 1), Some(service.clone()))
-        }
-    };
-    ObservationView {
-        kind,
-        client,
-        server,
-        what,
-        ..ObservationView::default()
-    }
-}
-
-fn paused<'a>(
-    program: &'a Program,
-    kind: &'static str,
-    it: fencepost_language::program::PauseTarget,
-) -> ObservationView<'a> {
-    let clients = super::queries::paused_by(program, it);
-    let client = clients
-        .first()
-        .map(|client| program.clients[usize::from(*client)].name.as_str());
-    ObservationView {
-        kind,
-        client,
-        ..ObservationView::default()
     }
 }

@@ -1,11 +1,10 @@
 //! A trace's write log: each accepted or refused write with its client, grant and values.
 
-use fencepost_language::program::{DataId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::PropertySet;
 
 use super::narrate::refusal;
-use super::{Trace, phrase, time};
+use super::{Grant, Trace, phrase, time};
 
 /// A write that reached a protected value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,43 +47,26 @@ impl Trace {
     fn write(&self, position: usize, seen: &Observation) -> Option<Write> {
         let (thread, data, refused) = match seen {
             Observation::Wrote { thread, data, .. } => (*thread, *data, None),
-            Observation::WriteRefused(thread, data) => (
-                *thread,
-                *data,
-                Some(
-                    refusal::reason(
-                        self,
-                        position,
-                        self.program().data[usize::from(*data)].service,
-                    )
-                    .unwrap_or_default(),
-                ),
-            ),
+            Observation::WriteRefused(thread, data) => {
+                let service = self.program().data[usize::from(*data)].service;
+                let reason = refusal::reason(self, position, service);
+                (*thread, *data, Some(reason.unwrap_or_default()))
+            }
             _ => return None,
         };
-        Some(self.write_entry(position, thread, data, refused))
-    }
-
-    fn write_entry(
-        &self,
-        position: usize,
-        thread: ThreadId,
-        data: DataId,
-        refused: Option<String>,
-    ) -> Write {
         let step = &self.steps[position];
         let client = self.client_of(thread);
         let wrote = match refused {
             None => step.after.values[usize::from(data)].clone(),
             Some(_) => self.written(position, thread, data),
         };
-        Write {
+        let grant = self.grant_behind(thread, position);
+        let lease = grant.and_then(|it| self.lease_at(it, position));
+        Some(Write {
             tick: step.tick,
             client: phrase::name(self.program(), client),
-            token: self
-                .grant_behind(thread, position)
-                .and_then(|grant| grant.token),
-            lease: self.lease_at(thread, position),
+            token: grant.and_then(|it| it.token),
+            lease: lease.unwrap_or_else(|| "none".to_string()),
             read: self
                 .memory_before(position, thread, data)
                 .map_or("nothing".to_string(), |value| self.show(value)),
@@ -92,25 +74,19 @@ impl Trace {
             before: self.show(self.value_before(position, data)),
             refused,
             violated: step.violated,
-        }
+        })
     }
 
     /// The writer's lease at this step: "[0, 10), over since 10".
-    fn lease_at(&self, thread: ThreadId, position: usize) -> String {
-        let Some(grant) = self.grant_behind(thread, position) else {
-            return "none".to_string();
-        };
+    fn lease_at(&self, grant: &Grant, position: usize) -> Option<String> {
         let leases = self.leases_of(grant);
-        let Some(lease) = leases.iter().max_by_key(|lease| lease.promised) else {
-            return "none".to_string();
-        };
-        let interval = time::interval(self.program(), lease.start, lease.promised);
-        match lease.end.filter(|end| *end <= self.steps[position].tick) {
-            Some(end) => format!(
-                "{interval}, over since {}",
-                time::short(self.program(), end)
-            ),
+        let lease = leases.iter().max_by_key(|lease| lease.promised)?;
+        let program = self.program();
+        let interval = time::interval(program, lease.start, lease.promised);
+        let end = lease.end.filter(|end| *end <= self.steps[position].tick);
+        Some(match end {
+            Some(end) => format!("{interval}, over since {}", time::short(program, end)),
             None => format!("{interval}, live"),
-        }
+        })
     }
 }

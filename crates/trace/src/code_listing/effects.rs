@@ -10,6 +10,7 @@ use super::execution::{Executed, Execution, LineId};
 use super::values::Effect;
 use crate::calls::{self, Stage};
 use crate::narrate::grouped;
+use crate::rule::Rule;
 use crate::{changes, phrase, time, variables};
 
 /// Equal effects on several servers are joined: "refused on servers 1, 2".
@@ -121,19 +122,9 @@ impl Execution<'_> {
 
     /// The values that enable a rule or declared fault.
     fn guard(&self) -> Vec<Effect> {
-        let services = &self.trace.program().services;
-        let (code, condition) = match self.trace.steps[self.position].event {
-            Event::Serve { service, act, .. } => {
-                let it = &services[usize::from(service)].acts[usize::from(act)];
-                (it.code, Some(&it.condition))
-            }
-            Event::Fault { service, fault, .. } => {
-                let it = &services[usize::from(service)].faults[usize::from(fault)];
-                (it.code, it.condition.as_ref())
-            }
-            _ => return Vec::new(),
-        };
-        condition.map_or(Vec::new(), |it| self.values(code, it, None))
+        let rule = Rule::of(self.trace.program(), &self.trace.steps[self.position].event);
+        let values = rule.and_then(|it| Some(self.values(it.code, it.condition?, None)));
+        values.unwrap_or_default()
     }
 
     /// What an operation returns.
@@ -203,8 +194,7 @@ impl Execution<'_> {
         };
         let earlier = trace.steps[..position].iter().rev();
         let mut running = earlier.take_while(|it| !variables::is_stopped(&it.after, thread));
-        let previous =
-            running.find(|it| matches!(it.event, Event::Act { thread: it, .. } if it == thread));
+        let previous = running.find(|it| it.runs(thread));
         previous.and_then(|it| it.lines.iter().rfind(|it| it.0 == call.0)) == Some(&call)
     }
 

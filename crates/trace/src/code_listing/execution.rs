@@ -81,9 +81,7 @@ impl<'a> Execution<'a> {
             });
         let (mut branches, mut instructions) = (branches.peekable(), Vec::new());
         for (index, &at) in lines.iter().enumerate() {
-            let instruction = program.codes[usize::from(at.0)]
-                .lines
-                .get(usize::from(at.1));
+            let instruction = trace.instruction(at);
             let is_branch = matches!(instruction, Some(Instruction::Branch(..)));
             let branch = branches.next_if(|it| is_branch && it.0 == at.0);
             instructions.extend(LineId::of(program, at, sources).map(|line| Executed {

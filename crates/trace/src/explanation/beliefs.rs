@@ -128,10 +128,8 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
         ),
     };
     let (name, timer) = (context.name(client), changes::part(program, &timer).0);
-    let takes_answer = context.trace.steps[started]
-        .seen
-        .iter()
-        .any(|it| matches!(it, Observation::Heard { .. }));
+    let takes_answer =
+        context.trace.steps[started].observes(|it| matches!(it, Observation::Heard { .. }));
     let set = if takes_answer {
         "set after the answer"
     } else {
@@ -166,11 +164,9 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
             format!("No notice is sent after {test}"),
         ));
     };
-    let taken = context
-        .observing(lost..party.until, |it| {
-            *it == Observation::TookNotice(party.client, id)
-        })
-        .next();
+    let taken = context.first_observing(lost..party.until, |it| {
+        *it == Observation::TookNotice(party.client, id)
+    });
     let (name, notice) = (context.name(party.client), notice(context, lost, id));
     let text = match taken {
         Some(taken) => format!("{name} gets {notice} at {}", context.time(taken)),
@@ -254,9 +250,8 @@ fn wake_up(context: &Context<'_>, position: usize) -> Option<Fact> {
             Observation::TookNotice(client, id) => Some((client, id)),
             _ => None,
         })?;
-    let sent = context
-        .observing(0..position, |it| *it == Observation::Notified(client, id))
-        .next_back()?;
+    let sent =
+        context.last_observing(0..position, |it| *it == Observation::Notified(client, id))?;
     let text = format!(
         "{} wakes {} with {}",
         context.actor(sent),

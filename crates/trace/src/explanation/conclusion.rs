@@ -177,7 +177,7 @@ impl Context<'_> {
         };
         let steps = self.slice.witness.iter().map(|it| &self.trace.steps[*it]);
         let mut threads = steps
-            .filter(|it| it.seen.iter().any(accesses))
+            .filter(|it| it.observes(accesses))
             .filter_map(Step::thread);
         let has_sibling =
             threads.any(|it| Some(it) != own && self.program.client_of(it) == action.client);
@@ -278,7 +278,7 @@ impl Context<'_> {
         let is_read = |it: &Observation| matches!(it, Observation::Read(..));
         outdated
             .basis
-            .filter(|it| self.trace.steps[it.step].seen.iter().any(is_read))
+            .filter(|it| self.trace.steps[it.step].observes(is_read))
     }
 
     fn lost_update(&self, it: &OutdatedUse) -> String {

@@ -38,7 +38,7 @@ impl<'a> Test<'a> {
         };
         let lines = context.trace.steps[position].lines.iter().enumerate();
         lines.filter_map(move |(index, &at)| {
-            let condition = match context.instruction(at)? {
+            let condition = match context.trace.instruction(at)? {
                 _ if at.0 != code || context.program.is_assertion(code, at.1) => return None,
                 Instruction::Branch(condition, _) => condition,
                 Instruction::WaitUntil(condition) if index == 0 => condition,
@@ -96,7 +96,7 @@ impl<'a> Test<'a> {
 
     pub(super) fn can_refuse(&self) -> bool {
         let (code, pc) = self.at;
-        self.context.instruction((code, pc + 1)) == Some(&Instruction::Refuse)
+        self.context.trace.instruction((code, pc + 1)) == Some(&Instruction::Refuse)
     }
 
     fn inputs(&self) -> Vec<Location> {
@@ -136,20 +136,15 @@ impl<'a> Test<'a> {
         if self.follows_change(location) {
             return None;
         }
-        let Some((_, value)) = changes::binding(trace, trace.before(position), location) else {
+        let before = trace.before(position);
+        let Some((_, value)) = changes::binding(trace, before, location) else {
             let mut calls = calls::of_step(trace, position).into_iter();
             let call = calls.find(|it| it.callee(context.program).code == self.at.0)?;
             let argument = call
                 .arguments
                 .get(usize::from(location.variable))
                 .filter(|_| location.path.is_empty())?;
-            return Some(variables::describe(
-                trace,
-                trace.before(position),
-                ty,
-                argument,
-                0,
-            ));
+            return Some(variables::describe(trace, before, ty, argument, 0));
         };
         let started = matches!(ty, Type::Timer(_)).then(|| context.last_store(location, position));
         Some(match started.flatten() {
@@ -181,6 +176,7 @@ impl<'a> Test<'a> {
         let request = *context.executed(self.position).first()?;
         let (issued, site) = (context.issued(request), context.call_site(request)?);
         let argument = context
+            .trace
             .instruction(site)?
             .request()?
             .args

@@ -75,13 +75,21 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// The steps in a range that have such an observation.
-    pub(super) fn observing(
+    /// The first step in a range that has such an observation.
+    pub(super) fn first_observing(
         &self,
-        range: Range<usize>,
+        mut range: Range<usize>,
         is_it: impl Fn(&Observation) -> bool,
-    ) -> impl DoubleEndedIterator<Item = usize> {
-        range.filter(move |it| self.trace.steps[*it].seen.iter().any(&is_it))
+    ) -> Option<usize> {
+        range.find(|it| self.trace.steps[*it].observes(&is_it))
+    }
+
+    pub(super) fn last_observing(
+        &self,
+        mut range: Range<usize>,
+        is_it: impl Fn(&Observation) -> bool,
+    ) -> Option<usize> {
+        range.rfind(|it| self.trace.steps[*it].observes(&is_it))
     }
 
     /// The steps in a range in which a thread runs its own code.
@@ -90,7 +98,7 @@ impl<'a> Context<'a> {
         thread: ThreadId,
         range: Range<usize>,
     ) -> impl DoubleEndedIterator<Item = usize> {
-        range.filter(move |it| matches!(self.trace.steps[*it].event, Event::Act { thread: it, .. } if it == thread))
+        range.filter(move |it| self.trace.steps[*it].runs(thread))
     }
 
     pub(super) fn is_lost(&self, it: &Tracked) -> bool {
@@ -144,12 +152,8 @@ impl<'a> Context<'a> {
         let mut servers: Vec<_> = requests.iter().map(|it| it.call.server).collect();
         servers.sort_unstable();
         servers.dedup();
-        let on = if servers.len() == 1 {
-            " on server "
-        } else {
-            " on servers "
-        };
-        phrase::some(self.program, on, requests[0].call.service, &servers)
+        let some = phrase::some_servers(self.program, requests[0].call.service, &servers);
+        phrase::prefixed(" on ", &some)
     }
 
     /// What runs in a step: "A's `write`", "etcd's rule `expire`", "A's heart".
@@ -184,20 +188,14 @@ impl<'a> Context<'a> {
             (Event::Act { thread, .. }, _) => phrase::thread(program, *thread),
             (Event::Handle { client, .. }, _) => format!("{}'s handler", self.name(*client)),
             (Event::Crash(machine), _) => {
-                format!("{}'s crash", plain(&program.machine_name(*machine)))
+                format!("{}'s crash", phrase::machine(program, *machine))
             }
             (Event::Restart { machine, .. } | Event::Recover { machine, .. }, _) => {
-                format!("{}'s restart", plain(&program.machine_name(*machine)))
+                format!("{}'s restart", phrase::machine(program, *machine))
             }
             (_, Some(client)) => self.name(client),
             (_, None) => "The environment".to_owned(),
         }
-    }
-
-    pub(super) fn instruction(&self, (code, pc): (CodeId, Pc)) -> Option<&'a Instruction> {
-        self.program.codes[usize::from(code)]
-            .lines
-            .get(usize::from(pc))
     }
 
     /// Where a thread stands before a step, unless it is stopped.
@@ -221,7 +219,7 @@ impl<'a> Context<'a> {
         is_it: impl Fn(&Instruction) -> bool,
     ) -> Option<(CodeId, Pc)> {
         let mut lines = self.trace.steps[position].lines.iter().copied();
-        lines.rfind(|it| self.instruction(*it).is_some_and(&is_it))
+        lines.rfind(|it| self.trace.instruction(*it).is_some_and(&is_it))
     }
 
     /// The statement that made a request.
@@ -236,7 +234,7 @@ impl<'a> Context<'a> {
     /// The last step before `end` in which a client's request reads a protected value.
     pub(super) fn last_read(&self, client: ClientId, end: usize) -> Option<usize> {
         let reads = |it: &Observation| matches!(*it, Observation::Read(thread, _) if self.program.client_of(thread) == client);
-        self.observing(0..end, reads).next_back()
+        self.last_observing(0..end, reads)
     }
 
     pub(super) fn quote_span(&self, source: u16, span: &Span) -> Option<String> {

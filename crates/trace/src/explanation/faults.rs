@@ -77,11 +77,9 @@ pub(super) fn named_by_actor(context: &Context<'_>, position: usize) -> Option<S
 /// A fault other than a loss, or a recovery, without its time.
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
+    let name = |machine| phrase::machine(context.program, machine);
     match EventKind::of(&step.event) {
-        EventKind::Recover(machine) => Some(format!(
-            "{} comes back",
-            plain(&context.program.machine_name(machine))
-        )),
+        EventKind::Recover(machine) => Some(format!("{} comes back", name(machine))),
         _ if step.faults == 0 => None,
         EventKind::Pause(target) => {
             let row = Narration::of(context.trace, position).row;
@@ -89,29 +87,17 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
             let possessive = phrase::part_of(context.program, target).map_or("", |_| "'s");
             Some(format!("{}{possessive} {text}", context.name(*client)))
         }
-        EventKind::Crash(machine) => Some(format!(
-            "{} crashes",
-            plain(&context.program.machine_name(machine))
-        )),
-        EventKind::Restart(machine) => Some(format!(
-            "{} restarts",
-            plain(&context.program.machine_name(machine))
-        )),
+        EventKind::Crash(machine) => Some(format!("{} crashes", name(machine))),
+        EventKind::Restart(machine) => Some(format!("{} restarts", name(machine))),
         EventKind::Part | EventKind::Jump { .. } => describe_event(context.trace, position)
             .split("; ")
             .next()
             .map(sentence_case),
         EventKind::Fault(_) => Some(format!("{} occurs", context.initiator(position))),
-        _ if step
-            .seen
-            .iter()
-            .any(|it| matches!(it, Observation::Doubled { .. })) =>
-        {
-            Some(format!(
-                "The network duplicates {}",
-                context.actor(position)
-            ))
-        }
+        _ if step.observes(|it| matches!(it, Observation::Doubled { .. })) => Some(format!(
+            "The network duplicates {}",
+            context.actor(position)
+        )),
         _ => None,
     }
 }
@@ -129,12 +115,12 @@ fn sentence_case(text: &str) -> String {
 fn end(context: &Context<'_>, position: usize) -> Option<usize> {
     let later = position..context.slice.length;
     match context.trace.steps[position].event {
-        Event::Pause(target) => context
-            .observing(later, |it| *it == Observation::Resumed(target))
-            .next(),
-        Event::Part { .. } => context
-            .observing(later, |it| matches!(it, Observation::Rejoined(_)))
-            .next(),
+        Event::Pause(target) => {
+            context.first_observing(later, |it| *it == Observation::Resumed(target))
+        }
+        Event::Part { .. } => {
+            context.first_observing(later, |it| matches!(it, Observation::Rejoined(_)))
+        }
         _ => Some(position),
     }
 }

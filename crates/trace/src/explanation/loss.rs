@@ -7,7 +7,8 @@ use super::context::Context;
 use super::facts::{Fact, Rank, Subject};
 use super::faults;
 use super::parties::Party;
-use crate::{Frame, phrase};
+use crate::leases::{grants, lease_of};
+use crate::phrase;
 
 /// What ends a party's lease.
 pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
@@ -22,54 +23,47 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
         context.name(party.client),
         phrase::of_lock(program, lock)
     );
-    let text = context.trace.steps[position]
-        .seen
-        .iter()
-        .find_map(|seen| match *seen {
-            Observation::Expired {
-                client,
-                lock: it,
-                server,
-            } if (client, it) == (party.client, lock) => {
-                let has_others = context.trace.steps[position].after.holders[usize::from(lock)]
-                    .contains(&Some(client));
-                let on = if has_others {
-                    phrase::on_some(program, lock, &[server])
-                } else {
-                    String::new()
-                };
-                let renewed = last_renewal(context, party, server)
-                    .map(|it| format!(", last renewed at {},", context.time(it)))
-                    .unwrap_or_default();
-                Some(format!("{lease}{on}{renewed} expires at {at}"))
-            }
-            Observation::Cleared {
-                client,
-                lock: it,
-                by,
-                ..
-            } if (client, it) == (party.client, lock) => {
-                let issued = context
-                    .executed(position)
-                    .first()
-                    .map(|it| context.issued(it));
-                Some(match issued.filter(|it| Some(*it) < party.acquired) {
-                    Some(issued) => format!(
-                        "{actor}, sent at {}, ends {lease} from {} at {at}",
-                        context.time(issued),
-                        context.time(party.acquired?)
-                    ),
-                    None if by == ClearedBy::Client(client) => {
-                        format!("{actor} releases {} at {at}", phrase::lock(program, lock))
-                    }
-                    None if by == ClearedBy::Nobody => format!("{actor} forgets {lease} at {at}"),
-                    None => format!("{actor} ends {lease} at {at}"),
-                })
-            }
-            _ => None,
-        });
+    let step = &context.trace.steps[position];
+    let is_own = |seen: &&Observation| {
+        lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
+    };
+    let client = party.client;
+    let mut own = step.seen.iter().filter(is_own);
+    let text = own.find_map(|seen| match *seen {
+        Observation::Expired { server, .. } => {
+            let has_others = step.after.holders[usize::from(lock)].contains(&Some(client));
+            let on = if has_others {
+                phrase::on_some(program, lock, &[server])
+            } else {
+                String::new()
+            };
+            let renewed = last_renewal(context, party, server)
+                .map(|it| format!(", last renewed at {},", context.time(it)))
+                .unwrap_or_default();
+            Some(format!("{lease}{on}{renewed} expires at {at}"))
+        }
+        Observation::Cleared { by, .. } => {
+            let issued = context
+                .executed(position)
+                .first()
+                .map(|it| context.issued(it));
+            Some(match issued.filter(|it| Some(*it) < party.acquired) {
+                Some(issued) => format!(
+                    "{actor}, sent at {}, ends {lease} from {} at {at}",
+                    context.time(issued),
+                    context.time(party.acquired?)
+                ),
+                None if by == ClearedBy::Client(client) => {
+                    format!("{actor} releases {} at {at}", phrase::lock(program, lock))
+                }
+                None if by == ClearedBy::Nobody => format!("{actor} forgets {lease} at {at}"),
+                None => format!("{actor} ends {lease} at {at}"),
+            })
+        }
+        _ => None,
+    });
     let text = text.unwrap_or_else(|| format!("{actor} replaces {lease} at {at}"));
-    let is_release = context.trace.steps[position].client(program) == Some(party.client);
+    let is_release = step.client(program) == Some(client);
     let rank = if is_release {
         Rank::Reason
     } else {
@@ -82,13 +76,8 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
 
 /// The step in which a server last renewed a party's lease, unless that was its first grant.
 fn last_renewal(context: &Context<'_>, party: &Party, server: ServerId) -> Option<usize> {
-    let lock = party.lock?;
-    let grants = |seen: &Observation| {
-        matches!(*seen, Observation::Granted { client, lock: of, server: on, .. } | Observation::Joined { client, lock: of, server: on }
-            if (client, of, on) == (party.client, lock, server))
-    };
-    let granted = context.observing(0..party.lost?, grants).next_back()?;
-    let field = Frame::field(context.program, lock, server, party.client);
-    let holder = context.trace.before(granted).holders[usize::from(lock)][field];
-    (holder == Some(party.client)).then_some(granted)
+    let lease = (party.lock?, server, party.client);
+    let granted = context.last_observing(0..party.lost?, |it| grants(it, lease))?;
+    let before = context.trace.before(granted);
+    before.records(context.program, lease).then_some(granted)
 }

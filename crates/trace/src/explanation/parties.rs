@@ -6,7 +6,6 @@ use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Agent;
 
 use super::context::Context;
-use crate::Frame;
 
 /// A client that relies on a lock.
 pub(super) struct Party {
@@ -52,15 +51,13 @@ impl Party {
         if let Some((end, lock)) = lost.zip(lock)
             && trace.steps[end].client(program) == Some(client)
             && !(end + 1..=until).any(holds)
-            && let Some(wanted) = context
-                .observing(end..until, |it| *it == Observation::Wanted(client, lock))
-                .next()
+            && let Some(wanted) =
+                context.first_observing(end..until, |it| *it == Observation::Wanted(client, lock))
             && context
-                .observing(
+                .first_observing(
                     wanted..until,
                     |it| matches!(*it, Observation::Held { client: it, .. } if it == client),
                 )
-                .next()
                 .is_some()
         {
             (acquired, lost) = (None, None);
@@ -84,9 +81,7 @@ impl Party {
             matches!(*it, Observation::Held { client, lock, now: true, .. }
                 if client == self.client && self.lock.is_none_or(|it| it == lock))
         };
-        context
-            .observing(0..context.slice.length.min(self.until + 1), holds)
-            .next_back()
+        context.last_observing(0..context.slice.length.min(self.until + 1), holds)
     }
 
     /// The holder of a lease of one server, or else of a quorum.
@@ -95,10 +90,8 @@ impl Party {
         let mut party = Party::new(context, client, Some(claim.lock), claim.step, end);
         party.is_promised = true;
         if let Some(server) = server {
-            let field = Frame::field(context.program, claim.lock, server, client);
-            let holds = |at| {
-                context.trace.before(at).holders[usize::from(claim.lock)][field] == Some(client)
-            };
+            let lease = (claim.lock, server, client);
+            let holds = |at| context.trace.before(at).records(context.program, lease);
             (party.acquired, party.lost) = tenure(holds, claim.step, end);
         }
         party

@@ -25,7 +25,7 @@ pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<
         _ if step.faults > 0 => None,
         _ if is_release => next_call(context, party, thread, lost),
         None => stop(context, thread, party.acquired?, lost),
-        Some(place) => match context.instruction(place)? {
+        Some(place) => match context.trace.instruction(place)? {
             Instruction::Call(_) => wait(context, thread, lost),
             Instruction::Wait { .. } if !has_lost_request => wait(context, thread, lost),
             _ => None,
@@ -50,14 +50,14 @@ fn next_call(
     let (code, pc) = context.place(thread, released + 1)?;
     let is_passive = |it| {
         matches!(
-            context.instruction(it),
+            context.trace.instruction(it),
             Some(Instruction::Step | Instruction::Wait { .. })
         )
     };
     let place = (pc..Pc::MAX)
         .map(|it| (code, it))
         .find(|it| !is_passive(*it))?;
-    let call = context.instruction(place)?.request()?;
+    let call = context.trace.instruction(place)?.request()?;
     let text = format!(
         "{} has yet to run {}",
         phrase::thread(program, thread),
@@ -89,9 +89,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     let (program, end) = (context.program, context.slice.length);
     let place = context.place(thread, position)?;
     // A thread that begins with a `wait` is there without a step.
-    let started = context
-        .observing(0..position, |it| *it == Observation::Started(thread))
-        .next_back();
+    let started = context.last_observing(0..position, |it| *it == Observation::Started(thread));
     let since = context
         .steps_of(thread, 0..position)
         .next_back()
@@ -120,9 +118,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
 
 /// Who has stopped a thread between two steps.
 fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Option<Fact> {
-    let position = context
-        .observing(from..to, |it| *it == Observation::Stopped(thread))
-        .next_back()?;
+    let position = context.last_observing(from..to, |it| *it == Observation::Stopped(thread))?;
     let (step, known) = (
         &context.trace.steps[position],
         &context.program.threads[usize::from(thread)],

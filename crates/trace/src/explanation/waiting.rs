@@ -34,17 +34,9 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
                 .filter_map(|client| kept_lock(context, client, it.lock, from)),
         );
     }
-    for (index, client) in waiters
-        .iter()
-        .copied()
-        .chain(
-            holders
-                .iter()
-                .map(|it| it.client)
-                .filter(|it| !waiters.contains(it)),
-        )
-        .enumerate()
-    {
+    let others = holders.iter().map(|it| it.client);
+    let others = others.filter(|it| !waiters.contains(it));
+    for (index, client) in waiters.iter().copied().chain(others).enumerate() {
         let node = Machine::Node(context.program.clients[usize::from(client)].node);
         if !context.trace.before(from).node.state.is_up(node) {
             continue;
@@ -164,7 +156,7 @@ fn blocked(
     let place = context
         .place(thread, from)
         .filter(|it| Some(*it) == context.place(thread, context.slice.length))?;
-    let what = match context.instruction(place)? {
+    let what = match context.trace.instruction(place)? {
         _ if variables::pause_left(program, now, thread).is_some() => return None,
         Instruction::Await { notice, .. } => format!(
             "for the notice `{}`",
@@ -213,10 +205,10 @@ fn repeats(
         .filter(|it| it.call.stage == Stage::Executed(Response::No));
     // The thread never learns of a refused `send`.
     let is_awaited = |request: &&Tracked| {
-        context.call_site(request).is_some_and(|(code, pc)| {
-            let line = &program.codes[usize::from(code)].lines[usize::from(pc)];
-            matches!(line, Instruction::Call(_))
-        })
+        let line = context
+            .call_site(request)
+            .and_then(|it| context.trace.instruction(it));
+        matches!(line, Some(Instruction::Call(_)))
     };
     let refused = refusals.clone().rfind(is_awaited).or(refusals.next_back());
     let Some(request) = refused.or(own.clone().next_back()) else {

@@ -21,7 +21,7 @@ pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
     }
     // A label can have a line of its own.
     let line = context.place(thread, last).and_then(|(code, pc)| {
-        let is_label = context.instruction((code, pc)) == Some(&Instruction::Step);
+        let is_label = context.trace.instruction((code, pc)) == Some(&Instruction::Step);
         context.quote((code, pc + u16::from(is_label)))
     });
     let line = line.map(|it| format!(", at {it}")).unwrap_or_default();

@@ -208,7 +208,7 @@ impl Narrator<'_> {
                     VariableOwner::Server(service, server) => at(Machine::Server(service, server)),
                     VariableOwner::Node(node) => at(Machine::Node(node)),
                     VariableOwner::Service(service) => {
-                        out.cell(service, text, TextStyle::Plain);
+                        out.cell(service, text);
                         program.services[usize::from(service)].name.clone()
                     }
                     VariableOwner::Client(client) => {
@@ -253,7 +253,7 @@ impl Narrator<'_> {
                 ClockOwner::Server(service, server) => {
                     self.at_machine(out, Machine::Server(service, server), &text);
                 }
-                ClockOwner::Shared(service) => out.cell(service, text, self.style()),
+                ClockOwner::Shared(service) => out.styled_cell(service, text, self.style()),
             }
             clauses.push(clause);
         }

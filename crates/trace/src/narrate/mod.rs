@@ -22,6 +22,7 @@ use crate::timeline::row::Row;
 use crate::{Frame, Step, Trace, phrase, time};
 
 /// The texts of one step.
+#[derive(Default)]
 pub(crate) struct Narration {
     pub row: Row,
     /// The parts of the one-line summary.
@@ -42,12 +43,7 @@ impl Narration {
     pub(crate) fn of(trace: &Trace, position: usize) -> Narration {
         let mut out = Narration {
             row: Row::at(trace, position),
-            summary: Vec::new(),
-            aliases: Vec::new(),
-            is_check: false,
-            has_loss: false,
-            is_rule: false,
-            counters: Vec::new(),
+            ..Narration::default()
         };
         let narrator = Narrator {
             trace,
@@ -76,10 +72,14 @@ impl Narration {
         parts.collect::<Vec<_>>().join(": ")
     }
 
-    fn cell(&mut self, service: ServiceId, text: String, style: TextStyle) {
+    fn styled_cell(&mut self, service: ServiceId, text: String, style: TextStyle) {
         if !text.is_empty() {
             self.row.services[usize::from(service)].push(text, style);
         }
+    }
+
+    fn cell(&mut self, service: ServiceId, text: String) {
+        self.styled_cell(service, text, TextStyle::Plain);
     }
 }
 
@@ -198,7 +198,7 @@ impl Narrator<'_> {
             }
             Machine::Server(service, server) => {
                 let which = phrase::which(self.program, service, server);
-                out.cell(service, which + text, self.style());
+                out.styled_cell(service, which + text, self.style());
             }
         }
     }

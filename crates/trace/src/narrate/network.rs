@@ -86,7 +86,10 @@ impl Narrator<'_> {
         let what = match message {
             _ if is_reply => format!("the answer to {request}"),
             Some((_, message)) if message.is_copy => format!("the second copy of {request}"),
-            _ if self.observes(|it| matches!(it, Observation::Doubled { .. })) => {
+            _ if self
+                .step
+                .observes(|it| matches!(it, Observation::Doubled { .. })) =>
+            {
                 format!("the first copy of {request}")
             }
             _ => request,
@@ -99,10 +102,6 @@ impl Narrator<'_> {
             outcome,
             is_reply,
         }
-    }
-
-    fn observes(&self, is_it: impl Fn(&Observation) -> bool) -> bool {
-        self.step.seen.iter().any(is_it)
     }
 
     /// Shows the requests, replies and notices that the step loses.
@@ -119,7 +118,7 @@ impl Narrator<'_> {
             };
             let servers = calls.iter().map(|it| it.server).collect();
             let lost = self.message(calls[0], servers, outcome);
-            out.cell(lost.service, lost.text(self.program), TextStyle::Refused);
+            out.styled_cell(lost.service, lost.text(self.program), TextStyle::Refused);
             out.summary.push(lost.sentence(self.program));
             out.has_loss = true;
             if let Event::Deliver { .. } = self.step.event {
@@ -157,10 +156,10 @@ impl Narrator<'_> {
             effects.push("succeeds without a change".to_owned());
         }
         let message = self.message(call, vec![call.server], Outcome::Arrives(effects));
-        out.cell(call.service, message.text(self.program), self.style());
+        out.styled_cell(call.service, message.text(self.program), self.style());
         for grant in self.step.began.iter().filter(|it| it.servers.len() > 1) {
             let text = format!("{} has a quorum", self.name(grant.client));
-            out.cell(call.service, text, TextStyle::Plain);
+            out.cell(call.service, text);
         }
         out.row.service = Some(call.service);
         out.row.delivery = (!resumes).then_some(message);
@@ -169,7 +168,9 @@ impl Narrator<'_> {
     /// Unlike the row, the summary leaves out the variables that change with a new lease or a protected value.
     fn execution_summary(&self, out: &mut Narration, call: &Call, response: Response) {
         let changes = self.changes(call.service, true);
-        let copies_lease = self.observes(|it| matches!(it, Observation::Joined { .. }));
+        let copies_lease = self
+            .step
+            .observes(|it| matches!(it, Observation::Joined { .. }));
         let effects = match copies_lease || self.leases_and_values().is_empty() {
             true => self.effects(call, response, changes.clone()),
             false => self.effects(call, response, Vec::new()),
@@ -206,7 +207,9 @@ impl Narrator<'_> {
     fn effects(&self, call: &Call, response: Response, changes: Vec<String>) -> Vec<String> {
         let mut effects = self.leases_and_values();
         let has_lease_or_value = !effects.is_empty();
-        let skips_write = self.observes(|it| matches!(it, Observation::WriteRefused(..)));
+        let skips_write = self
+            .step
+            .observes(|it| matches!(it, Observation::WriteRefused(..)));
         effects.extend(self.notices());
         effects.extend(changes);
         effects.extend(self.forwarded(call.service));

@@ -38,17 +38,8 @@ impl Narrator<'_> {
             .rev()
             .filter(|(code, _)| operations().all(|it| it.code != *code));
         own.find_map(|&(code, pc)| {
-            match self.program.codes[usize::from(code)]
-                .lines
-                .get(usize::from(pc))?
-            {
-                Instruction::Call(it) | Instruction::Send(it)
-                    if (it.service, it.operation) == (call.service, call.operation) =>
-                {
-                    Some((pc, it))
-                }
-                _ => None,
-            }
+            let line = self.trace.instruction((code, pc))?.request()?;
+            ((line.service, line.operation) == (call.service, call.operation)).then_some((pc, line))
         })
     }
 
@@ -96,7 +87,6 @@ impl Narrator<'_> {
                 [self.notices(), self.forwarded(service)]
                     .concat()
                     .join(", "),
-                TextStyle::Plain,
             );
         }
         actions
@@ -135,7 +125,7 @@ impl Request<'_> {
         if let Some(first) = actions.first_mut() {
             *first = self.naming_call(std::mem::take(first));
             let results = self.results(|it| self.narrator.other_results(it));
-            out.cell(call.service, results, TextStyle::Plain);
+            out.cell(call.service, results);
         } else {
             let action = self
                 .attempt(out)
@@ -252,7 +242,7 @@ impl Request<'_> {
         let service = self.calls[0].service;
         let reason = refusal::reason(self.narrator.trace, self.narrator.position, service)
             .unwrap_or_default();
-        out.cell(
+        out.styled_cell(
             service,
             format!("refused{}", prefixed(": ", &non_breaking(&reason))),
             TextStyle::Refused,
@@ -269,7 +259,6 @@ impl Request<'_> {
             out.cell(
                 service,
                 phrase::held(program, lock, &queries::holders(program, before, lock)),
-                TextStyle::Plain,
             );
         }
     }
@@ -301,10 +290,7 @@ impl Request<'_> {
                 continue;
             }
             let which = lock_suffix(program, lock);
-            let had_lease = |it: &ServerId| {
-                before.holders[usize::from(lock)][crate::Frame::field(program, lock, *it, client)]
-                    == Some(client)
-            };
+            let had_lease = |it: &ServerId| before.records(program, (lock, *it, client));
             let action = if let Some(grant) = self.narrator.grant(lock, client) {
                 let token = grant
                     .token
@@ -364,18 +350,10 @@ impl Request<'_> {
         let counters = variables::compared(program, &step.after, field.service, self.servers[0]);
         out.counters.clone_from(&counters);
         let counters = counters.iter().map(|it| format!(", {}", non_breaking(it)));
-        out.cell(
-            field.service,
-            value(data) + &counters.collect::<String>(),
-            TextStyle::Plain,
-        );
+        out.cell(field.service, value(data) + &counters.collect::<String>());
         let old = trace.value_before(position, data);
         if is_write && !step.after.values[usize::from(data)].starts_with(old) {
-            out.cell(
-                field.service,
-                format!("replaces {}", trace.show(old)),
-                TextStyle::Plain,
-            );
+            out.cell(field.service, format!("replaces {}", trace.show(old)));
         }
         let values: Vec<_> = all
             .iter()
@@ -401,7 +379,7 @@ impl Request<'_> {
                 let value = trace.written(position, self.calls[0].thread, data);
                 lane = format!("{lane} {}", trace.show(&value));
                 let stays = format!("stays {}", self.narrator.value(data));
-                out.cell(self.calls[0].service, stays, TextStyle::Plain);
+                out.cell(self.calls[0].service, stays);
             }
         }
         let summary = format!("{verb}: refused{}", prefixed(", ", &reason));
@@ -444,12 +422,8 @@ impl Request<'_> {
 
     /// A release that ends no lease.
     fn empty_release(&self, out: &mut Narration) -> Option<Action> {
-        let (
-            Narrator {
-                program, before, ..
-            },
-            call,
-        ) = (self.narrator, self.calls[0]);
+        let (program, before) = (self.narrator.program, self.narrator.before);
+        let call = self.calls[0];
         let [lock] = call.callee(program).can_clear[..] else {
             return None;
         };
@@ -464,11 +438,7 @@ impl Request<'_> {
             true => "keeps its lease",
             false => "has no lease",
         };
-        out.cell(
-            call.service,
-            format!("{} {result}", self.name()),
-            TextStyle::Plain,
-        );
+        out.cell(call.service, format!("{} {result}", self.name()));
         let lane = format!("releases{}", lock_suffix(program, lock));
         let calls = format!("calls {}{}", self.operation(), self.arguments());
         Some(
@@ -480,12 +450,8 @@ impl Request<'_> {
 
     /// A read-only operation that answers yes or no.
     fn check(&self, out: &mut Narration) -> Option<Action> {
-        let (
-            Narrator {
-                program, before, ..
-            },
-            call,
-        ) = (self.narrator, self.calls[0]);
+        let (program, before) = (self.narrator.program, self.narrator.before);
+        let call = self.calls[0];
         if !self.code().iter().all(refusal::is_control_flow) {
             return None;
         }
@@ -536,7 +502,7 @@ impl Request<'_> {
             .unwrap_or("");
         let results = self.results(|it| narrator.results(it));
         let mut outcome = vec![results.clone()];
-        out.cell(call.service, results.clone(), TextStyle::Plain);
+        out.cell(call.service, results.clone());
         outcome.extend(narrator.changes(call.service, true));
         outcome.push(failure.to_string());
         if failure == "refused" {

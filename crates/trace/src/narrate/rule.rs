@@ -3,7 +3,6 @@
 use super::{Narration, Narrator};
 use crate::phrase::{self, bracketed, plain, prefixed};
 use crate::rule::Rule;
-use crate::timeline::cell::TextStyle;
 
 impl Narrator<'_> {
     pub(super) fn rule(&self, out: &mut Narration) {
@@ -29,10 +28,10 @@ impl Narrator<'_> {
             ),
         };
         (out.row.service, out.is_rule) = (Some(service), true);
-        out.cell(service, format!("{which}{title}{bindings}"), self.style());
+        out.styled_cell(service, format!("{which}{title}{bindings}"), self.style());
         let leases = self.leases(out);
         for notice in self.notices() {
-            out.cell(service, notice, TextStyle::Plain);
+            out.cell(service, notice);
         }
         let mut effects = [
             self.notices(),

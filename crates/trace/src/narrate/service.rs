@@ -9,8 +9,9 @@ use fencepost_semantics::interpreter::{ClearedBy, Event, EventKind, Observation,
 
 use super::{Narration, Narrator, grouped};
 use crate::calls::{Call, Stage};
+use crate::leases::lease_of;
 use crate::phrase::{self, bracketed, on_some, plain, prefixed};
-use crate::timeline::cell::{TextStyle, assignment, non_breaking};
+use crate::timeline::cell::{assignment, non_breaking};
 use crate::{Grant, changes, time, variables};
 
 /// What happens to a client's lease at one server.
@@ -28,42 +29,19 @@ type LeaseEvent = (LockId, ClientId, LeaseChange);
 impl Narrator<'_> {
     pub(super) fn lease_events(&self, seen: &[Observation]) -> Vec<(LeaseEvent, Vec<ServerId>)> {
         grouped(seen.iter().filter_map(|seen| {
-            let (lock, server, client, change) = match *seen {
-                Observation::Granted {
-                    lock,
-                    server,
-                    client,
-                    lease,
-                    ..
-                } => {
-                    let end = lease
-                        .map(|length| self.step.seen_at() + time::length(self.program, length));
-                    (lock, server, client, LeaseChange::Until(end))
+            let (lock, server, client) = lease_of(seen)?;
+            let change = match *seen {
+                Observation::Granted { lease, .. } => {
+                    let length = lease.map(|it| time::length(self.program, it));
+                    LeaseChange::Until(length.map(|it| self.step.seen_at() + it))
                 }
-                Observation::Joined {
-                    lock,
-                    server,
-                    client,
-                } => (lock, server, client, LeaseChange::Other("is copied")),
-                Observation::Expired {
-                    lock,
-                    server,
-                    client,
-                } => (lock, server, client, LeaseChange::Other("expires")),
-                Observation::Cleared {
-                    lock,
-                    server,
-                    client,
-                    by,
-                    ..
-                } => {
-                    let verb = match by {
-                        ClearedBy::Client(_) => "ends",
-                        ClearedBy::Contract => "is revoked",
-                        ClearedBy::Nobody => "is forgotten",
-                    };
-                    (lock, server, client, LeaseChange::Other(verb))
-                }
+                Observation::Joined { .. } => LeaseChange::Other("is copied"),
+                Observation::Expired { .. } => LeaseChange::Other("expires"),
+                Observation::Cleared { by, .. } => LeaseChange::Other(match by {
+                    ClearedBy::Client(_) => "ends",
+                    ClearedBy::Contract => "is revoked",
+                    ClearedBy::Nobody => "is forgotten",
+                }),
                 _ => return None,
             };
             Some(((lock, client, change), server))
@@ -105,7 +83,7 @@ impl Narrator<'_> {
         for (event @ (lock, client, _), servers) in self.lease_events(&self.step.seen) {
             let service = self.program.locks[usize::from(lock)].service;
             let text = self.lease_text(event, Some(&servers));
-            out.cell(service, text.clone(), TextStyle::Plain);
+            out.cell(service, text.clone());
             texts.push(text);
             let Some(grant) = self.grant(lock, client) else {
                 continue;
@@ -113,7 +91,7 @@ impl Narrator<'_> {
             for (server, token) in grant.servers.iter().filter(|it| it.1 != grant.token) {
                 let which = phrase::which(self.program, service, *server);
                 let text = token.map(|token| format!("{which}returns {token}"));
-                out.cell(service, text.unwrap_or_default(), TextStyle::Plain);
+                out.cell(service, text.unwrap_or_default());
             }
         }
         texts
@@ -203,11 +181,7 @@ impl Narrator<'_> {
             .take(self.program.services.len())
             .filter(|it| Some(*it) != delivered)
         {
-            out.cell(
-                service,
-                self.assignments(out, service).join(", "),
-                TextStyle::Plain,
-            );
+            out.cell(service, self.assignments(out, service).join(", "));
         }
     }
 
@@ -293,12 +267,7 @@ impl Narrator<'_> {
         call: &Call,
         servers: &[ServerId],
     ) -> String {
-        let noun = if servers.len() == 1 {
-            "server "
-        } else {
-            "servers "
-        };
-        details.push(phrase::some(self.program, noun, call.service, servers));
+        details.push(phrase::some_servers(self.program, call.service, servers));
         details.retain(|it| !it.is_empty());
         bracketed(&details)
     }

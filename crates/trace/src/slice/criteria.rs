@@ -38,7 +38,7 @@ impl Criteria {
             let step = &trace.steps[*position];
             let is_partitioned = trace.before(*position).node.state.partition.is_some();
             step.faults > 0
-                || step.seen.iter().any(ends_fault)
+                || step.observes(ends_fault)
                 || matches!(step.event, Event::Begin { .. })
                 || is_partitioned && Narration::of(trace, *position).has_loss
         });
@@ -162,11 +162,11 @@ impl Criteria {
 }
 
 fn acts(thread: ThreadId) -> impl Fn(&Step) -> bool {
-    move |step| matches!(step.event, Event::Act { thread: it, .. } if it == thread)
+    move |step| step.runs(thread)
 }
 
 fn grants(step: &Step, claim: &Claim) -> bool {
-    step.seen.iter().any(|seen| {
+    step.observes(|seen| {
         matches!(*seen, Observation::Granted { client, lock, .. } if (client, lock) == (claim.client, claim.lock))
     })
 }
@@ -212,7 +212,7 @@ fn standing(
             .take(program.locks.len())
             .any(|lock| holds(before, lock) != holds(&step.after, lock))
             || matches!(witness, Witness::NoWorkDone(_) | Witness::FailingLeader(_))
-                && step.seen.iter().any(is_refusal)
+                && step.observes(is_refusal)
             || is_about_beliefs
                 && before.believes[usize::from(client)] != step.after.believes[usize::from(client)]
             || step.is_step_of(program, client) && Narration::of(trace, position).is_check

@@ -7,13 +7,14 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
-    Base, ClientId, CodeId, DataId, Instruction, LockId, Pc, Place, Program, ServerId, ThreadId,
-    Type,
+    Base, ClientId, CodeId, DataId, Instruction, LockId, Pc, Place, Program, ThreadId, Type,
 };
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::calls::{self, Stage, Tracked};
+use crate::frame::LeaseKey;
+use crate::leases::lease_of;
 use crate::queries::is_passive;
 use crate::{Step, Trace, queries};
 
@@ -30,7 +31,7 @@ pub(super) enum Kind {
 /// What steps refer to besides variables.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
-    Lease(LockId, ServerId, ClientId),
+    Lease(LeaseKey),
     Belief(ClientId, LockId),
     Value(DataId),
     LastRead(ThreadId, DataId),
@@ -39,7 +40,7 @@ enum Subject {
     Status(ThreadId),
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct ThreadHistory {
     /// The instructions executed since the thread started, with loops erased. Decisions have their step.
     path: Vec<(Pc, Option<usize>)>,
@@ -77,12 +78,9 @@ impl<'a> Dependences<'a> {
             stores: Vec::new(),
             omissions: Vec::new(),
             latest: BTreeMap::new(),
-            threads: Vec::new(),
+            threads: vec![ThreadHistory::default(); trace.program().threads.len()],
             issued: BTreeMap::new(),
         };
-        graph
-            .threads
-            .resize_with(trace.program().threads.len(), ThreadHistory::default);
         let mut calls = calls::tracked(trace).into_iter().peekable();
         for (position, step) in trace.steps[..length].iter().enumerate() {
             if let Event::Act { thread, .. } = step.event {
@@ -111,6 +109,11 @@ impl<'a> Dependences<'a> {
         edges.extend(edge.filter(|it| !edges.contains(it)));
     }
 
+    /// Makes a step depend on the latest step that concerns the subject.
+    fn add_latest(&mut self, from: usize, subject: Subject, kind: Kind) {
+        self.add(from, self.latest.get(&subject).copied(), kind);
+    }
+
     /// A step depends on the decisions on its thread's path. Earlier rounds of a loop matter only through data.
     fn control(&mut self, position: usize, thread: ThreadId) {
         let (program, step) = (self.trace.program(), &self.trace.steps[position]);
@@ -131,7 +134,7 @@ impl<'a> Dependences<'a> {
             .last_step
             .filter(|it| self.trace.wait_after(*it).is_some());
         self.waits.extend(wait.map(|it| (position, it)));
-        let has_failed = step.seen.iter().any(is_refusal)
+        let has_failed = step.observes(is_refusal)
             || history.has_refusal
                 && !self
                     .trace
@@ -169,11 +172,7 @@ impl<'a> Dependences<'a> {
                 .path
                 .extend((!is_last || decides).then_some((*pc, decides.then_some(position))));
         }
-        self.add(
-            position,
-            self.latest.get(&Subject::Status(thread)).copied(),
-            Kind::Control,
-        );
+        self.add_latest(position, Subject::Status(thread), Kind::Control);
         (history.last_step, history.answers) = (Some(position), Vec::new());
         history.has_refusal = false;
         self.threads[usize::from(thread)] = history;
@@ -214,11 +213,7 @@ impl<'a> Dependences<'a> {
                     self.stores.push((position, location));
                 }
                 Entry::Status(thread) => {
-                    self.add(
-                        position,
-                        self.latest.get(&Subject::Status(thread)).copied(),
-                        Kind::Event,
-                    );
+                    self.add_latest(position, Subject::Status(thread), Kind::Event);
                 }
                 Entry::Branch(service, server, code) => {
                     branches.push((
@@ -242,7 +237,7 @@ impl<'a> Dependences<'a> {
         let places = || lines.iter().flat_map(Instruction::written_places);
         // A denied request for a lock, and a release by a client that has no lease, are no omissions.
         let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. });
-        if lines.iter().any(grants) && step.seen.iter().any(is_refusal) {
+        if lines.iter().any(grants) && step.observes(is_refusal) {
             return;
         }
         let has_lease = |service| {
@@ -280,34 +275,16 @@ impl<'a> Dependences<'a> {
             self.add(position, sent, Kind::Event);
         }
         for seen in &step.seen {
+            match (seen, lease_of(seen)) {
+                (Seen::Granted { .. } | Seen::Joined { .. }, Some(lease)) => {
+                    self.latest.insert(Subject::Lease(lease), position);
+                }
+                (Seen::Expired { .. } | Seen::Cleared { .. }, Some(lease)) => {
+                    self.ends(position, Subject::Lease(lease));
+                }
+                _ => {}
+            }
             match *seen {
-                Seen::Granted {
-                    lock,
-                    server,
-                    client,
-                    ..
-                }
-                | Seen::Joined {
-                    lock,
-                    server,
-                    client,
-                } => {
-                    self.latest
-                        .insert(Subject::Lease(lock, server, client), position);
-                }
-                Seen::Expired {
-                    lock,
-                    server,
-                    client,
-                }
-                | Seen::Cleared {
-                    lock,
-                    server,
-                    client,
-                    ..
-                } => {
-                    self.ends(position, Subject::Lease(lock, server, client));
-                }
                 Seen::Held { client, lock, .. } => {
                     self.latest.insert(Subject::Belief(client, lock), position);
                 }
@@ -315,11 +292,7 @@ impl<'a> Dependences<'a> {
                     self.ends(position, Subject::Belief(client, lock));
                 }
                 Seen::Read(thread, data) => {
-                    self.add(
-                        position,
-                        self.latest.get(&Subject::Value(data)).copied(),
-                        Kind::Event,
-                    );
+                    self.add_latest(position, Subject::Value(data), Kind::Event);
                     self.latest
                         .insert(Subject::LastRead(thread, data), position);
                 }
@@ -327,18 +300,14 @@ impl<'a> Dependences<'a> {
                     let replaced = self.latest.insert(Subject::Value(data), position);
                     self.add(position, replaced, Kind::Control);
                     let read = Subject::LastRead(self.trace.program().sender(thread), data);
-                    self.add(position, self.latest.get(&read).copied(), Kind::Control);
+                    self.add_latest(position, read, Kind::Control);
                 }
                 Seen::Notified(client, notice) => {
                     self.latest
                         .insert(Subject::Notice(client, notice), position);
                 }
                 Seen::TookNotice(client, notice) => {
-                    self.add(
-                        position,
-                        self.latest.get(&Subject::Notice(client, notice)).copied(),
-                        Kind::Event,
-                    );
+                    self.add_latest(position, Subject::Notice(client, notice), Kind::Event);
                 }
                 Seen::Started(thread) | Seen::Stopped(thread) => {
                     if *seen == Seen::Stopped(thread) {

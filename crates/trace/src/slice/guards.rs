@@ -41,7 +41,7 @@ impl Guards {
                 }
             }
             let is_grant = |it: &Observation| matches!(it, Observation::Granted { .. });
-            let grants = step.seen.iter().any(is_grant);
+            let grants = step.observes(is_grant);
             if branches && !grants && changed.is_empty() && guards.keep(&mut unread, &loads) {
                 guards.tests.insert(position);
             }

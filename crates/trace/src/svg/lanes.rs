@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::collections::{IntoTree, OrderBy};
+use fencepost_language::document::wording::truncated;
 use fencepost_language::program::{ClientId, Program, ServerId};
 
 use super::elements::{Actor, Track};
@@ -255,12 +256,8 @@ fn client_lanes(
     let threads = program.clients[usize::from(client)].threads.clone();
     let threads = threads.filter_map(|thread| {
         let name = phrase::thread_of_several(program, thread)?;
-        let name = match name.char_indices().nth(WORD) {
-            Some((end, _)) => format!("{}…", &name[..end]),
-            None => name,
-        };
         Some(Lane {
-            thread: Some(name),
+            thread: Some(truncated(&name, WORD)),
             ..lane(Actor::Thread(client, thread))
         })
     });

@@ -160,12 +160,7 @@ impl<'a> Rows<'a> {
             );
         }
         for (service, Cell(cell)) in (0..).zip(&row.services) {
-            let is_action = |style| {
-                !matches!(
-                    style,
-                    TextStyle::Violation | TextStyle::Note | TextStyle::Idle
-                )
-            };
+            let is_action = |style: TextStyle| !style.is_mark() && style != TextStyle::Idle;
             let parts = cell.iter().filter(|it| is_action(it.1)).map(|it| &it.0);
             let parts = parts.chain(additions.tokens.get(&(index, service)));
             let parts: Vec<_> = parts.map(String::as_str).collect();

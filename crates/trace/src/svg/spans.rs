@@ -2,12 +2,14 @@
 
 use std::ops::Range;
 
-use fencepost_language::program::{ClientId, LockId, Machine, ServerId, ServiceId, ThreadId};
+use fencepost_language::program::{ClientId, Machine, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
 
 use super::elements::{Actor, Condition};
 use super::rows::{Label, Moment, Rows};
+use crate::frame::LeaseKey;
+use crate::leases::lease_of;
 use crate::timers::{self, Period};
 use crate::witness::witness;
 use crate::{Frame, LeaseEnd, LeaseInterval, changes, phrase, time};
@@ -138,15 +140,14 @@ impl Spans<'_> {
         for (lock, it) in granted.filter(|_| !program.sharing.is_implicit()) {
             let server = if it.shared { 0 } else { server };
             for client in trace.client_ids() {
-                let field = Frame::field(program, lock, server, client);
-                let is_recorded =
-                    |now: &Frame| now.holders[usize::from(lock)][field] == Some(client);
+                let lease = (lock, server, client);
+                let is_recorded = |now: &Frame| now.records(program, lease);
                 for steps in self.runs(|_, now| is_recorded(now)) {
-                    let label = self.lease_label(steps.clone(), (lock, server, client));
+                    let label = self.lease_label(steps.clone(), lease);
                     self.push(Condition::Lease(client, lock), steps, label);
                 }
                 let mut broken = broken.clone();
-                broken.retain(|(_, it)| (it.lock, it.server, it.client) == (lock, server, client));
+                broken.retain(|(_, it)| it.key() == lease);
                 self.add(Condition::Promise(client, lock), |position, now| {
                     let time = trace.steps[position].seen_at();
                     let is_valid =
@@ -158,22 +159,14 @@ impl Spans<'_> {
     }
 
     /// The length that the last grant or renewal in these steps promises, unless it has no end.
-    fn lease_label(
-        &self,
-        steps: Range<usize>,
-        of: (LockId, ServerId, ClientId),
-    ) -> Option<(usize, String, String)> {
+    fn lease_label(&self, steps: Range<usize>, of: LeaseKey) -> Option<(usize, String, String)> {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let (position, lease) = steps.rev().find_map(|position| {
             let mut seen = trace.steps[position].seen.iter().rev();
             seen.find_map(|seen| match *seen {
-                Observation::Granted {
-                    lock,
-                    server,
-                    client,
-                    lease,
-                    ..
-                } if (lock, server, client) == of => Some((position, lease)),
+                Observation::Granted { lease, .. } if lease_of(seen) == Some(of) => {
+                    Some((position, lease))
+                }
                 _ => None,
             })
         })?;

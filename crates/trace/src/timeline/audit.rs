@@ -5,7 +5,7 @@ use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
 use crate::rounding::Rounding;
 use crate::wrap::fill;
-use crate::{LeaseEnd, Trace, phrase, time};
+use crate::{LeaseEnd, LeaseInterval, Trace, phrase, time};
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";
@@ -32,38 +32,30 @@ pub fn rows(trace: &Trace) -> Vec<[String; 5]> {
     groups.iter().map(|group| row(trace, group)).collect()
 }
 
-fn row(trace: &Trace, group: &LeaseGroup) -> [String; 5] {
+fn row(trace: &Trace, LeaseGroup { lease, servers }: &LeaseGroup<'_>) -> [String; 5] {
+    let program = trace.program();
+    let servers = phrase::servers(servers, phrase::servers_of(program, lease.lock));
+    let copy = if lease.is_copy { "copy on " } else { "" };
+    let token = lease.token.map(|token| format!("token {token}"));
     [
-        phrase::name(trace.program(), group.client),
-        time::interval(trace.program(), group.start, group.end),
-        group
-            .token
-            .map_or(String::new(), |token| format!("token {token}")),
-        ending(trace, group),
-        servers(trace, group),
+        phrase::name(program, lease.client),
+        time::interval(program, lease.start, lease.end),
+        token.unwrap_or_default(),
+        ending(trace, lease),
+        format!("{copy}{servers}{}", phrase::of_lock(program, lease.lock)),
     ]
 }
 
-fn servers(trace: &Trace, group: &LeaseGroup) -> String {
-    let all = phrase::servers_of(trace.program(), group.lock);
-    let servers = phrase::servers(&group.servers, all);
-    let copy = if group.is_copy { "copy on " } else { "" };
-    format!(
-        "{copy}{servers}{}",
-        phrase::of_lock(trace.program(), group.lock)
-    )
-}
-
-fn ending(trace: &Trace, group: &LeaseGroup) -> String {
+fn ending(trace: &Trace, lease: &LeaseInterval) -> String {
     let name = |client| phrase::name(trace.program(), client);
     let at = |instant: u64| time::short(trace.program(), instant);
-    match group.ended {
-        Some(LeaseEnd::Expired) => match trace.late_expiry(group) {
+    match lease.ended {
+        Some(LeaseEnd::Expired) => match trace.late_expiry(lease) {
             Some(tick) => format!("expired at {}", at(tick)),
             None => "expired".to_string(),
         },
         Some(LeaseEnd::TooEarly(tick)) => format!("expired at {}, too early", at(tick)),
-        Some(LeaseEnd::Released) if is_in_time(group) => "released".to_string(),
+        Some(LeaseEnd::Released) if is_in_time(lease) => "released".to_string(),
         Some(LeaseEnd::Released) => "released late".to_string(),
         Some(LeaseEnd::FreedLate(tick)) => format!("freed late at {}", at(tick)),
         Some(LeaseEnd::FreedFor(client, tick)) => {
@@ -79,8 +71,8 @@ fn ending(trace: &Trace, group: &LeaseGroup) -> String {
 }
 
 /// Whether a lease was released before it expired.
-fn is_in_time(group: &LeaseGroup) -> bool {
-    group.promised.is_none() || group.end < group.promised
+fn is_in_time(lease: &LeaseInterval) -> bool {
+    lease.promised.is_none() || lease.end < lease.promised
 }
 
 fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {

@@ -29,6 +29,11 @@ impl TextStyle {
         }
     }
 
+    /// Whether the text names a violation or a note.
+    pub(crate) fn is_mark(self) -> bool {
+        matches!(self, TextStyle::Violation | TextStyle::Note)
+    }
+
     pub(crate) fn ansi(self) -> Ansi {
         match self {
             TextStyle::Plain => Ansi::new(),

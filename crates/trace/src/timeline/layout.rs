@@ -316,8 +316,7 @@ fn list_entry(trace: &Trace, row: &Row) -> [Cell; 2] {
         .map(|(client, text, style)| (phrase::name(program, *client), text.clone(), *style));
     let (mut parts, mut marks) = (clients.collect::<Vec<_>>(), Vec::new());
     for (service, Cell(texts)) in (0..).zip(&row.services) {
-        let is_mark =
-            |it: &(String, TextStyle)| matches!(it.1, TextStyle::Violation | TextStyle::Note);
+        let is_mark = |it: &(String, TextStyle)| it.1.is_mark();
         let (own_marks, texts): (Vec<_>, Vec<_>) = texts.iter().cloned().partition(is_mark);
         marks.extend(own_marks);
         let (texts, styles): (Vec<_>, Vec<_>) = texts.into_iter().unzip();

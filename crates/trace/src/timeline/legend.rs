@@ -1,6 +1,7 @@
 //! The timeline's legend, limited to the symbols that occur.
 
 use super::cell::assignment;
+use super::row::Row;
 use super::rows::Line;
 use crate::rounding::Rounding;
 use crate::value::is_abridged;
@@ -35,38 +36,32 @@ fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
     if let Some(lease) = trace.leases.first() {
         let interval = time::interval(program, lease.start, lease.at_first);
         entries.push(match lease.at_first {
-            Some(end)
-                if matches!(lease.ended, Some(LeaseEnd::TooEarly(_)))
-                    || trace.late_expiry(&trace.lease_groups()[0]).is_some() =>
-            {
-                format!(
-                    "{interval}: a lease that is promised until {}",
-                    time::instant(program, end)
-                )
+            Some(end) => {
+                let is_early = matches!(lease.ended, Some(LeaseEnd::TooEarly(_)));
+                let end = time::instant(program, end);
+                match is_early || trace.late_expiry(lease).is_some() {
+                    true => format!("{interval}: a lease that is promised until {end}"),
+                    false => format!("{interval}: a lease that has expired at {end}"),
+                }
             }
-            Some(end) => format!(
-                "{interval}: a lease that has expired at {}",
-                time::instant(program, end)
-            ),
             None => format!("{interval}: a lease without a fixed expiry"),
         });
     }
     if drawing.contains("zzz") {
         entries.push("zzz: paused".to_string());
     }
-    let is_down = |line: &Line| matches!(line, Line::Row(row) if !row.down.is_empty());
-    if lines.iter().any(is_down) {
+    let has_row = |is_it: fn(&Row) -> bool| {
+        lines
+            .iter()
+            .any(|it| matches!(it, Line::Row(row) if is_it(row)))
+    };
+    if has_row(|row| !row.down.is_empty()) {
         entries.push("down: crashed".to_string());
     }
-    let folds =
-        |line: &Line| matches!(line, Line::Row(row) if row.folded.is_some() && !row.is_repetition);
-    if lines.iter().any(folds) {
+    if has_row(|row| row.folded.is_some() && !row.is_repetition) {
         entries.push("⋮: time passes".to_string());
     }
-    if lines
-        .iter()
-        .any(|line| matches!(line, Line::Row(row) if row.is_repetition))
-    {
+    if has_row(|row| row.is_repetition) {
         entries.push("×N: N similar steps, with the values of the last".to_string());
     }
     if trace.grants().any(|grant| grant.token.is_some()) {
@@ -75,13 +70,12 @@ fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
     if variables::has_bar(trace.program()) {
         entries.push("bar: the highest token the resource has seen".to_string());
     }
-    let has_instant = |line: &Line| {
-        let Line::Row(row) = line else { return false };
+    let has_instant = |row: &Row| {
         let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &it.0);
         let mut texts = cells.chain(row.actions.iter().map(|it| &it.1));
         texts.any(|it| it.contains(&assignment("", "now")))
     };
-    if lines.iter().any(has_instant) {
+    if has_row(has_instant) {
         entries.push("now: the true time of the row".to_string());
     }
     if trace

@@ -164,7 +164,10 @@ pub(crate) fn lines_and_slice(
     property: CheckId,
 ) -> (Vec<Line>, Option<BTreeSet<usize>>) {
     let selection = Selection::unfolded(trace, property);
-    (selected_lines(&selection), selection.into_slice())
+    (
+        selected_lines(&selection),
+        selection.slice.map(|it| it.steps),
+    )
 }
 
 fn selected_lines(selection: &Selection<'_>) -> Vec<Line> {

@@ -25,7 +25,7 @@ pub(super) struct Selection<'a> {
     pub trace: &'a Trace,
     /// The properties whose violations are marked, each set with the replay of the path that monitors it.
     marked: Vec<(&'a Trace, CheckSet)>,
-    slice: Option<Slice>,
+    pub slice: Option<Slice>,
     /// The slices of further violations, which only add their assignments.
     other_slices: Vec<(&'a Trace, Slice)>,
     /// `None` if all steps are shown.
@@ -91,11 +91,6 @@ impl<'a> Selection<'a> {
             marked: vec![(trace, trace.model.asked.checks())],
             ..Selection::of_violation(trace, property, false)
         }
-    }
-
-    /// The steps on which the violation depends, if they are known.
-    pub(super) fn into_slice(self) -> Option<BTreeSet<usize>> {
-        self.slice.map(|it| it.steps)
     }
 
     pub(super) fn shows(&self, position: usize) -> bool {
