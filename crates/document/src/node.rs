@@ -186,6 +186,31 @@ impl Node {
         self.table()?.get(key)
     }
 
+    /// The value of a key, if this is a table that has it.
+    pub fn get(&self, key: &str) -> Option<&Node> {
+        Some(&self.entry(key)?.node)
+    }
+
+    /// As [`Node::get`], for changing the value.
+    pub fn get_mut(&mut self, key: &str) -> Option<&mut Node> {
+        self.table_mut()?.get_mut(key)
+    }
+
+    /// The entries, or none if this is no table.
+    pub fn entries(&self) -> &[Entry] {
+        self.table().map_or(&[], |table| &table.entries)
+    }
+
+    /// The entries of the table under a key, or none if there is no such table.
+    pub fn entries_of(&self, key: &str) -> &[Entry] {
+        self.get(key).map_or(&[], Node::entries)
+    }
+
+    /// The items of the list under a key, or none if there is no such list.
+    pub fn items_of(&self, key: &str) -> &[Node] {
+        self.get(key).and_then(Node::list).unwrap_or_default()
+    }
+
     /// A description for error messages: "the word `ten`".
     pub fn described(&self) -> String {
         let is_proportion = |text: &str| {

@@ -36,7 +36,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     };
     let is_long = short::is_long(root);
     // The reader reports a missing or malformed `client`.
-    let Some(clients) = root.table_mut().and_then(|it| it.get_mut("client")) else {
+    let Some(clients) = root.get_mut("client") else {
         return Ok(());
     };
     match &mut clients.value {
@@ -106,8 +106,7 @@ fn name(client: &mut Node) -> Option<&mut Node> {
 
 /// Everything but the name, in no order of the file.
 fn settings(client: &Node) -> Vec<(&str, String)> {
-    let entries = client.table().into_iter().flat_map(|it| &it.entries);
-    let others = entries.filter(|it| it.key != "name");
+    let others = client.entries().iter().filter(|it| it.key != "name");
     let mut settings: Vec<_> = others
         .map(|it| (it.key.as_str(), it.node.value.written()))
         .collect();
@@ -122,11 +121,9 @@ fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {
 
 /// A parameter from which `copies` is computed and on which something else depends, with the place of that use.
 pub(super) fn reused_parameter(root: &Node, sources: &[Source]) -> Option<(String, Location)> {
-    let parameters = &root.entry("parameter")?.node.table()?.entries;
-    let kinds = root.entry("client")?.node.table()?.entries.iter();
-    let mut counts: Vec<&Node> = kinds
-        .filter_map(|it| Some(&it.node.entry("copies")?.node))
-        .collect();
+    let parameters = root.entries_of("parameter");
+    let kinds = root.entries_of("client").iter();
+    let mut counts: Vec<&Node> = kinds.filter_map(|it| it.node.get("copies")).collect();
     let mut names: Vec<&str> = Vec::new();
     while let Some(next) = parameters.iter().find(|it| {
         !names.contains(&it.key.as_str())
@@ -162,8 +159,7 @@ fn setting_with(node: &Node, name: &str, counts: &[&Node]) -> Option<Location> {
     {
         return Some(node.place.clone());
     }
-    let entries = node.table().into_iter().flat_map(|it| &it.entries);
-    let values = entries.filter(is_setting).map(|it| &it.node);
+    let values = node.entries().iter().filter(is_setting).map(|it| &it.node);
     values
         .chain(node.list().into_iter().flatten())
         .find_map(|it| setting_with(it, name, counts))

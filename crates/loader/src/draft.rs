@@ -21,10 +21,7 @@ pub fn library(name: &str) -> Option<Source> {
 /// table's name alone does not count.
 #[must_use]
 pub fn is_model(root: &Node) -> bool {
-    let child = |node: &Node, table: &str, key: &str| {
-        node.entry(table)
-            .is_some_and(|it| it.node.entry(key).is_some())
-    };
+    let has = |table, key| root.get(table).is_some_and(|it| it.get(key).is_some());
     let has_code = |table: &Node| {
         let text = |key| table.entry(key).and_then(|it| it.node.text());
         let is_block = |it: &Node| it.place.text().content[it.place.span()].contains('\n');
@@ -33,20 +30,13 @@ pub fn is_model(root: &Node) -> bool {
             || text("file").is_some_and(|it| it.ends_with(".lock"))
             || text("use").is_some_and(|it| it.starts_with("library/"))
     };
-    let tables = WITH_CODE
-        .iter()
-        .filter_map(|it| root.entry(it)?.node.table());
-    let mut tables = tables.flat_map(|it| &it.entries);
-    let clients = root.entry("client").and_then(|it| it.node.list());
-    let has_steps = |it: &Node| {
-        it.entry("program")
-            .is_some_and(|it| it.node.list().is_some())
-    };
+    let mut tables = WITH_CODE.iter().flat_map(|it| root.entries_of(it));
+    let has_steps = |it: &Node| it.get("program").and_then(Node::list).is_some();
     file_kind::no_schedule(root).is_ok()
         && (tables.any(|it| has_code(&it.node))
-            || root.entry("lock").is_some() && clients.unwrap_or_default().iter().any(has_steps)
-            || child(root, "resource", "fencing")
-            || child(root, "adversary", "pauses"))
+            || root.entry("lock").is_some() && root.items_of("client").iter().any(has_steps)
+            || has("resource", "fencing")
+            || has("adversary", "pauses"))
 }
 
 /// Loads a model. `directory` is absent if it has never been saved.
@@ -91,11 +81,7 @@ fn names(text: &str) -> impl Iterator<Item = &str> {
 }
 
 fn is_in_code(root: &Node, offset: usize) -> bool {
-    let tables = WITH_CODE
-        .iter()
-        .filter_map(|it| root.entry(it)?.node.table());
-    let mut codes = tables
-        .flat_map(|it| &it.entries)
-        .filter_map(|it| it.node.entry("code"));
-    codes.any(|it| it.node.place.span().start < offset && offset < it.node.place.span().end)
+    let tables = WITH_CODE.iter().flat_map(|it| root.entries_of(it));
+    let mut codes = tables.filter_map(|it| it.node.get("code"));
+    codes.any(|it| it.place.span().start < offset && offset < it.place.span().end)
 }

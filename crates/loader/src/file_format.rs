@@ -106,12 +106,10 @@ fn read(node: &Node, is_long: bool) -> Result<u16, SpecError> {
 
 /// A file without the key is older than format 4, and is dated by its form and expectations.
 fn infer(root: &Node, is_long: bool) -> u16 {
-    let variants = root.entry("variant").and_then(|entry| entry.node.list());
-    let variants = variants.unwrap_or_default();
+    let variants = root.items_of("variant");
     let expects_later_property = variants
         .iter()
-        .filter_map(|variant| variant.entry("expect")?.node.table())
-        .flat_map(|table| &table.entries)
+        .flat_map(|variant| variant.entries_of("expect"))
         .filter_map(|entry| Property::from_name(&entry.key))
         .any(|property| !ORIGINAL_PROPERTIES.contains(&property));
     if is_built_in(&root.place.text().origin) {

@@ -99,9 +99,9 @@ impl Formatted {
         if self.before == self.after {
             return None;
         }
-        let mut before = self.before.split('\n').map(Some).chain([None]);
-        let mut after = self.after.split('\n').map(Some).chain([None]);
-        let lines = std::iter::from_fn(|| Some((before.next()?, after.next()?)));
+        let before = self.before.split('\n').map(Some).chain([None]);
+        let after = self.after.split('\n').map(Some).chain([None]);
+        let lines = before.zip(after);
         let (number, (before, after)) = (1..).zip(lines).find(|(_, (one, other))| one != other)?;
         Some(Difference {
             line: number,
@@ -133,10 +133,8 @@ fn model(text: &Arc<SourceText>) -> Result<String, Vec<SpecError>> {
 }
 
 fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
-    let tables = WITH_CODE.iter().filter_map(|key| document.entry(key));
-    let tables = tables.filter_map(|entry| entry.node.table());
-    let named = tables.flat_map(|table| &table.entries);
-    let codes = named.filter_map(|entry| entry.node.entry("code"));
+    let tables = WITH_CODE.iter().flat_map(|key| document.entries_of(key));
+    let codes = tables.filter_map(|entry| entry.node.entry("code"));
     codes.filter(|entry| entry.node.text().is_some())
 }
 
@@ -169,14 +167,11 @@ fn formatted(source: &Source) -> Result<String, Vec<SpecError>> {
 
 fn changed(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
     changes.order_by(|(span, _)| span.start);
-    let mut changed = String::new();
-    let mut from = 0;
-    for (span, code) in changes {
-        changed += &text[from..span.start];
-        changed += &code;
-        from = span.end;
+    let mut changed = text.to_owned();
+    for (span, code) in changes.into_iter().rev() {
+        changed.replace_range(span, &code);
     }
-    changed + &text[from..]
+    changed
 }
 
 /// The file itself, or the sorted code files under a directory, skipping hidden entries and
@@ -234,10 +229,7 @@ fn has_code(path: &Path) -> bool {
     } else {
         return false;
     };
-    match read::text(path, "the file") {
-        Ok(text) => text.lines().any(begins),
-        Err(_) => false,
-    }
+    read::text(path, "the file").is_ok_and(|text| text.lines().any(begins))
 }
 
 fn begins_table_with_code(line: &str) -> bool {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_language::pace;
-use fencepost_language::program::{ClientId, PauseRule, Program};
+use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 
 use super::code::Source;
@@ -127,7 +127,8 @@ impl Model {
     /// Whether any pause is allowed.
     #[must_use]
     pub fn has_pauses(&self) -> bool {
-        self.pauses().any(|rule| !rule.of.is_empty())
+        let mut rules = self.program.adversary.pauses.iter();
+        rules.any(|rule| rule.count != Some(0) && !rule.of.is_empty())
     }
 
     /// Whether the adversary may pause the client, or a thread of it.
@@ -139,11 +140,5 @@ impl Model {
             self.program
                 .allows_pause(&self.program.pauses_of_thread(it))
         })
-    }
-
-    /// The pause rules with a non-zero budget.
-    fn pauses(&self) -> impl Iterator<Item = &PauseRule> {
-        let rules = self.program.adversary.pauses.iter();
-        rules.filter(|rule| rule.count != Some(0))
     }
 }

@@ -37,7 +37,7 @@ impl fmt::Display for Change {
 /// The values of a model's document, each with its `--set` key.
 pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     let mut leaves = Vec::new();
-    let entries = root.table().into_iter().flat_map(|table| &table.entries);
+    let entries = root.entries().iter();
     // `require` and `limit` change no verdict.
     for entry in entries.filter(|entry| !["require", "limit"].contains(&&*entry.key)) {
         collect(vec![&entry.key], &entry.node, &mut leaves);

@@ -10,12 +10,11 @@ use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::Bound;
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 
 use super::program_text;
-use super::reader::Reader;
+use super::reader::{Reader, unknown_key};
 use crate::keys;
 
 /// The built-in faults, and whether the machine stays down.
@@ -48,7 +47,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         } else if let Some(stays_down) = stays_down(&entry.key) {
             crashes.push((stays_down, entry, path));
         } else {
-            of_name(reader, entry, &path, &mut exceptions);
+            of_name(reader, entry, path, &mut exceptions);
         }
     }
     for (stays_down, entry, path) in crashes {
@@ -79,7 +78,7 @@ fn push(reader: &mut Reader<'_>, rule: PauseDecl, gap: Nanos) {
     }
 }
 
-fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, exceptions: &mut Exceptions) {
+fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: String, exceptions: &mut Exceptions) {
     let service = reader
         .decl
         .services
@@ -87,17 +86,15 @@ fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, exceptions: &mut 
         .position(|service| service.name == entry.key);
     let pausable = is_pausable(reader, &entry.key);
     if service.is_none() && !pausable {
-        let error = unknown(reader, entry);
+        let allowed = [vec!["pauses", "crash", "restart"], machines(reader)].concat();
+        let error = unknown_key(entry, "adversary", &allowed);
         reader.errors.push(error);
         return;
     }
     let node = &entry.node;
-    let path = path.to_string();
-    for inner in reader.entries(&Field {
-        path: path.clone(),
-        node,
-    }) {
-        let path = format!("{path}.{}", inner.key);
+    let table = Field { path, node };
+    for inner in reader.entries(&table) {
+        let path = format!("{}.{}", table.path, inner.key);
         let node = &inner.node;
         if let Some(stays_down) = stays_down(&inner.key) {
             crash(reader, vec![entry.key.clone()], stays_down, inner, path);
@@ -115,8 +112,7 @@ fn of_name(reader: &mut Reader<'_>, entry: &Entry, path: &str, exceptions: &mut 
 
 /// `crash = 1`, `cell.restart = "any"`.
 fn crash(reader: &mut Reader<'_>, of: Vec<String>, stays_down: bool, entry: &Entry, path: String) {
-    let node = &entry.node;
-    let Some(count) = reader.budget(&Field { path, node }) else {
+    let Some(count) = reader.budget(path, &entry.node) else {
         return;
     };
     if count != Some(0) && !of.is_empty() {
@@ -204,8 +200,7 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
         reader.errors.push(error);
         return;
     }
-    let node = &entry.node;
-    if let Some(budget) = reader.budget(&Field { path, node }) {
+    if let Some(budget) = reader.budget(path, &entry.node) {
         let place = reader.place(&entry.key_place);
         reader.decl.adversary.faults.push(FaultDecl {
             service: name,
@@ -219,9 +214,14 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
 /// Each rule with its gap.
 fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> {
     match &field.node.value {
-        Value::Text(word) if word == "any" => vec![(of_any_length(reader, field.node, None), 0)],
-        Value::Text(word) if word == "none" => {
-            vec![(of_any_length(reader, field.node, Some(0)), 0)]
+        Value::Text(word) if word == "any" || word == "none" => {
+            let rule = PauseDecl {
+                of: Vec::new(),
+                count: (word == "none").then_some(0),
+                length: None,
+                place: reader.place(&field.node.place),
+            };
+            vec![(rule, 0)]
         }
         Value::Table(_) => table(reader, field).map_or_else(Vec::new, |rule| vec![rule]),
         Value::List(list) => {
@@ -237,15 +237,6 @@ fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> 
             reader.errors.push(error);
             Vec::new()
         }
-    }
-}
-
-fn of_any_length(reader: &mut Reader<'_>, node: &Node, count: Bound) -> PauseDecl {
-    PauseDecl {
-        of: Vec::new(),
-        count,
-        length: None,
-        place: reader.place(&node.place),
     }
 }
 
@@ -345,6 +336,12 @@ pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
     kinds.chain(copies).chain(nodes).chain(named).collect()
 }
 
+/// The names of the services, and of all that can be paused.
+pub(super) fn machines<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
+    let services = reader.decl.services.iter().map(|it| it.name.as_str());
+    services.chain(pausable(reader)).collect()
+}
+
 /// The clients without their own rule.
 fn all_but(reader: &Reader<'_>, exceptions: &[String]) -> Vec<String> {
     let is_named = |name: &str| exceptions.iter().any(|known| known == name);
@@ -379,17 +376,4 @@ fn unknown_target(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
         listed(&names, "and")
     );
     SpecError::at(&node.place, title, label).help(did_you_mean(word, names))
-}
-
-fn unknown(reader: &Reader<'_>, entry: &Entry) -> SpecError {
-    let services = reader.decl.services.iter();
-    let services = services.map(|service| service.name.as_str());
-    let names: Vec<&str> = ["pauses", "crash", "restart"]
-        .into_iter()
-        .chain(services)
-        .chain(pausable(reader))
-        .collect();
-    let title = format!("unknown key {} in `adversary`", quoted(&entry.key));
-    let label = format!("allowed here: {}", listed(&names, "and"));
-    SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, names))
 }

@@ -153,7 +153,7 @@ fn length(rule: &PauseDecl, times: &Times) -> Option<String> {
     ))
 }
 
-fn owner_suffix(rule: &PauseDecl) -> String {
+pub(super) fn owner_suffix(rule: &PauseDecl) -> String {
     if rule.of.is_empty() {
         String::new()
     } else {
@@ -162,7 +162,7 @@ fn owner_suffix(rule: &PauseDecl) -> String {
 }
 
 /// A budget of zero is not a bound: the fault is not part of the model.
-fn fault(rule: &FaultDecl) -> Option<String> {
+pub(super) fn fault(rule: &FaultDecl) -> Option<String> {
     let budget = rule.budget.filter(|budget| *budget > 0)?;
     let name = format!("{}.{}", rule.service, rule.fault);
     Some(format!("at most {}", counted(budget, &name)))

@@ -107,17 +107,13 @@ fn copies(
             .filter_map(|node| copy(reader, &field, node, names))
             .collect(),
         _ => {
-            let count = max_clients();
+            let count = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
             let number = reader.number(&field, 1..=count);
             (0..number.unwrap_or(1))
                 .map(|_| plain(names.letter()))
                 .collect()
         }
     }
-}
-
-fn max_clients() -> u16 {
-    u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX)
 }
 
 fn plain(name: String) -> CopyDecl {
@@ -182,14 +178,8 @@ struct Names {
 
 impl Names {
     fn of(entries: &[Entry]) -> Names {
-        let copies = entries
-            .iter()
-            .filter_map(|entry| entry.node.entry("copies"));
-        let listed = copies.filter_map(|copies| copies.node.list()).flatten();
-        let name = |node: &Node| match node.entry("name") {
-            Some(named) => named.node.text().map(ToString::to_string),
-            None => node.text().map(ToString::to_string),
-        };
+        let listed = entries.iter().flat_map(|it| it.node.items_of("copies"));
+        let name = |node: &Node| node.get("name").unwrap_or(node).text().map(str::to_owned);
         let kinds = entries.iter().map(|entry| entry.key.clone());
         Names {
             given: kinds.chain(listed.filter_map(name)).collect(),

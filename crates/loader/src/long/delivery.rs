@@ -30,31 +30,23 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
             of_services(reader, &table.entries, number..number + 1, &path);
         }
     }
-    let is_open = |delay: &Option<Delay>| {
-        delay.is_some_and(|delay| delay.endless && delay.under_way.is_none())
-    };
+    let is_open = |delay: Delay| delay.endless && delay.under_way.is_none();
     let mut services = reader.decl.services.iter();
-    let open = services.find(|service| is_open(&service.delay));
-    if let Some(name) = open.map(|service| service.name.clone()) {
-        let given = delay_entry(entries, &name).into_iter();
-        let errors = given.map(|entry| {
-            let title = "an unbounded delay requires a bound on messages in flight";
-            let label = "`under-way` is missing";
-            let help =
-                "write for example `under-way = 2`: the most messages in flight from one thread to one server";
-            SpecError::at(&entry.node.place, title, label).help([help])
-        });
-        reader.errors.extend(errors);
+    if let Some(service) = services.find(|it| it.delay.is_some_and(is_open))
+        && let Some(entry) = delay_entry(entries, &service.name)
+    {
+        let title = "an unbounded delay requires a bound on messages in flight";
+        let error = SpecError::at(&entry.node.place, title, "`under-way` is missing");
+        let help = "write for example `under-way = 2`: the most messages in flight from one thread to one server";
+        reader.errors.push(error.help([help]));
     }
 }
 
 /// The `delay` entry that applies to a service.
 fn delay_entry<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
-    let delay = |entries: &'a [Entry]| entries.iter().find(|entry| entry.key == DELAY);
-    let own = entries.iter().find(|entry| entry.key == service);
-    let own = own.and_then(|entry| entry.node.table());
-    own.and_then(|table| delay(&table.entries))
-        .or(delay(entries))
+    let named = |key: &str| entries.iter().find(|entry| entry.key == key);
+    let own = named(service).and_then(|it| it.node.entry(DELAY));
+    own.or(named(DELAY))
 }
 
 fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, table: &str) {

@@ -4,11 +4,10 @@
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Entry;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::LossKind;
 use fencepost_language::resolve::declaration::LossDecl;
 
-use super::reader::Reader;
+use super::reader::{Reader, unknown_key};
 use super::{delivery, partition, program_text};
 use crate::keys;
 
@@ -54,10 +53,7 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) 
     let concerned =
         concerned.filter(|service| what != LossKind::Nothing || service.delay.is_some());
     let services: Vec<String> = concerned.map(|service| service.name.clone()).collect();
-    let Some(budget) = reader.budget(&Field {
-        path,
-        node: &entry.node,
-    }) else {
+    let Some(budget) = reader.budget(path, &entry.node) else {
         return;
     };
     if what == LossKind::Nothing && services.is_empty() && budget != Some(0) {
@@ -84,11 +80,7 @@ fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
     let Some(service) = services().find(|service| service.name == entry.key) else {
         let names = services().map(|service| service.name.as_str());
         let allowed = allowed([partition::KEY].into_iter().chain(names));
-        let title = format!("unknown key {} in `network`", quoted(&entry.key));
-        let label = format!("allowed here: {}", listed(&allowed, "and"));
-        let help = did_you_mean(&entry.key, allowed);
-        let error = SpecError::at(&entry.key_place, title, label).help(help);
-        reader.errors.push(error);
+        reader.errors.push(unknown_key(entry, "network", &allowed));
         return;
     };
     let code = &reader.decl.sources[usize::from(service.source)].code;
@@ -96,11 +88,9 @@ fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
         .map(ToString::to_string)
         .collect();
     let node = &entry.node;
-    for inner in reader.entries(&Field {
-        path: path.clone(),
-        node,
-    }) {
-        let path = format!("{path}.{}", inner.key);
+    let table = Field { path, node };
+    for inner in reader.entries(&table) {
+        let path = format!("{}.{}", table.path, inner.key);
         if keys::DELIVERY.contains(&inner.key.as_str()) {
             continue; // It was read before.
         }
@@ -108,24 +98,14 @@ fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
             let error = partition::not_here(inner, &entry.key);
             reader.errors.push(error);
         } else if let Some(what) = loss(&inner.key) {
-            if let Some(budget) = reader.budget(&Field {
-                path,
-                node: &inner.node,
-            }) {
+            if let Some(budget) = reader.budget(path, &inner.node) {
                 push(reader, inner, entry.key.clone(), None, what, budget);
             }
         } else if operations.contains(&inner.key) {
             of_operation(reader, entry, inner, &path);
         } else {
             let allowed = allowed(operations.iter().map(String::as_str));
-            let title = format!(
-                "unknown key {} in `network.{}`",
-                quoted(&inner.key),
-                entry.key
-            );
-            let label = format!("allowed here: {}", listed(&allowed, "and"));
-            let help = did_you_mean(&inner.key, allowed);
-            let error = SpecError::at(&inner.key_place, title, label).help(help);
+            let error = unknown_key(inner, &table.path, &allowed);
             reader.errors.push(error);
         }
     }
@@ -140,10 +120,7 @@ fn of_operation(reader: &mut Reader<'_>, service: &Entry, operation: &Entry, pat
             continue;
         };
         let path = format!("{path}.{key}");
-        if let Some(budget) = reader.budget(&Field {
-            path,
-            node: &entry.node,
-        }) {
+        if let Some(budget) = reader.budget(path, &entry.node) {
             let of = Some(operation.key.clone());
             push(reader, entry, service.key.clone(), of, what, budget);
         }

@@ -1,17 +1,15 @@
 //! Reads `[parameter]`, and the parameters of client copies and library components.
 
-use fencepost_language::document::SpecError;
 use fencepost_language::document::amount::Amount;
-use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed};
+use fencepost_language::document::{SpecError, duration};
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::{Reader, name};
-use crate::library::MAX_PARAMETER;
-use crate::library::{EXPIRY, TTL};
+use crate::library::{EXPIRY, MAX_PARAMETER, TTL};
 use crate::{keys, times};
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
@@ -248,6 +246,6 @@ fn evaluated_duration(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Cons
 }
 
 pub(super) fn any_has_unit(root: &Node) -> bool {
-    let table = root.entry("parameter").and_then(|it| it.node.table());
-    table.is_some_and(|it| it.entries.iter().any(|entry| times::has_unit(&entry.node)))
+    let mut parameters = root.entries_of("parameter").iter();
+    parameters.any(|entry| times::has_unit(&entry.node))
 }

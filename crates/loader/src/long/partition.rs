@@ -9,7 +9,7 @@ use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::PartitionDecl;
 
-use super::adversary::pausable;
+use super::adversary::machines;
 use super::reader::Reader;
 use crate::keys;
 
@@ -21,7 +21,9 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
     let place = reader.place(&entry.key_place);
     let rule = match &node.value {
         Value::Table(_) => table(reader, &field),
-        _ => reader.budget(&field).map(|count| (Vec::new(), count, None)),
+        _ => reader
+            .budget(field.path, node)
+            .map(|count| (Vec::new(), count, None)),
     };
     if let Some((between, count, length)) = rule.filter(|(_, count, _)| *count != Some(0)) {
         reader.decl.adversary.partition = Some(PartitionDecl {
@@ -43,7 +45,7 @@ pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
 fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Vec<String>, Bound, Bound)> {
     let fields = reader.fields(&field.path, field.node, keys::PARTITION)?;
     let times = reader.errors.take(fields.required("times"))?;
-    let count = reader.budget(&times)?;
+    let count = reader.budget(times.path, times.node)?;
     let length = match fields.optional("length") {
         None => None,
         Some(field) => {
@@ -69,9 +71,7 @@ fn names(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<String>> {
         let path = field.path.clone();
         let word = Field { path, node }.text();
         let word = reader.errors.take(word)?;
-        let services = reader.decl.services.iter();
-        let services = services.map(|service| service.name.as_str());
-        let known: Vec<&str> = services.chain(pausable(reader)).collect();
+        let known = machines(reader);
         if !known.contains(&word) {
             let title = format!("there is nothing called {} to separate", quoted(word));
             let label = format!("there are {}", listed(&known, "and"));

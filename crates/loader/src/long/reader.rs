@@ -8,7 +8,7 @@ use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::fraction::Fraction;
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::quoted;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
@@ -77,8 +77,8 @@ impl Reader<'_> {
     }
 
     #[allow(clippy::option_option, reason = "an absent bound is not an error")]
-    pub(super) fn budget(&mut self, field: &Field<'_>) -> Option<Bound> {
-        let budget = field.budget(keys::BUDGET);
+    pub(super) fn budget(&mut self, path: String, node: &Node) -> Option<Bound> {
+        let budget = Field { path, node }.budget(keys::BUDGET);
         self.errors.take(budget)
     }
 
@@ -215,4 +215,11 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
             keys::MAX_NAME_LEN
         ))
     })
+}
+
+/// The error for a key that a table does not allow.
+pub(super) fn unknown_key(entry: &Entry, table: &str, allowed: &[&str]) -> SpecError {
+    let title = format!("unknown key {} in `{table}`", quoted(&entry.key));
+    let label = format!("allowed here: {}", listed(allowed, "and"));
+    SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, allowed))
 }

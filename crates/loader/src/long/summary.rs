@@ -1,27 +1,21 @@
 //! The one-line summary of a long-form model's settings, shown in reports.
 
 use fencepost_language::document::duration;
-use fencepost_language::document::wording::counted;
 use fencepost_language::program::Delay;
 use fencepost_language::resolve::declaration::{
-    AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, PartitionDecl,
-    PauseDecl, ServiceDecl,
+    AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, Parameter,
+    PartitionDecl, PauseDecl, ServiceDecl,
 };
 
 use super::bounds;
 use crate::times::Times;
 
 pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
-    let parameters: Vec<String> = decl
-        .parameters
-        .iter()
-        .map(|known| format!("{} {}", known.name, constant(&known.value)))
-        .collect();
     let adversary = &decl.adversary;
     let parts = [
         each("service", "services", decl.services.iter().map(service)),
         each("client", "clients", decl.clients.iter().map(client)),
-        parameters.join(", "),
+        all(decl.parameters.iter().map(setting)),
         times.summary().unwrap_or_default(),
         pauses(adversary, times),
         all(adversary.faults.iter().filter_map(fault)),
@@ -97,23 +91,20 @@ fn each(one: &str, several: &str, parts: impl Iterator<Item = String>) -> String
     format!("{noun} {}", parts.join(", "))
 }
 
-fn constant(value: &Constant) -> String {
-    match value {
+fn setting(Parameter { name, value, .. }: &Parameter) -> String {
+    let value = match value {
         Constant::Number(number) => number.to_string(),
         Constant::YesNo(true) => "yes".to_string(),
         Constant::YesNo(false) => "no".to_string(),
         Constant::Word(word) => value
             .duration()
             .map_or_else(|| word.clone(), duration::format),
-    }
+    };
+    format!("{name} {value}")
 }
 
 fn service(service: &ServiceDecl) -> String {
-    let settings: Vec<String> = service
-        .parameters
-        .iter()
-        .map(|known| format!("{} {}", known.name, constant(&known.value)))
-        .collect();
+    let settings = service.parameters.iter().map(setting);
     let servers = match (service.servers, service.quorum) {
         (1, _) => None,
         (servers, Some(quorum)) => Some(format!("{servers} servers, quorum {quorum}")),
@@ -146,23 +137,16 @@ fn pauses(adversary: &AdversaryDecl, times: &Times) -> String {
     }
     let rule = |(at, rule): (usize, &PauseDecl)| {
         let gap = times.timing.as_ref().map_or(0, |it| it.pause_gaps[at]);
-        let pauses = crate::short::pauses(rule.count, rule.length, gap, times);
-        if rule.of.is_empty() {
-            pauses
-        } else {
-            format!("{pauses} of {}", rule.of.join(", "))
-        }
+        crate::short::pauses(rule.count, rule.length, gap, times) + &bounds::owner_suffix(rule)
     };
     let apart = adversary.apart.iter().map(|name| format!("{name} apart"));
     all(rules.iter().enumerate().map(rule).chain(apart))
 }
 
 fn fault(rule: &FaultDecl) -> Option<String> {
-    let name = format!("{}.{}", rule.service, rule.fault);
     match rule.budget {
-        Some(0) => None,
-        Some(budget) => Some(format!("at most {}", counted(budget, &name))),
-        None => Some(format!("any number of {name}")),
+        Some(_) => bounds::fault(rule),
+        None => Some(format!("any number of {}.{}", rule.service, rule.fault)),
     }
 }
 
@@ -178,14 +162,11 @@ fn crash(rule: &CrashDecl) -> String {
 }
 
 fn partition(rule: &PartitionDecl, times: &Times) -> Vec<String> {
-    let settings = bounds::partition(rule, times);
-    match rule.count {
-        Some(_) => settings,
-        None => ["any number of partitions".to_string()]
-            .into_iter()
-            .chain(settings)
-            .collect(),
+    let mut settings = bounds::partition(rule, times);
+    if rule.count.is_none() {
+        settings.insert(0, "any number of partitions".to_string());
     }
+    settings
 }
 
 fn loss(rule: &LossDecl) -> String {

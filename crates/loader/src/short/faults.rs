@@ -22,8 +22,7 @@ pub(super) fn tables(root: &Node, short: &Short) -> Vec<Entry> {
 
 /// The entries of `[adversary]` for crashes and restarts.
 pub(super) fn crashes(root: &Node) -> impl Iterator<Item = &Entry> {
-    let adversary = root.entry("adversary").and_then(|it| it.node.table());
-    let entries = adversary.into_iter().flat_map(|it| &it.entries);
+    let entries = root.entries_of("adversary").iter();
     entries.filter(|it| it.key != "pauses")
 }
 

@@ -24,7 +24,7 @@ pub(super) use shape::{Expiry, Short};
 pub(super) use summary::line;
 
 use crate::times::Times;
-use fencepost_language::document::node::{Node, Value};
+use fencepost_language::document::node::Node;
 use fencepost_language::program::Bound;
 use fencepost_language::program::timing::Nanos;
 
@@ -32,9 +32,7 @@ use fencepost_language::program::timing::Nanos;
 const LONG_FORM_KEYS: [&str; 3] = ["parameter", "service", "node"];
 
 pub(super) fn is_long(root: &Node) -> bool {
-    let names_clients = root
-        .entry("client")
-        .is_some_and(|entry| matches!(entry.node.value, Value::Table(_)));
+    let names_clients = root.get("client").and_then(Node::table).is_some();
     let is_short = ["lock", "resource"]
         .iter()
         .any(|key| root.entry(key).is_some());

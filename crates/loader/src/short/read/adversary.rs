@@ -26,13 +26,8 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
     let fields = errors.fields("adversary", "", &general, keys::ADVERSARY)?;
     let field = errors.take(fields.required("pauses"))?;
     match &field.node.value {
-        Value::Text(word) if word == "any" => Some(Pauses {
-            count: None,
-            length: None,
-            gap: 0,
-        }),
-        Value::Text(word) if word == "none" => Some(Pauses {
-            count: Some(0),
+        Value::Text(word) if word == "any" || word == "none" => Some(Pauses {
+            count: (word == "none").then_some(0),
             length: None,
             gap: 0,
         }),
