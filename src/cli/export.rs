@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
@@ -100,7 +101,7 @@ impl Export {
             return Err(cannot_export(id));
         }
         let mut queries = plan.queries();
-        queries.sort_by_key(|it| selected(it).filter(is_liveness).is_some());
+        queries.order_by(|it| selected(it).filter(is_liveness).is_some());
         let query = queries.remove(0);
         if let Some(id) = selected(&query).filter(is_liveness) {
             return Err(cannot_export(id));

@@ -11,6 +11,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant, SystemTime};
 use std::{fs, thread};
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::read;
 use fencepost_loader::Override;
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
@@ -210,12 +211,12 @@ impl Inputs {
         let files = snapshot.keys().filter_map(|it| it.canonicalize().ok());
         let parents = files.filter_map(|it| it.parent().map(Path::to_path_buf));
         let arguments = self.models.iter().filter(|it| it.is_dir());
-        parents.chain(arguments.cloned()).collect()
+        parents.chain(arguments.cloned()).into_set()
     }
 
     /// The edited files, or else those that came or went. An edit of a model also changes which code files it names.
     fn changed(&self, old: &Snapshot, new: &Snapshot) -> Vec<String> {
-        let files: BTreeSet<_> = old.keys().chain(new.keys()).collect();
+        let files = old.keys().chain(new.keys()).into_set();
         let (edited, others): (Vec<_>, Vec<_>) = files
             .into_iter()
             .filter(|it| old.get(*it) != new.get(*it))

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use toml::de::DeTable;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -106,5 +107,5 @@ fn strings(table: &DeTable<'_>) -> BTreeMap<String, String> {
                 value.get_ref().as_str()?.to_owned(),
             ))
         })
-        .collect()
+        .into_map()
 }

@@ -1,8 +1,7 @@
 //! The JSON report of an audit.
 
-use std::collections::BTreeMap;
-
 use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
+use fencepost_language::collections::IntoTree;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
@@ -43,7 +42,7 @@ pub fn report(audit: &Audit) -> String {
         TERMS => (name, Field::Terms(audit)),
         _ => (name, Field::Other(value)),
     });
-    let text = serde_json::to_string_pretty(&BTreeMap::from_iter(fields));
+    let text = serde_json::to_string_pretty(&fields.into_map());
     text.expect("all keys are strings") + "\n"
 }
 

@@ -1,6 +1,7 @@
 //! The table of who held each lock when.
 
 use fencepost_audit::{Nanos, Term};
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 
@@ -71,7 +72,7 @@ fn periods(audit: &Audit, terms: &[Term]) -> Vec<Period> {
             }
         }
     }
-    held.sort_by_key(|it| it.from);
+    held.order_by(|it| it.from);
     let (mut periods, mut covered) = (Vec::new(), None);
     for period in held {
         if let Some(from) = covered.filter(|it| *it < period.from) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Expectation, Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -172,7 +173,7 @@ impl<'a> Request<'a> {
             let unchanged = variant.filter(|_| self.overrides.is_empty());
             let all = unchanged.into_iter().flat_map(|it| &it.expectations);
             let those = all.filter(|(_, it)| is_wanted(it));
-            those.map(|(id, _)| *id).collect()
+            those.map(|(id, _)| *id).into_set()
         };
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
         CheckPlan {

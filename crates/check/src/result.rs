@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Verdict};
@@ -186,7 +187,7 @@ pub impl CheckResult {
     /// Failures first and notes last, each group in the order of [`harm_first`].
     fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
         let mut rows: Vec<_> = self.rows().collect();
-        rows.sort_by_key(|it| {
+        rows.order_by(|it| {
             let status = it.status;
             (
                 !status.is_failure(),

@@ -22,7 +22,7 @@ impl<T> OrderBy<T> for [T] {
             keys.push(key(item));
         }
         sort(self.len(), &|a, b| keys[a].cmp(&keys[b]), &mut |a, b| {
-            self.swap(a, b)
+            self.swap(a, b);
         });
     }
 }

@@ -8,6 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_check::prelude::*;
+use fencepost_document::collections::OrderBy;
 use fencepost_loader::Source;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
@@ -183,7 +184,7 @@ impl Content {
         let mut content = Content::new(model.line(), first, &listed.collect::<Vec<_>>());
         content
             .findings
-            .sort_by_key(|entry| check.rows().position(|it| it.name() == entry.property));
+            .order_by(|entry| check.rows().position(|it| it.name() == entry.property));
         for (rank, row) in check.rows_by_weight().enumerate() {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
 use fencepost_trace::explanation::Explanation;
@@ -53,7 +54,7 @@ impl Content {
         at: &Position,
     ) -> Option<Explained<'_>> {
         let mut known = Vec::from_iter(self.ending_at(choices));
-        known.sort_by_key(|it| (it.loop_from().is_none(), it.rank));
+        known.order_by(|it| (it.loop_from().is_none(), it.rank));
         let mut violations = Vec::from_iter(known.iter().map(|it| Violation {
             property: it.property,
             verdict: it.verdict,
@@ -65,7 +66,7 @@ impl Content {
         let violated = self.violated(at.node.violated, &at.observed).into_iter();
         let mut others = Vec::from_iter(violated.filter(|it| !it.has_examples()).map(|it| it.id));
         others.retain(|id| known.iter().all(|it| it.property != id.name()));
-        others.sort_by_key(|id| harm_first(*id));
+        others.order_by(|id| harm_first(*id));
         for id in others {
             let (replay, violation) = self.violation(id, path)?;
             trace.get_or_insert(replay);

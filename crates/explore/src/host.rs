@@ -4,6 +4,8 @@ use std::fmt;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::str::FromStr;
 
+use fencepost_document::collections::OrderBy;
+
 /// A listen address, such as `127.0.0.1:3000` or `localhost:3000`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
@@ -27,7 +29,7 @@ impl FromStr for Address {
             .map_err(|_| "the host name cannot be resolved")?;
         let mut resolved: Vec<_> = resolved.collect();
         // Prefer IPv4 for shorter URLs; browsers and `curl` try both.
-        resolved.sort_by_key(SocketAddr::is_ipv6);
+        resolved.order_by(SocketAddr::is_ipv6);
         Ok(Address {
             name: name.to_string(),
             port,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_check::prelude::*;
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 
 use fencepost_check::{CheckResult, PropertyResult};
@@ -17,7 +18,7 @@ pub(super) type Stems = BTreeMap<PropertyId, String>;
 
 /// A stem is the property, prefixed with model and variant if there are several configurations.
 pub(super) fn stems(checks: &[CheckResult]) -> Vec<Stems> {
-    let mut taken = BTreeSet::from(RESERVED.map(str::to_owned));
+    let mut taken = RESERVED.map(str::to_owned).into_set();
     let of_check = |check: &CheckResult| {
         let stem =
             |row: &PropertyResult| (row.id, unique(&mut taken, &stem(row, checks.len() > 1)));

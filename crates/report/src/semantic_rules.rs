@@ -226,7 +226,7 @@ pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
     steps.into_iter().collect()
 }
 
-pub(super) fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
+fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
     phrases
         .into_iter()
         .filter_map(|(applies, phrase)| applies.then_some(phrase))

@@ -1,9 +1,9 @@
 //! The variant-by-property table of `--verbose`, followed by the bounds and assumptions of its verdicts.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
@@ -55,7 +55,7 @@ pub(super) fn name(variant: &CheckResult) -> String {
 
 fn table(variants: &[&CheckResult], paint: Paint) -> String {
     let rows = variants.iter().flat_map(|it| it.rows());
-    let columns: BTreeSet<_> = rows.map(|row| row.id).collect();
+    let columns = rows.map(|row| row.id).into_set();
     if columns.is_empty() {
         return String::new();
     }

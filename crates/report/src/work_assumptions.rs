@@ -8,8 +8,6 @@ use fencepost_loader::origin::line_number;
 use fencepost_loader::threads::Declaration;
 use indexmap::IndexSet;
 
-use super::semantic_rules::applying;
-
 /// One phrase for each assumption that applies.
 pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
     let program = &*model.program;
@@ -35,7 +33,9 @@ pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
             "a thread works only under the locks that it names or inherits",
         ),
     ];
-    phrases.extend(applying(rules).into_iter().map(str::to_owned));
+    for (applies, phrase) in rules {
+        phrases.extend(applies.then(|| phrase.to_owned()));
+    }
     phrases.into_iter()
 }
 

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::event_wordings;
 
@@ -128,7 +129,7 @@ impl Executor<'_> {
         };
         let what = self.plan.happens[at].what.clone();
         let mut others = self.alternatives.clone();
-        others.sort_by_key(|other| Reverse(words_in_common(other, &what)));
+        others.order_by(|other| Reverse(words_in_common(other, &what)));
         let reason = Reason::NotEnabled { what, others };
         Err(Obstacle {
             last: None,

@@ -1,5 +1,6 @@
 //! The condition on durations under which a counterexample is possible.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
 use fencepost_semantics::property::Property;
@@ -103,7 +104,7 @@ impl Inequality {
             .iter()
             .try_for_each(|it| total(&it.by_rate).map(drop))?;
         terms.retain(|it| it.coefficient() != 0.into());
-        terms.sort_by_key(|it| {
+        terms.order_by(|it| {
             (
                 !it.has_key(PAUSE_KEY),
                 it.has_key(STEP_KEY),
@@ -144,7 +145,7 @@ impl Inequality {
             })
         };
         let mut all = Vec::from_iter(self.terms.iter().filter_map(solve));
-        all.sort_by_key(|it| -it.direction);
+        all.order_by(|it| -it.direction);
         all
     }
 }

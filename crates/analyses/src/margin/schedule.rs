@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_check::prelude::*;
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::duration::MAX_DURATION;
 use fencepost_language::document::fraction::Fraction;
 use fencepost_language::program::Program;
@@ -193,7 +194,7 @@ impl<'a> Schedule<'a> {
     /// Those of all keys. The cycles that come closest to the violation are first.
     pub(super) fn thresholds(&self) -> Vec<Threshold> {
         let mut all = Vec::from_iter(self.limits());
-        all.sort_by_key(|(_, direction, cycle)| {
+        all.order_by(|(_, direction, cycle)| {
             let last = cycle
                 .members
                 .iter()

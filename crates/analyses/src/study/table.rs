@@ -1,6 +1,5 @@
 //! Text tables, paragraphs and cell formatting shared by the study-guide sections.
 
-use comfy_table::{CellAlignment, Table, presets};
 use fencepost_language::program::ClientId;
 use fencepost_trace::timeline;
 
@@ -9,23 +8,26 @@ use fencepost_schedule::Execution;
 
 /// Numeric columns are right-aligned.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {
-    let mut table = Table::new();
-    table.load_preset(presets::NOTHING);
-    table.set_header(titles.iter().map(ToString::to_string));
-    let rule = titles.iter().enumerate().map(|(column, title)| {
-        let cells = rows.iter().map(|row| row[column].chars().count());
-        "-".repeat(cells.chain([title.chars().count()]).max().unwrap_or(0))
-    });
-    table.add_row(rule);
-    for (place, column) in table.column_iter_mut().enumerate() {
-        column.set_padding((0, 2));
-        if rows.iter().all(|row| is_number(&row[place])) {
-            column.set_cell_alignment(CellAlignment::Right);
+    let mut lines = vec![String::new(); rows.len() + 2];
+    for (column, title) in titles.iter().enumerate() {
+        let cells = || rows.iter().map(|row| row[column].as_str());
+        let width = cells()
+            .chain([*title])
+            .fold(1, |width, it| it.chars().count().max(width));
+        let (rule, is_numeric) = ("-".repeat(width), cells().all(is_number));
+        for (line, cell) in lines
+            .iter_mut()
+            .zip([*title, &rule].into_iter().chain(cells()))
+        {
+            *line += &match is_numeric {
+                true => format!("{cell:>width$}  "),
+                false => format!("{cell:width$}  "),
+            };
         }
     }
-    table.add_rows(rows);
-    let lines = table.lines();
-    lines.fold(String::new(), |text, line| text + line.trim_end() + "\n")
+    lines
+        .iter()
+        .fold(String::new(), |text, line| text + line.trim_end() + "\n")
 }
 
 fn is_number(cell: &str) -> bool {

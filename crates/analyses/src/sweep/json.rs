@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use serde::Serialize;
 
 use super::boundary::{Region, Shape};
@@ -175,5 +176,5 @@ fn at<'a>(grid: &'a Grid, values: &[u16]) -> BTreeMap<&'a str, u16> {
         .iter()
         .map(Axis::key)
         .zip(values.iter().copied())
-        .collect()
+        .into_map()
 }

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_search::{Limit, Limits};
 
 use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot, slots};
@@ -55,7 +56,7 @@ impl<'a, E: Send> Schedule<'a, E> {
         let queries = checks.iter().map(Vec::len).enumerate();
         let positions = queries.flat_map(|(check, count)| (0..count).map(move |it| (check, it)));
         let mut queue: Vec<Position> = positions.rev().collect();
-        queue.sort_by_key(|(check, _)| checks[*check][0].query.model.program.timing.is_some());
+        queue.order_by(|(check, _)| checks[*check][0].query.model.program.timing.is_some());
         Schedule {
             budget,
             checks,

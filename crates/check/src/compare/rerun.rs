@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
@@ -127,9 +128,7 @@ impl Rerun {
         let unlisted = exact_rates::unlisted(self.program(), listed.clone());
         let all = listed.into_iter().chain(unlisted.take(MAX_CHOICES));
         let mut events = Vec::from_iter(all.filter(|it| self.actor(it) == *actor));
-        events.sort_by_key(|it| {
-            model.is_some_and(|model| it.choices() != model.step.event.choices())
-        });
+        events.order_by(|it| model.is_some_and(|model| it.choices() != model.step.event.choices()));
         let tried = events.iter().take(MAX_CHOICES);
         let mut moves = Vec::new();
         for it in tried.filter_map(|it| self.try_event(it)) {

@@ -1,5 +1,6 @@
 //! The faults to try: their sizes, their settings, and which properties a design can keep under each.
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::Rate;
@@ -222,10 +223,10 @@ impl Kind {
                 let targets = unlimited
                     .flat_map(|it| &it.of)
                     .filter(|it| program.pause_gap(**it).is_none());
-                std::collections::BTreeSet::from_iter(
-                    targets.flat_map(|it| program.clients_paused_by(*it)),
-                )
-                .len()
+                targets
+                    .flat_map(|it| program.clients_paused_by(*it))
+                    .into_set()
+                    .len()
             }
             Kind::Crash(of) => of.iter().filter(|it| adversary.can_be_down(**it)).count(),
             Kind::Restart(of) => of.iter().filter(|it| adversary.can_restart(**it)).count(),
