@@ -1,6 +1,8 @@
 //! Protocols live in model files: the checker's code must not special-case any of them. And released adapters stay at
 //! the edge, and tests where they are run.
 
+mod imports;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -190,5 +192,42 @@ fn the_pipeline_needs_no_command_line_server_allocator_or_harness() {
     assert!(uses("fencepost-search"), "{output:?}");
     for name in ["clap", "tokio", "mimalloc", "fencepost-harness"] {
         assert!(!uses(name), "the pipeline depends on {name}");
+    }
+}
+
+#[test]
+fn no_files_import_each_other() {
+    let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
+    for directory in crates.chain([PathBuf::new()]) {
+        let found = imports::in_cycles(&directory.join("src"));
+        assert!(
+            found.is_empty(),
+            "move what these files share to a file below them: {found:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_seeded_cycle_is_found_however_it_is_written() {
+    let cases = [
+        ("use crate::a::A;", 3),
+        ("use super::{a::{self as other}};", 3),
+        ("use crate::a::*;", 3),
+        ("use crate::Renamed;", 3),
+        ("fn f() { let _ = vec![S { x: crate::a::A }]; }", 3),
+        ("mod inner { use super::super::a::A; }", 3),
+        ("#[cfg(test)] mod tests; use crate::a::A;", 3),
+        ("use crate::b::B;", 2),
+        ("#[cfg(test)] mod tests { use crate::a::A; }", 0),
+        ("/** [`crate::a::A`] */ use {crate::Root, other::a::A};", 0),
+    ];
+    let source = tempfile::tempdir().unwrap();
+    let write = |name, code| fs::write(source.path().join(name), code).unwrap();
+    write("lib.rs", "mod a; mod b; mod c; pub use a::A as Renamed;");
+    write("a.rs", "use crate::b::B;");
+    write("b.rs", "use super::c::C;");
+    for (code, length) in cases {
+        write("c.rs", code);
+        assert_eq!(imports::in_cycles(source.path()).len(), length, "{code}");
     }
 }

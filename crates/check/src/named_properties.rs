@@ -58,5 +58,5 @@ fn applies_to_none(models: &[Vec<CheckPlan>], id: PropertyId) -> SpecError {
             .map(PropertyId::name),
     );
     let typo = did_you_mean(id.name(), &known).filter(|_| !known.contains(&id.name()));
-    error.help([typo.unwrap_or("omit it, or name a model in which it can fail".to_owned())])
+    error.help([typo.unwrap_or("omit it, or name a model in which it can fail".into())])
 }

@@ -21,6 +21,7 @@ mod work;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::Program;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::concrete::Execution;
@@ -76,7 +77,7 @@ fn violations<Key: Copy + Ord + Into<CheckId>>(
     asked
         .iter()
         .filter_map(|&it| Some((it, witness(it.into())?)))
-        .collect()
+        .into_map()
 }
 
 /// Replays a counterexample concretely and checks that it violates the property.

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
@@ -131,7 +132,7 @@ fn first_violations<S: StateSpace>(
             },
         ))
     };
-    asked.iter().filter_map(cheapest).collect()
+    asked.iter().filter_map(cheapest).into_map()
 }
 
 /// Smaller allocations are not probed.

@@ -3,6 +3,7 @@
 //! Like most delays, these events are enabled but not listed. A search needs only the ends of each range, and a
 //! counterexample should have only the drift that it needs.
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::{Clock, Rate};
 
@@ -45,7 +46,7 @@ pub fn unlisted(program: &Program, listed: Vec<Event>) -> impl Iterator<Item = E
     let first = listed.first().cloned();
     let clocks = first.map_or(0, |mut it| optional_choices(program, &mut it).count());
     let mut sets = Vec::<Choice>::from_iter(1..1 << clocks);
-    sets.sort_by_key(|it| it.count_zeros());
+    sets.order_by(|it| it.count_zeros());
     let count = listed.len() as Choice;
     let numbers = sets
         .into_iter()

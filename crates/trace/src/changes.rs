@@ -22,7 +22,7 @@ pub(crate) struct ServiceChange<'a> {
 pub(crate) struct Store {
     pub location: Location,
     pub name: String,
-    /// The value before the step, unless it [is forgotten](is_forgotten).
+    /// The value before the step, unless it [is forgotten](variables::is_forgotten).
     pub old: Option<String>,
     pub value: String,
     /// Whether the value is the result of a call.
@@ -101,7 +101,7 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
         let describe = |value| variables::describe(trace, before, ty, value, 0);
         let old = match stores.iter().position(|it| it.location == location) {
             Some(earlier) => stores.remove(earlier).old,
-            None => (!is_forgotten(program, before, &location)).then(|| describe(&old)),
+            None => (!variables::is_forgotten(program, before, &location)).then(|| describe(&old)),
         };
         stores.push(Store {
             location,
@@ -112,27 +112,6 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
         });
     }
     stores
-}
-
-/// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals
-/// of an operation, rule or handler have no value between steps.
-pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) -> bool {
-    let dead = |thread| match variables::is_stopped(now, thread) {
-        true => Some(program.forget_when_stopped(thread)),
-        false => variables::rest(program, now, thread).map(|it| it.forget.clone()),
-    };
-    let variable = location.variable;
-    match location.scope {
-        Scope::Routine(_) => true,
-        Scope::Thread(thread) => dead(thread).is_none_or(|it| it.locals.contains(&variable)),
-        Scope::State(VariableOwner::Client(client)) => {
-            let client = &program.clients[usize::from(client)];
-            let mut threads = client.threads.clone();
-            !program.outlasts_restarts(client.kind, variable)
-                && threads.all(|it| dead(it).is_some_and(|it| it.state.contains(&variable)))
-        }
-        Scope::State(_) => false,
-    }
 }
 
 /// The names and values of the client's and node's variables that a step reads before it writes them.

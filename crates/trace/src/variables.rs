@@ -13,7 +13,7 @@ use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::escape::printable;
 use super::phrase::{self, plain};
-use super::{Frame, Trace, changes, time};
+use super::{Frame, Trace, time};
 
 const NONE: &str = "none";
 
@@ -391,7 +391,7 @@ fn named(
             variable,
             path: Vec::new(),
         };
-        !changes::is_forgotten(trace.program(), now, &location)
+        !is_forgotten(trace.program(), now, &location)
     };
     (0..)
         .zip(variables.iter().zip(values))
@@ -595,4 +595,25 @@ pub(super) fn count(program: &Program, now: &Frame, lock: LockId, server: Server
         _ => None,
     })
     .unwrap_or(0)
+}
+
+/// Whether a state lacks the value that a location was last given, because nothing can read it any more. The locals
+/// of an operation, rule or handler have no value between steps.
+pub(crate) fn is_forgotten(program: &Program, now: &Frame, location: &Location) -> bool {
+    let dead = |thread| match is_stopped(now, thread) {
+        true => Some(program.forget_when_stopped(thread)),
+        false => rest(program, now, thread).map(|it| it.forget.clone()),
+    };
+    let variable = location.variable;
+    match location.scope {
+        Scope::Routine(_) => true,
+        Scope::Thread(thread) => dead(thread).is_none_or(|it| it.locals.contains(&variable)),
+        Scope::State(VariableOwner::Client(client)) => {
+            let client = &program.clients[usize::from(client)];
+            let mut threads = client.threads.clone();
+            !program.outlasts_restarts(client.kind, variable)
+                && threads.all(|it| dead(it).is_some_and(|it| it.state.contains(&variable)))
+        }
+        Scope::State(_) => false,
+    }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_language::collections::OrderBy;
 use fencepost_loader::{
     CLIENT_COUNT, Change, Fencing, ModelFile, Override, Settings, Variant, VariantKind,
     is_configurable,
@@ -11,10 +11,11 @@ use fencepost_loader::{
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
-use super::effect::{Assessment, Assessments, Goal};
+use super::advice::{Assessment, Candidate};
+use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
 use crate::plan::CheckPlanExt;
-use crate::{CheckPlan, CheckResult, Request, arguments, faults};
+use crate::{CheckResult, Request, faults};
 
 /// A variant that differs in more is another scenario.
 const MAX_CHANGES: usize = 3;
@@ -27,30 +28,6 @@ pub(crate) const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds
 
 /// What `--fencing` sets.
 const FENCING: &str = "resource.fencing";
-
-/// The user's configuration with some settings changed.
-#[derive(Debug)]
-pub struct Candidate {
-    /// The check of all its properties.
-    pub plan: Arc<CheckPlan>,
-    /// The options that make the changes. Empty if only the plan's variant can make them, as with a change of code.
-    pub options: Vec<Override>,
-    /// The most promising first.
-    pub changes: Vec<Change>,
-    /// Whether a change comes from hypothetical variants alone.
-    pub is_hypothetical: bool,
-    pub(super) settings: Settings,
-}
-
-impl Candidate {
-    /// What to add to the command line: "--fencing reads".
-    pub fn arguments(&self) -> String {
-        match (&self.options[..], &self.plan.variant) {
-            ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
-            (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
-        }
-    }
-}
 
 /// A variant that does not expect the violation.
 pub(super) struct Source<'a> {
@@ -143,7 +120,7 @@ impl<'a> Configuration<'a> {
                 },
             ));
         }
-        sources.sort_by_key(|(rank, _)| *rank);
+        sources.order_by(|(rank, _)| *rank);
         sources.into_iter().map(|(_, it)| it).collect()
     }
 
@@ -170,7 +147,7 @@ impl<'a> Configuration<'a> {
     /// The fewest stated changes that set the source apart from the variants with the violation, then all its changes.
     pub(super) fn candidates(&self, source: &Source) -> Vec<Candidate> {
         let mut changes = source.changes.clone();
-        changes.sort_by_cached_key(|it| self.doubts(std::slice::from_ref(it)));
+        changes.order_by(|it| self.doubts(std::slice::from_ref(it)));
         let whole = self
             .changed(&changes)
             .or_else(|| self.with_variant(source.variant, &changes))
@@ -200,7 +177,7 @@ impl<'a> Configuration<'a> {
         let mut overrides = plan.overrides.clone();
         overrides.retain(|own| options.iter().all(|it| it.key() != own.key()));
         overrides.extend(options.iter().cloned());
-        overrides.sort_by_key(|it| (it.key() != FENCING, it.key() == CLIENT_COUNT));
+        overrides.order_by(|it| (it.key() != FENCING, it.key() == CLIENT_COUNT));
         self.candidate(plan.variant.as_deref(), &overrides, options, changes)
     }
 

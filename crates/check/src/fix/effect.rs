@@ -6,24 +6,10 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
+use super::advice::{Assessment, Effect};
 use super::is_harm;
 use crate::result::CheckResultExt;
 use crate::{CheckResult, PropertyResult};
-
-/// What a check says about a property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Assessment {
-    /// A proof that is not vacuous, or a goal that is reached.
-    Holds,
-    /// Also a note that is reached, and a goal that is not.
-    Violated,
-    Vacuous,
-    /// Unknown although the search has finished.
-    Undecided,
-    /// Unknown because of a limit.
-    Unfinished,
-    Inapplicable,
-}
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -128,34 +114,6 @@ impl Assessments {
                 )
         };
         all.into_iter().filter(is_missing).collect()
-    }
-}
-
-/// What a fix changes.
-#[derive(Clone, Debug)]
-pub struct Effect {
-    /// The violated properties that it proves. If one is a harm, also the other harms that are proved.
-    pub proved: Vec<PropertyId>,
-    /// The bounds of the proofs.
-    pub bounds: Vec<String>,
-    /// All that gets worse, with its new assessment.
-    pub worse: Vec<(PropertyId, Assessment)>,
-    /// The violations that remain, except notes.
-    pub remaining: Vec<PropertyId>,
-    /// The violated properties that become vacuous or no longer apply.
-    pub lapsed: Vec<PropertyId>,
-}
-
-impl Effect {
-    pub(super) fn flaws(&self) -> usize {
-        self.worse.len() + self.remaining.len()
-    }
-
-    pub(super) fn is_as_good_as(&self, other: &Effect) -> bool {
-        other.proved.iter().all(|it| self.proved.contains(it))
-            && self.bounds.iter().all(|it| other.bounds.contains(it))
-            && self.worse.iter().all(|it| other.worse.contains(it))
-            && self.remaining.iter().all(|it| other.remaining.contains(it))
     }
 }
 

@@ -4,6 +4,7 @@
 //! `candidates` says what to try, `trials` checks it within a count of states, and `effect` compares the verdicts.
 //! `margin` adds durations as candidates. The catalogue's pages run no search, and use `expected` alone.
 
+mod advice;
 mod assessor;
 mod candidates;
 mod effect;
@@ -21,12 +22,11 @@ use super::status::Waiver;
 use super::status::{Conclusion, Status};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
+pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 use assessor::{Assessor, weight};
 use candidates::Configuration;
 pub(crate) use candidates::DESCRIPTIONS;
-pub use candidates::{Candidate, promising_variants};
-pub use effect::Assessment;
-use effect::Effect;
+pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};
 pub use trials::{Effort, Searcher, Trials};
 
@@ -36,25 +36,6 @@ const MIN_STATES: usize = 100_000;
 const MAX_STATES: usize = 1_000_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
 const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
-
-/// What to do about the violations of a check.
-#[derive(Debug, Default)]
-pub struct Advice {
-    /// The violations that it is about.
-    pub violated: Vec<PropertyId>,
-    pub fix: Option<CheckedFix>,
-    /// Without a fix: the best candidate whose check did not finish.
-    pub unchecked: Option<Candidate>,
-    /// Without a fix for a timed failure: a key that `margin` accepts.
-    pub margin_key: Option<String>,
-}
-
-/// Settings with which a search has proved a violated property.
-#[derive(Debug)]
-pub struct CheckedFix {
-    pub candidate: Candidate,
-    pub effect: Effect,
-}
 
 /// The fixes that the reports will print.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -10,6 +10,7 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{is_duration, type_name};
 use super::{adversary, paths, summary};
+use crate::collections::IntoTree;
 use crate::document::wording::quoted;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
@@ -45,7 +46,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     let kinds: Vec<ClientKind> = (0..built.env.kinds.len())
         .map(|kind| built.kind(kind))
         .collect();
-    let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).collect();
+    let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).into_set();
     built.check(&services, &restarts);
     let ProgramBuilder {
         env, report, codes, ..

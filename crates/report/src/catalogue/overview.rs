@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexMap;
@@ -45,7 +46,7 @@ pub(super) fn list(model: &ModelFile) -> String {
     }
     let mut text = String::new();
     for (faults, group) in by_faults {
-        let kinds: BTreeSet<_> = group.iter().map(|it| it.variant.kind).collect();
+        let kinds = group.iter().map(|it| it.variant.kind).into_set();
         for kind in kinds {
             let label = kind.map_or_else(String::new, |it| format!(" ({})", it.word()));
             text += &item(0, &format!("With {faults}{label}:"));
@@ -120,7 +121,7 @@ fn price(fixes: &[Fix]) -> String {
         Some([only]) => format!(", but then {} is violated", only.name()),
         Some(several) => {
             let mut several = several.to_vec();
-            several.sort_by_key(|id| harm_first(*id));
+            several.order_by(|id| harm_first(*id));
             let names = Vec::from_iter(several.iter().map(|it| it.name()));
             format!(", but then {} are violated", names.join(", "))
         }
@@ -131,7 +132,7 @@ fn price(fixes: &[Fix]) -> String {
 fn in_words(fixes: &[Fix]) -> String {
     let changes = fixes.iter().map(|fix| &fix.change);
     let keys = changes.clone().map(|change| change.key.as_str());
-    let keys: BTreeSet<&str> = keys.collect();
+    let keys: BTreeSet<&str> = keys.into_set();
     let of_key = |key: &str| {
         let values = changes.clone().filter(|change| change.key == key);
         let values: Option<Vec<_>> = values.map(|change| change.value.as_deref()).collect();

@@ -7,6 +7,7 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
+use fencepost_language::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::property::CheckId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,7 +65,7 @@ pub(super) fn to_violations(
         };
         Some((space.job.violations.properties[*bit], choices))
     });
-    found.collect()
+    found.into_map()
 }
 
 /// The error with the cheapest path, if any.
@@ -79,7 +80,7 @@ pub(super) fn to_error(
     let states = failed_states
         .iter()
         .filter_map(|it| space.find(&mut scratch, &it.state));
-    let states: BTreeSet<u32> = states.collect();
+    let states: BTreeSet<u32> = states.into_set();
     let goal = Goal {
         cost: Some(first.cost),
         is: Box::new(move |number| states.contains(&number)),

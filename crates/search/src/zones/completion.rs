@@ -4,8 +4,10 @@
 //! needs rates that are not listed. Here they go wherever their timing fits.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
+
+use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::concretise;
 use super::dbm::Zone;
@@ -13,7 +15,6 @@ use super::edge::{EdgeId, Effect, LocationId};
 use super::outline::{is_automatic, is_movable};
 use super::paths::{Paths, Visited};
 use super::rates::Rates;
-use super::successor::Abstraction;
 use super::witness::{self, Witness};
 use crate::hints::{Entry, Loops, Outline};
 
@@ -71,10 +72,11 @@ impl Outline {
     ) -> Option<Vec<EdgeId>> {
         let mut paths = Paths::default();
         // By rounds begun, events taken and node.
-        let mut waiting = BTreeMap::from([(
+        let mut waiting = [(
             (0, Reverse(0), paths.add(None)),
             (INITIAL, abstraction.initial(automaton, 0)),
-        )]);
+        )]
+        .into_map();
         let mut visited = Visited::default();
         while paths.len() <= ZONES_PER_EVENT * (self.0.len() + 1) {
             let ((rounds, Reverse(position), node), (at, zone)) = waiting.pop_first()?;

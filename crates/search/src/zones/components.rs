@@ -10,11 +10,11 @@ use fencepost_semantics::property::marks;
 use foldhash::fast::FixedState;
 use petgraph::graph::DiGraph;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::conditions::Condition;
 use super::edge::{Edge, EdgeId, Effect, LocationId};
 use super::reach::{Join, Reach};
-use super::successor::Abstraction;
 
 /// What is known of each reachable location.
 #[derive(Default)]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::TimeEvent;
 
@@ -114,7 +115,7 @@ fn periodic(
     let periods: BTreeSet<Nanos> = repeated
         .clone()
         .map(|it| times[it + length] - times[it])
-        .collect();
+        .into_set();
     let (longest, shortest) = (periods.iter().rev(), periods.iter());
     shortest
         .take(MAX_PERIODS)

@@ -6,13 +6,13 @@ use std::hash::BuildHasher;
 
 use foldhash::fast::FixedState;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
 use super::dbm::Zone;
 use super::edge::EdgeId;
 use super::guided::Arrival;
 use super::paths::{Paths, Visited};
-use super::successor::Abstraction;
 use crate::Counterexample;
 use crate::hints::Loops;
 

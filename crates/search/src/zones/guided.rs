@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 
+use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::{Zone, subsumption};
 use super::edge::{EdgeId, LocationId};
 use super::paths::{Link, Paths};
-use super::successor::Abstraction;
 use crate::Progress;
 
 /// The faults and the edges of a path.

@@ -9,6 +9,7 @@ use std::collections::HashSet;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 use fencepost_semantics::property::CheckId;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::components::Facts;
 use super::conditions::Condition;
@@ -18,7 +19,6 @@ use super::guided::{Distances, Guided, Order};
 use super::rates::Rates;
 use super::reach::{Join, Reach};
 use super::safety::BUDGET;
-use super::successor::Abstraction;
 use super::{Answer, liveness, symmetry};
 use crate::Counterexample;
 use crate::hints::{Loops, Outline};

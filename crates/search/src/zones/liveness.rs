@@ -5,6 +5,7 @@ use std::collections::HashMap;
 
 use fencepost_semantics::property::CheckId;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component, Facts};
 use super::conditions::Condition;
@@ -14,7 +15,6 @@ use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
 use super::safety::BUDGET;
-use super::successor::Abstraction;
 use super::{Answer, concretise};
 use crate::Counterexample;
 use crate::hints::Loops;

@@ -7,6 +7,7 @@
 //! In a pass that asks for safety and builds no lassos, the liveness properties are *incidental*: their monitors take part,
 //! but they do not steer the search. They are decided on its result if that is easy, and otherwise stay open.
 
+mod abstraction;
 mod acceleration;
 mod automaton;
 mod busy_waits;

@@ -8,11 +8,11 @@ use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
 use smallvec::SmallVec;
 
+use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::Zone;
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
-use super::successor::Abstraction;
 use crate::Progress;
 
 /// How the zones of one location are combined.

@@ -8,10 +8,10 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckSet;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::error::is_error;
 use super::reach::{Join, Reach};
-use super::successor::Abstraction;
 use crate::hints::Loops;
 
 /// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing, and replies that

@@ -7,13 +7,13 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::TimeEvent;
 use fencepost_semantics::interpreter::timed::{Permutation, Site};
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::dbm::{Window, Zone};
 use super::edge::{EdgeId, Effect, LocationId, Repetition};
 use super::label::Label;
 use super::paths::{Paths, Visited};
 use super::rates::Rates;
-use super::successor::Abstraction;
 use super::times::Constraints;
 use crate::hints::{Clocks, Loops};
 

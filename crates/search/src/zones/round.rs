@@ -13,6 +13,7 @@ use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::trap;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::components::{Facts, Known};
 use super::conditions::Condition;
@@ -24,7 +25,6 @@ use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::scout::Scout;
 use super::strategy::Strategy;
-use super::successor::Abstraction;
 use super::witness::Witness;
 use super::{Answer, rates, shrink};
 use crate::counterexample::Counterexample;

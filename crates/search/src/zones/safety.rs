@@ -7,13 +7,13 @@ use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckId;
 
 use super::Answer;
+use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::concretise;
 use super::edge::{Edge, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
-use super::successor::Abstraction;
 use super::symmetry;
 use super::witness::{self, Witness};
 use crate::hints::{Loops, Outline};

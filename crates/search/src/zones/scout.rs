@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_semantics::property::CheckId;
 
+use super::abstraction::Abstraction;
 use super::automaton::Automaton;
 use super::edge::LocationId;
 use super::guided::Distances;
 use super::reach::{Join, Reach};
 use super::safety;
-use super::successor::Abstraction;
 use super::witness::Witness;
 use crate::hints::Loops;
 

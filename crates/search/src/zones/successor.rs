@@ -7,37 +7,13 @@ use std::rc::Rc;
 use fencepost_semantics::interpreter::Event;
 use smallvec::SmallVec;
 
+use super::abstraction::Abstraction;
 use super::automaton::{Action, Automaton, INITIAL};
 use super::dbm::{Kind, Window, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
-use crate::hints::Loops;
-
-/// The behaviour that a search adds to the model's.
-#[derive(Clone, Debug)]
-pub(super) struct Abstraction {
-    pub(super) loops: Loops,
-    pub(super) rates: Rates,
-    /// Whether a message that can arrive is all that happens. That leaves out executions, so it proves nothing.
-    pub(super) delivers_first: bool,
-}
 
 impl Abstraction {
-    pub(super) fn new(loops: Loops) -> Abstraction {
-        Abstraction {
-            loops,
-            rates: Rates::Any,
-            delivers_first: false,
-        }
-    }
-
-    pub(super) fn with_rates(loops: Loops, rates: Rates) -> Abstraction {
-        Abstraction {
-            rates,
-            ..Abstraction::new(loops)
-        }
-    }
-
     pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> Rc<[Window]> {
         automaton.windows(at, &self.rates).into_owned()
     }

@@ -12,13 +12,13 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
+use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::{Window, Zone};
 use super::edge::{EdgeId, LocationId};
 use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
-use super::successor::Abstraction;
 use super::times::Constraints;
 use super::{busy_waits, repetition};
 use crate::hints::{Clocks, Loops};

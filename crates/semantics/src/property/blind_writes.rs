@@ -1,7 +1,8 @@
 //! What a search shows about blind writes. Only `stale-overwrite` judges them, and it compares nothing but grants.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use fencepost_language::collections::IntoTree;
 use fencepost_language::program::control_flow::reach_from;
 use fencepost_language::program::{Basis, ClientId, Instruction, LockId, Program};
 
@@ -35,7 +36,7 @@ pub(super) fn holders(program: &Program) -> BTreeMap<(ClientId, LockId), bool> {
     let all = (0..).take(program.clients.len()).flat_map(pairs);
     all.filter(|(client, lock)| uses.can_hold(*client, *lock))
         .map(|it| (it, initialises(program, &uses, it)))
-        .collect()
+        .into_map()
 }
 
 /// Whether a client has code that can write a lock's data blind before it asks for the lock or holds it.
@@ -44,7 +45,7 @@ fn initialises(program: &Program, uses: &Uses<'_>, (client, lock): (ClientId, Lo
         let (Instruction::Call(call) | Instruction::Send(call)) = line else {
             return false;
         };
-        let codes = program.with_callees(BTreeSet::from([program.callee(call).code]));
+        let codes = program.with_callees([program.callee(call).code].into_set());
         codes
             .into_iter()
             .flat_map(|it| &program.codes[usize::from(it)].lines)

@@ -10,6 +10,7 @@ mod execution;
 mod relevance;
 mod values;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::Machine;
 use fencepost_loader::Source;
@@ -165,7 +166,7 @@ fn fold<'a>(
             }
         }
     }
-    kept.sort_by_key(|it| it.execution.position);
+    kept.order_by(|it| it.execution.position);
     kept
 }
 

@@ -148,7 +148,7 @@ impl Execution<'_> {
                 Scope::Routine(_) => false,
                 _ => {
                     journal[..first].iter().any(writes)
-                        || !changes::is_forgotten(
+                        || !variables::is_forgotten(
                             program,
                             self.trace.before(self.position),
                             location,

@@ -19,9 +19,9 @@ use super::{Automaton, Options};
 use crate::cancel::Deadline;
 use crate::hints::Loops;
 use crate::threads::{self, spin_lock};
+use crate::zones::abstraction::Abstraction;
 use crate::zones::dbm::Zone;
 use crate::zones::edge::LocationId;
-use crate::zones::successor::Abstraction;
 
 /// Helpers start at this many locations. The models of the crate's tests count as large.
 const FIRST_HELP: usize = if cfg!(test) { 16 } else { 4_000 };

@@ -4,17 +4,18 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::EventKind;
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
 use crate::hints::Loops;
+use crate::zones::abstraction::Abstraction;
 use crate::zones::automaton::{Action, Automaton, INITIAL};
 use crate::zones::dbm::Zone;
 use crate::zones::edge::{EdgeId, LocationId};
 use crate::zones::paths::{Paths, Visited};
 use crate::zones::rates::Rates;
-use crate::zones::successor::Abstraction;
 
 /// The zones that one search for missing events may use.
 const MAX_ZONES: usize = 48;
@@ -110,7 +111,7 @@ impl<'a> Replay<'a> {
         let mut actions = self.actions(at, entry);
         // A link can have several messages with the same outcome.
         let original = self.automaton.edges[entry.edge].event.without_choices();
-        actions.sort_by_key(|it| self.automaton.actions(at)[*it].event != original);
+        actions.order_by(|it| self.automaton.actions(at)[*it].event != original);
         let mut actions = actions.into_iter();
         actions.find_map(|it| self.follow(at, zone, it, Some(entry)))
     }

@@ -1,0 +1,95 @@
+//! The result of the search for a fix.
+
+use std::sync::Arc;
+
+use fencepost_language::document::wording::for_a_shell;
+use fencepost_loader::{Change, Override, Settings};
+use fencepost_semantics::property::PropertyId;
+
+use crate::{CheckPlan, arguments};
+
+/// What to do about the violations of a check.
+#[derive(Debug, Default)]
+pub struct Advice {
+    /// The violations that it is about.
+    pub violated: Vec<PropertyId>,
+    pub fix: Option<CheckedFix>,
+    /// Without a fix: the best candidate whose check did not finish.
+    pub unchecked: Option<Candidate>,
+    /// Without a fix for a timed failure: a key that `margin` accepts.
+    pub margin_key: Option<String>,
+}
+
+/// Settings with which a search has proved a violated property.
+#[derive(Debug)]
+pub struct CheckedFix {
+    pub candidate: Candidate,
+    pub effect: Effect,
+}
+
+/// The user's configuration with some settings changed.
+#[derive(Debug)]
+pub struct Candidate {
+    /// The check of all its properties.
+    pub plan: Arc<CheckPlan>,
+    /// The options that make the changes. Empty if only the plan's variant can make them, as with a change of code.
+    pub options: Vec<Override>,
+    /// The most promising first.
+    pub changes: Vec<Change>,
+    /// Whether a change comes from hypothetical variants alone.
+    pub is_hypothetical: bool,
+    pub(super) settings: Settings,
+}
+
+impl Candidate {
+    /// What to add to the command line: "--fencing reads".
+    pub fn arguments(&self) -> String {
+        match (&self.options[..], &self.plan.variant) {
+            ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
+            (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
+        }
+    }
+}
+
+/// What a fix changes.
+#[derive(Clone, Debug)]
+pub struct Effect {
+    /// The violated properties that it proves. If one is a harm, also the other harms that are proved.
+    pub proved: Vec<PropertyId>,
+    /// The bounds of the proofs.
+    pub bounds: Vec<String>,
+    /// All that gets worse, with its new assessment.
+    pub worse: Vec<(PropertyId, Assessment)>,
+    /// The violations that remain, except notes.
+    pub remaining: Vec<PropertyId>,
+    /// The violated properties that become vacuous or no longer apply.
+    pub lapsed: Vec<PropertyId>,
+}
+
+impl Effect {
+    pub(super) fn flaws(&self) -> usize {
+        self.worse.len() + self.remaining.len()
+    }
+
+    pub(super) fn is_as_good_as(&self, other: &Effect) -> bool {
+        other.proved.iter().all(|it| self.proved.contains(it))
+            && self.bounds.iter().all(|it| other.bounds.contains(it))
+            && self.worse.iter().all(|it| other.worse.contains(it))
+            && self.remaining.iter().all(|it| other.remaining.contains(it))
+    }
+}
+
+/// What a check says about a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Assessment {
+    /// A proof that is not vacuous, or a goal that is reached.
+    Holds,
+    /// Also a note that is reached, and a goal that is not.
+    Violated,
+    Vacuous,
+    /// Unknown although the search has finished.
+    Undecided,
+    /// Unknown because of a limit.
+    Unfinished,
+    Inapplicable,
+}
