@@ -19,11 +19,9 @@ pub mod export {
 }
 
 pub mod language {
-    pub use fencepost_language::resolve::resolve;
-    pub use fencepost_language::syntax::format::format;
+    pub use fencepost_language::released::{format, parse, resolve};
     pub use fencepost_language::{
-        analysis::live_variables as liveness, analysis::queries as questions, parse,
-        program::network,
+        analysis::live_variables as liveness, analysis::queries as questions, program::network,
     };
 
     pub mod ast {
@@ -46,21 +44,21 @@ pub mod language {
     }
 
     pub mod diagnostic {
-        pub use fencepost_language::syntax::diagnostic::Diagnostic;
+        pub use fencepost_language::released::Diagnostic;
     }
 
     pub mod format {
-        pub use fencepost_language::syntax::format::format;
+        pub use fencepost_language::released::format;
     }
 
     pub mod page {
+        pub use fencepost_language::released::Located;
         pub use fencepost_language::resolve::declaration::{
             AdversaryDecl as AdversaryPage, ClientDecl as ClientPage, ClockDecl as ClockPage,
             Constant, CopyDecl as CopyPage, CrashDecl as CrashPage, FaultDecl as FaultPage,
-            JumpDecl as JumpPage, LocatedDiagnostic as Located, LossDecl as LossPage,
-            ModelDecl as Page, NodeDecl as NodePage, OWN_FAULTS, Offset, Parameter,
-            PartitionDecl as PartitionPage, PauseDecl as PausePage, ServiceDecl as ServicePage,
-            SourceCode,
+            JumpDecl as JumpPage, LossDecl as LossPage, ModelDecl as Page, NodeDecl as NodePage,
+            OWN_FAULTS, Offset, Parameter, PartitionDecl as PartitionPage, PauseDecl as PausePage,
+            ServiceDecl as ServicePage, SourceCode,
         };
     }
 
@@ -82,7 +80,7 @@ pub mod language {
     }
 
     pub mod resolve {
-        pub use fencepost_language::resolve::resolve;
+        pub use fencepost_language::released::resolve;
     }
 }
 

@@ -10,6 +10,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 
+use crate::help::{Help, Suggestion};
 use crate::text::{Location, SourceText, harmless, harmless_line};
 
 /// An error in a file, an override or a model name.
@@ -29,6 +30,7 @@ struct Details {
     path: Option<String>,
     notes: Vec<String>,
     help: Vec<String>,
+    changes: Vec<Suggestion>,
 }
 
 impl SpecError {
@@ -41,6 +43,7 @@ impl SpecError {
             path: None,
             notes: Vec::new(),
             help: Vec::new(),
+            changes: Vec::new(),
         }))
     }
 
@@ -85,8 +88,12 @@ impl SpecError {
     }
 
     /// Adds suggested fixes.
-    pub fn help(mut self, help: impl IntoIterator<Item = impl Into<String>>) -> SpecError {
-        self.0.help.extend(help.into_iter().map(Into::into));
+    pub fn help(mut self, help: impl IntoIterator<Item = impl Into<Help>>) -> SpecError {
+        for line in help {
+            let Help { text, suggestions } = line.into();
+            self.0.help.push(text);
+            self.0.changes.extend(suggestions);
+        }
         self
     }
 
@@ -199,6 +206,11 @@ impl SpecError {
             }
         }
     }
+}
+
+/// The changes that the error's help suggests. This is no method, because those are all exported by `fencepost`.
+pub fn suggested_changes(error: &SpecError) -> &[Suggestion] {
+    &error.0.changes
 }
 
 /// Replaces the library's `:::` marker by `-->`, since CI runners would parse it as a command.

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use crate::SpecError;
 use crate::characters::with_plain_spaces;
 use crate::duration::parse_lenient;
+use crate::help::{Change, Help};
 use crate::keys::{Key, key, names};
 use crate::node::{Entry, Node, Table, Value};
 use crate::text::Location;
@@ -121,9 +122,13 @@ impl<'a> Fields<'a> {
         let title = format!("{} has no {}", self.described(), quoted(key));
         let error = SpecError::at(&self.place, title, format!("{} is missing", quoted(key)));
         if example.starts_with('[') && self.path.is_empty() {
-            error.help([format!("add a table `{example}`")])
+            error.help([Help::new(Change::AddTable, "add a table `{}`", &[example])])
         } else {
-            error.help([format!("add for example `{key} = {example}`")])
+            error.help([Help::new(
+                Change::AddKey,
+                "add for example `{}`",
+                &[&format!("{key} = {example}")],
+            )])
         }
     }
 

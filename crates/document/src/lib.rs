@@ -11,6 +11,7 @@ mod error;
 mod errors;
 pub mod fields;
 pub mod fraction;
+pub mod help;
 pub mod keys;
 pub mod node;
 pub mod read;
@@ -19,6 +20,6 @@ pub mod toml;
 mod toml_tokens;
 pub mod wording;
 
-pub use error::SpecError;
+pub use error::{SpecError, suggested_changes};
 pub use errors::Errors;
 pub use text::{Location, SourceText, harmless};

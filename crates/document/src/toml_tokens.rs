@@ -9,6 +9,7 @@ use toml_parser::lexer::TokenKind;
 
 use crate::SpecError;
 use crate::characters::{NO_BREAK_SPACES, invisible, is_typographic_quote};
+use crate::help::{Change, Help};
 use crate::text::{Location, SourceText};
 use crate::wording::quoted;
 
@@ -167,8 +168,12 @@ impl Invalid<'_> {
             quoted(key.trim_matches([' ', '\t', '='])),
             table.unwrap_or_default()
         );
-        let mut error = SpecError::at(&self.place(span.start..start), title, "opened here")
-            .help([format!("end it with `{quotes}` on a line of its own")]);
+        let mut error =
+            SpecError::at(&self.place(span.start..start), title, "opened here").help([Help::new(
+                Change::CloseString,
+                "end it with `{}` on a line of its own",
+                &[quotes],
+            )]);
         let mut at = start;
         for line in content.split_inclusive('\n') {
             if let Some(quote) = line.chars().next().filter(|it| is_typographic_quote(*it)) {

@@ -1,6 +1,7 @@
 //! Text helpers for messages: quoting, plurals, lists, and spelling suggestions by
 //! Damerau–Levenshtein distance.
 
+use crate::help::Help;
 use crate::text::{harmless, harmless_line};
 
 const MAX_QUOTE_LEN: usize = 40;
@@ -96,8 +97,16 @@ fn nearest_of<S: AsRef<str>>(word: &str, candidates: &mut dyn Iterator<Item = S>
 pub fn did_you_mean<S: AsRef<str>>(
     word: &str,
     candidates: impl IntoIterator<Item = S>,
-) -> Option<String> {
-    nearest(word, candidates).map(|near| format!("did you mean {}?", quoted(near.as_ref())))
+) -> Option<Help> {
+    Some(ask_if_meant(&[nearest(word, candidates)?.as_ref()]))
+}
+
+/// "did you mean `a` or `b`?"
+pub fn ask_if_meant(words: &[&str]) -> Help {
+    Help {
+        text: format!("did you mean {}?", listed(words, "or")),
+        ..Help::replace("", words)
+    }
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ pub mod analysis;
 pub mod document;
 pub mod pace;
 pub mod program;
+pub mod released;
 pub mod resolve;
 pub mod syntax;
 pub mod transform;

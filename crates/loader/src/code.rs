@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use fencepost_language::document::help::Help;
 use fencepost_language::document::{Location, SourceText, SpecError};
 use fencepost_language::syntax::ast::{Code, Span};
 use fencepost_language::syntax::diagnostic::Diagnostic;
@@ -103,18 +104,21 @@ impl Source {
 
     /// The error of a diagnostic for this code.
     #[must_use]
-    pub fn to_spec_error(&self, found: &Diagnostic) -> SpecError {
+    pub fn to_spec_error(&self, found: &Diagnostic<impl Clone + Into<Help>>) -> SpecError {
         let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
         with_notes(error, found)
     }
 }
 
-pub(super) fn with_notes(error: SpecError, found: &Diagnostic) -> SpecError {
+pub(super) fn with_notes(
+    error: SpecError,
+    found: &Diagnostic<impl Clone + Into<Help>>,
+) -> SpecError {
     let error = found
         .notes
         .iter()
         .fold(error, |error, note| error.note(&**note));
-    error.help(found.help.iter())
+    error.help(found.help.clone())
 }
 
 /// The span between a string's quotes.

@@ -7,6 +7,7 @@ use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::fraction::Fraction;
+use fencepost_language::document::help::Help;
 use fencepost_language::document::node::Value;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::resolve::declaration::Parameter;
@@ -15,7 +16,7 @@ use fencepost_language::syntax::hints::minus;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct EvalError {
     pub what: String,
-    pub help: Option<String>,
+    pub help: Option<Help>,
 }
 
 const MAX_DEPTH: usize = 32;
@@ -359,6 +360,6 @@ mod tests {
         let deep = "(".repeat(100_000);
         assert!(number(&deep, &mut parameters()).is_err());
         let help = number("tll", &mut parameters()).unwrap_err().help;
-        assert_eq!(help.as_deref(), Some("did you mean `ttl`?"));
+        assert_eq!(help.unwrap().text, "did you mean `ttl`?");
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::collections::IntoTree;
 use fencepost_language::document::fields::Field;
+use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SpecError};
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
@@ -104,7 +105,7 @@ fn expectation(
             let title = format!("`{id}` does not apply to this variant");
             return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
                 .note(reason)
-                .help(["leave it out"]));
+                .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]));
         }
     }
     if is_written(UNKNOWN) {
@@ -148,8 +149,14 @@ fn verdict(
         .collect();
     field.choice(&words).map_err(|error| {
         error.help(match entry.node.text() {
-            Some("violated") if is_note => Some("this property is a note, so write `reached`"),
-            Some("reached") => Some("this property is not a note, so write `violated`"),
+            Some("violated") if is_note => Some(Help::replace(
+                "this property is a note, so write `{}`",
+                &["reached"],
+            )),
+            Some("reached") => Some(Help::replace(
+                "this property is not a note, so write `{}`",
+                &["violated"],
+            )),
             _ => None,
         })
     })
@@ -164,6 +171,7 @@ fn within_bounds(
 ) -> Result<(), SpecError> {
     let place = &entry.node.place;
     let none = bounds.known.is_empty();
+    let write_instead = |verdict| Help::replace("write {}", &[&format!("\"{}\"", word(verdict))]);
     match verdict {
         ExpectedVerdict::Proved if !none => Err(SpecError::at(
             place,
@@ -171,16 +179,13 @@ fn within_bounds(
             "a search can only prove it within bounds",
         )
         .note(format!("the bounds are: {}", bounds.known.join("; ")))
-        .help([format!(
-            "write \"{}\"",
-            word(ExpectedVerdict::ProvedWithinBounds)
-        )])),
+        .help([write_instead(ExpectedVerdict::ProvedWithinBounds)])),
         ExpectedVerdict::ProvedWithinBounds if none && bounds.complete => Err(SpecError::at(
             place,
             "this variant has no bounds",
             "a search proves it for executions of every length",
         )
-        .help(["write \"proved\""])),
+        .help([write_instead(ExpectedVerdict::Proved)])),
         _ => Ok(()),
     }
 }

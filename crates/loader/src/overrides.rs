@@ -12,7 +12,7 @@ use fencepost_language::document::fields::Field;
 use fencepost_language::document::keys::names;
 use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::overrides::format_is_fixed;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{ask_if_meant, did_you_mean, listed, quoted};
 
 use super::library::{Component, MAX_PARAMETER};
 use super::times::has_unit;
@@ -454,11 +454,12 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let title = format!("this model has no key {} to set", quoted(&entry.key));
     let end = format!(".{}", entry.key);
     let all = || settable.iter().chain(&of_faults);
-    let full: Vec<&String> = all().filter(|full| full.ends_with(&end)).collect();
-    let help = did_you_mean(&entry.key, all()).or_else(|| {
-        let suggestions = listed(&full, "or");
-        (!full.is_empty()).then(|| format!("did you mean {suggestions}?"))
-    });
+    let full: Vec<_> = all()
+        .filter(|full| full.ends_with(&end))
+        .map(String::as_str)
+        .collect();
+    let help =
+        did_you_mean(&entry.key, all()).or_else(|| (!full.is_empty()).then(|| ask_if_meant(&full)));
     SpecError::at(&entry.key_place, title, "unknown key")
         .note(format!("the keys are {}", listed(&settable, "and")))
         .note(format!(

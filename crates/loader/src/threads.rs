@@ -4,12 +4,16 @@ use std::sync::Arc;
 
 use fencepost_language::collections::OrderBy;
 use fencepost_language::document::SpecError;
+use fencepost_language::document::help::Help;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_language::syntax::ast::{Item, Span};
 
 use crate::code::Source;
 use crate::model::Model;
+
+/// Only a thread with a name can be `background`.
+const UNNAMED: &str = "thread NAME, background";
 
 /// The declaration of a thread.
 #[derive(Clone, Debug)]
@@ -57,7 +61,7 @@ impl Declaration {
             source,
             span: item.span.start..item.span.start + line.len(),
             as_background: match item.node {
-                Item::Thread { name: None, .. } => "thread NAME, background".to_owned(),
+                Item::Thread { name: None, .. } => UNNAMED.to_owned(),
                 _ => format!("{line}, background"),
             },
         })
@@ -74,6 +78,7 @@ pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
     // Copies with their own parameters have the same text.
     threads.order_by(|it| (it.source, it.span.start));
     threads.dedup_by_key(|it| (it.source, it.span.start));
+    let otherwise = "if it only acquires, renews, watches or releases, write `{}`";
     let errors = threads.iter().map(|it| {
         SpecError::at(
             &model.sources[it.source].place(&it.span),
@@ -81,11 +86,11 @@ pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
             "it can run without a `hold` of its own or of its starter",
         )
         .help([
-            "if it does, add `under` where its work begins, and `drop` where it ends".to_owned(),
-            format!(
-                "if it only acquires, renews, watches or releases, write `{}`",
-                it.as_background
-            ),
+            "if it does, add `under` where its work begins, and `drop` where it ends".into(),
+            match it.as_background.as_str() {
+                UNNAMED => otherwise.replace("{}", UNNAMED).into(),
+                line => Help::replace(otherwise, &[line]),
+            },
         ])
     });
     match threads.is_empty() {

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use fencepost_language::document::amount::Amount;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::help::Help;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{counted, quoted};
 use fencepost_language::document::{Errors, SpecError};
@@ -72,7 +73,10 @@ impl Times {
                     "{} is a duration, but {number} has no unit",
                     quoted(&field.path)
                 );
-                let help = format!("write for example `\"{number}s\"` or `\"{number}ms\"`");
+                let help = Help::replace(
+                    "write for example `{}` or `{}`",
+                    &[&format!("\"{number}s\""), &format!("\"{number}ms\"")],
+                );
                 Err(SpecError::at(&node.place, title, "the model sets `time.step`").help([help]))
             }
         }

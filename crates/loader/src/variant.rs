@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::collections::IntoTree;
 use fencepost_language::document::fields::Field;
+use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Errors, SpecError, client};
@@ -175,7 +176,11 @@ fn kind(field: &Field<'_>, format: FileFormat) -> Result<VariantKind, SpecError>
     if format.number < 4 {
         let label = format!("this file has format {}", format.number);
         let error = SpecError::at(&field.node.place, "`kind` needs format 4", label);
-        return Err(error.help(["put `format = 4` at the top of the file"]));
+        return Err(error.help([Help::new(
+            Change::SetTopLevelKey,
+            "put `{}` at the top of the file",
+            &["format = 4"],
+        )]));
     }
     field.choice(&VariantKind::ALL.map(|kind| (kind.word(), kind)))
 }

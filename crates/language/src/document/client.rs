@@ -3,6 +3,7 @@
 use super::SpecError;
 use super::fields::Field;
 use super::node::{Node, Value};
+use crate::document::help::Help;
 
 /// The maximum number of clients, limited by the initials and lanes available in traces.
 pub const MAX_CLIENTS: usize = 8;
@@ -14,9 +15,10 @@ pub const MAX_NAME_LEN: usize = 12;
 pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError> {
     match field.node.value {
         Value::List(ref list) => Ok(list),
-        Value::Table(_) => Err(field
-            .must_be("a list of tables")
-            .help([format!("write `[[{name}]]` in double brackets")])),
+        Value::Table(_) => Err(field.must_be("a list of tables").help([Help::replace(
+            "write `{}` in double brackets",
+            &[&format!("[[{name}]]")],
+        )])),
         _ => Err(field.must_be("a list of tables")),
     }
 }

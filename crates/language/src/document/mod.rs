@@ -9,7 +9,7 @@ pub mod quantity;
 
 pub use fencepost_document::{
     Errors, Location, SourceText, SpecError, characters, duration, encoding, fields, fraction,
-    harmless, node, read, text, toml, wording,
+    harmless, help, node, read, suggested_changes, text, toml, wording,
 };
 pub use overrides::Override;
 pub use quantity::{NUMERIC_KEYS, Quantity};

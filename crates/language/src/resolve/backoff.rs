@@ -4,6 +4,7 @@ use super::durations::{Usage, constant_index};
 use super::lower::Lower;
 use super::tabulation::lookup;
 use super::types::{self, number};
+use crate::document::help::Help;
 use crate::program::{Base, Expr, Instruction, Literal, Place, Ticks};
 use crate::syntax::ast::{self, Formula, Span, SpannedExpr};
 
@@ -51,7 +52,10 @@ impl Lower<'_, '_> {
                     span,
                     "the first interval must be positive, and at most the cap",
                 )
-                .help("write for example `every 1s doubling to 16s`");
+                .help(Help::replace(
+                    "write for example `{}`",
+                    &["every 1s doubling to 16s"],
+                ));
             return None;
         }
         let all = std::iter::successors(Some(first), |it| (*it < cap).then(|| cap.min(2 * it)));

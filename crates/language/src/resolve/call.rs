@@ -8,6 +8,7 @@ use super::type_exprs;
 use super::types::{
     Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
 };
+use crate::document::help::{Change, Help};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
@@ -174,7 +175,11 @@ impl Lower<'_, '_> {
             self.report
                 .error(span, "this call needs an explicit quorum")
                 .note("the number of servers called is not constant")
-                .help("add one of `from any`, `from 2`");
+                .help(Help::new(
+                    Change::Append,
+                    "add one of `{}`, `{}`",
+                    &["from any", "from 2"],
+                ));
             return None;
         }
         let within = match &call.within {
@@ -229,7 +234,10 @@ impl Lower<'_, '_> {
                     .error(&name.span, title)
                     .nearest(&name.node, &procedures);
                 if let Some(owner) = owners.first() {
-                    error.help(format!("did you mean `{owner}.{}`?", name.node));
+                    error.help(Help::replace(
+                        "did you mean `{}`?",
+                        &[&format!("{owner}.{}", name.node)],
+                    ));
                 }
                 None
             }
@@ -352,9 +360,17 @@ impl Lower<'_, '_> {
                     ),
                 );
                 if waiting {
-                    error.help("add one of `from majority`, `to all`, `at any server`, `at S`");
+                    error.help(Help::new(
+                        Change::Append,
+                        "add one of `{}`, `{}`, `{}`, `at S`",
+                        &["from majority", "to all", "at any server"],
+                    ));
                 } else {
-                    error.help("add one of `to all`, `to others`, `at any server`, `to S`");
+                    error.help(Help::new(
+                        Change::Append,
+                        "add one of `{}`, `{}`, `{}`, `to S`",
+                        &["to all", "to others", "at any server"],
+                    ));
                 }
                 None
             }

@@ -6,6 +6,7 @@
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::contains_timer;
+use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
@@ -193,7 +194,10 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
         .in_declaration(place, "the number of clock jumps must be bounded")
         .label("each jump adds to the offset")
         .note("any number of jumps is for clocks that are never set back, and that no code reads")
-        .help("write a number, such as `times = 1`");
+        .help(Help::replace(
+            "write a number, such as `{}`",
+            &["times = 1"],
+        ));
 }
 
 fn owners(program: &Program) -> Vec<Owner> {

@@ -2,6 +2,7 @@
 
 use super::lower::{Context, Lower};
 use super::types::Ty;
+use crate::document::help::Help;
 use crate::program::Type;
 use crate::syntax::ast::{BinaryOp, Expr, SpannedExpr};
 
@@ -47,7 +48,10 @@ impl Lower<'_, '_> {
         let (target, counter) = (self.written(&target.span), self.written(&counter.span));
         let error = self.report.error(&value.span, TITLE);
         if target == counter {
-            error.help(format!("write `raise {counter}` instead of this line"));
+            error.help(Help::replace(
+                "write `{}` instead of this line",
+                &[&format!("raise {counter}")],
+            ));
         } else {
             error
                 .help(format!("to count, write `raise {counter}` and then `{target} = {counter}`"))

@@ -5,6 +5,7 @@
 
 use crate::document::amount::Amount;
 use crate::document::fraction::Fraction;
+use crate::document::help::Help;
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::Nanos;
@@ -325,11 +326,11 @@ pub struct JumpDecl {
 
 /// A diagnostic with the source or declaration that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LocatedDiagnostic {
+pub struct LocatedDiagnostic<H = Help> {
     /// The code text: a position in [`ModelDecl::sources`]. `None` if it is not about code.
     pub source: Option<u16>,
     /// The error, whose span refers to `source`.
-    pub diagnostic: Diagnostic,
+    pub diagnostic: Diagnostic<H>,
     /// A secondary span in the same source, with its label.
     pub beside: Option<(ast::Span, String)>,
     /// The `place` of the declaration at fault, such as a [`Parameter`] or [`FaultDecl`].

@@ -13,6 +13,7 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
 use super::{sharing, size};
+use crate::document::help::{Change, Help};
 use crate::document::wording::{listed, quoted};
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
 use crate::resolve::declaration::{ModelDecl, Parameter};
@@ -497,7 +498,7 @@ fn variable(
     if field.guarded_by.is_some() && ty != Type::Data(0) {
         report
             .error(&field.name.span, "only `data` is guarded by a lock")
-            .help("leave out `guarded by`");
+            .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
         let domain = type_exprs::domain(env, owner, per, report)?;

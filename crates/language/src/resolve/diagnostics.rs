@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use crate::collections::OrderBy;
+use crate::document::help::Help;
 use crate::document::wording::did_you_mean;
 use crate::resolve::declaration::LocatedDiagnostic;
 use crate::syntax::ast::Span;
@@ -85,7 +86,7 @@ impl Diagnostics {
         let error = limit.error(&(0..0));
         self.in_declaration(place, error.title)
             .note(error.notes.concat())
-            .help(error.help.concat());
+            .change(|located| located.diagnostic.help = error.help);
     }
 
     pub(super) fn has_exceeded_limit(&self) -> bool {
@@ -189,7 +190,7 @@ impl DiagnosticBuilder<'_> {
         self.change(|located| located.diagnostic.notes.push(note.into()))
     }
 
-    pub(super) fn help(self, help: impl Into<String>) -> Self {
+    pub(super) fn help(self, help: impl Into<Help>) -> Self {
         self.change(|located| located.diagnostic.help.push(help.into()))
     }
 

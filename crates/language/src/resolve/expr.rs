@@ -6,6 +6,7 @@ use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_s
 use super::number::to_id;
 use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
 use super::{clocks, constant, type_exprs};
+use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 use crate::resolve::declaration::{Constant, Parameter};
@@ -208,7 +209,7 @@ impl Lower<'_, '_> {
             if !self.dead {
                 self.report
                     .error(span, format!("a duration cannot be negative: {ticks}"))
-                    .help("write `within 0` for no delay");
+                    .help(Help::replace("write `{}` for no delay", &["within 0"]));
             }
             0
         })

@@ -51,6 +51,7 @@ mod tests;
 
 pub use types::{can_be_none, type_name};
 
+use crate::document::help::{Change, Help};
 use crate::document::wording::quoted;
 
 use crate::analysis::live_variables;
@@ -184,8 +185,10 @@ fn infer(env: &mut Env<'_>, report: &mut Diagnostics) {
             match name {
                 Some(name) => report
                     .error(&span, format!("cannot infer a bound for {}", quoted(&name)))
-                    .help(format!(
-                        "declare it with a bound under `state`: `{name}: 0..9`"
+                    .help(Help::new(
+                        Change::Declare,
+                        "declare it with a bound under `state`: `{}`",
+                        &[&format!("{name}: 0..9")],
                     )),
                 None => report
                     .error(&span, "cannot infer a bound for this duration")

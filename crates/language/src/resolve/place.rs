@@ -208,8 +208,8 @@ impl Lower<'_, '_> {
         };
         names.extend(words.iter().cloned());
         let suggestion = hints::minus(name, |part| names.iter().any(|known| known == part))
-            .or_else(|| hints::instead_of(name).map(str::to_string))
-            .or_else(|| (name == "counter").then(|| COUNTER_IS_A_TYPE.to_string()));
+            .or_else(|| hints::instead_of(name))
+            .or_else(|| (name == "counter").then(|| COUNTER_IS_A_TYPE.into()));
         let is_word = expected.is_none() && choice_with(self.env, &[name]).is_some();
         let error = self.report.error(&expr.span, title);
         let error = match suggestion {

@@ -11,6 +11,7 @@ use super::type_exprs::{self, Owner};
 use super::types::{is_duration, type_name};
 use super::{adversary, paths, summary};
 use crate::collections::IntoTree;
+use crate::document::help::{Change, Help};
 use crate::document::wording::quoted;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
@@ -558,9 +559,7 @@ fn check_delays(
                     format!("notices from `{name}` require a bounded delay"),
                 )
                 .note("notices have the service's message delay, which is unbounded")
-                .help(format!(
-                    "write `[network.{name}]` and for example `delay = [1, 3]`"
-                ));
+                .help(add_delay(name, "and for example", "delay = [1, 3]"));
         }
         let (call, sent) = match line {
             Instruction::Call(call) => (call, false),
@@ -574,7 +573,7 @@ fn check_delays(
         }
         let full = format!("`{}.{}`", service.name, operation.name);
         let has_delay = delays[usize::from(call.service)].is_some();
-        let help = format!("write `[network.{}]` and `delay = [1, 1]`", service.name);
+        let help = add_delay(&service.name, "and", "delay = [1, 1]");
         if let (Context::Handler(_), false) = (context, sent) {
             report
                 .error(
@@ -783,4 +782,10 @@ impl Lower<'_, '_> {
         let local = self.temporary(&name.node, known.flatten());
         self.scope.push((name.node.clone(), Binding::Local(local)));
     }
+}
+
+fn add_delay(service: &str, conjunction: &str, delay: &str) -> Help {
+    let table = format!("[network.{service}]");
+    let sentence = format!("write `{table}` {conjunction} `{delay}`");
+    Help::new(Change::AddTable, &sentence, &[&format!("{table}\n{delay}")])
 }

@@ -3,6 +3,7 @@
 use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::type_exprs::{self, Owner};
+use crate::document::help::Help;
 use crate::document::wording::quoted;
 use crate::program::{Domain, LockId, Type};
 use crate::syntax::ast::{Declaration, Expr, Spanned, TypeExpr};
@@ -20,7 +21,10 @@ pub(super) fn permits(
     if permits.is_none() && excluding.is_none() {
         report
             .error(&field.ty.span, "this shared grant excludes nobody")
-            .help("write `shared grant at most 2` for a semaphore, or `shared grant excluding writer` for a read lock");
+            .help(Help::replace(
+                "write `{}` for a semaphore, or `{}` for a read lock",
+                &["shared grant at most 2", "shared grant excluding writer"],
+            ));
     }
     let limit = permits.as_ref().and_then(|expr| {
         let number = type_exprs::constant_number(env, &Owner::Service(service), expr, report)?;

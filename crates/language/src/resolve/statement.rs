@@ -15,6 +15,7 @@ use super::env::{Part, Variable};
 use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
 use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
+use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
@@ -302,7 +303,7 @@ impl Lower<'_, '_> {
                     format!("this is {words}, and only a counter can be raised"),
                 );
                 if let Type::Number { .. } = ty {
-                    error.help(format!("write `{name} = {name} + 1`"));
+                    error.help(Help::write(&format!("{name} = {name} + 1")));
                 }
             }
             Ty::Unknown | Ty::None => {}

@@ -179,7 +179,7 @@ fn shown(decl: &ModelDecl, found: &[LocatedDiagnostic]) -> String {
         diagnostic
             .help
             .iter()
-            .for_each(|help| text += &format!("  help: {help}\n"));
+            .for_each(|help| text += &format!("  help: {}\n", help.text));
     }
     text
 }

@@ -8,6 +8,7 @@ use super::number::to_id;
 use super::size;
 use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
 use crate::document::duration::checked;
+use crate::document::help::{Change, Help};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type};
@@ -426,7 +427,11 @@ fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> 
                 format!("{} cannot begin with any value", type_name(ty)),
             )
             .note(BOUNDED)
-            .help("leave out `= any`, and let code choose"),
+            .help(Help::new(
+                Change::Remove,
+                "leave out `{}`, and let code choose",
+                &["= any"],
+            )),
     };
     None
 }
@@ -522,7 +527,7 @@ fn named_field<'e>(
                 let error = report.error(&expr.span, "the service must be named");
                 if let Some(service) = service {
                     let service = env.services[service].name;
-                    error.help(format!("write `{service}.{field}`"));
+                    error.help(Help::write(&format!("{service}.{field}")));
                 }
                 None
             }

@@ -6,6 +6,7 @@
 use super::diagnostics::Diagnostics;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
 use super::lower::{Lower, ResolvedPlace};
+use crate::document::help::{Change, Help};
 use crate::document::wording::quoted;
 use crate::program::Type;
 use crate::syntax::ast::Span;
@@ -77,7 +78,11 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
             .note("without a declaration each operation and each thread has its own")
             .help(format!("declare {} under `state`", quoted(name)));
     } else if assigned.is_answer {
-        error.help(format!("leave out `{name} =`"));
+        error.help(Help::new(
+            Change::Remove,
+            "leave out `{}`",
+            &[&format!("{name} =")],
+        ));
     } else {
         error.help("remove it or use it");
     }

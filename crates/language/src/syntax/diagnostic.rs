@@ -1,10 +1,11 @@
 //! Diagnostics for code, with spans relative to the code text. The loader maps them to files.
 
+use crate::document::help::Help;
 use crate::syntax::ast::Span;
 
-/// An error in a code text.
+/// An error in a code text. In its [released form](crate::released), the help is plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Diagnostic {
+pub struct Diagnostic<H = Help> {
     /// The underlined bytes.
     pub span: Span,
     /// The one-line message.
@@ -14,13 +15,13 @@ pub struct Diagnostic {
     /// Explanations and lists of allowed values.
     pub notes: Vec<String>,
     /// Suggested fixes.
-    pub help: Vec<String>,
+    pub help: Vec<H>,
 }
 
-impl Diagnostic {
+impl<H> Diagnostic<H> {
     /// An error at this span.
     #[must_use]
-    pub fn new(span: Span, title: impl Into<String>, label: impl Into<String>) -> Diagnostic {
+    pub fn new(span: Span, title: impl Into<String>, label: impl Into<String>) -> Self {
         Diagnostic {
             span,
             title: title.into(),
@@ -32,14 +33,14 @@ impl Diagnostic {
 
     /// Adds an explanation.
     #[must_use]
-    pub fn note(mut self, note: impl Into<String>) -> Diagnostic {
+    pub fn note(mut self, note: impl Into<String>) -> Self {
         self.notes.push(note.into());
         self
     }
 
     /// Adds suggested fixes.
     #[must_use]
-    pub fn help(mut self, help: impl IntoIterator<Item = String>) -> Diagnostic {
+    pub fn help(mut self, help: impl IntoIterator<Item = H>) -> Self {
         self.help.extend(help);
         self
     }

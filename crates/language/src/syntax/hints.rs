@@ -1,5 +1,7 @@
 //! Hints that translate syntax from other programming languages, for error messages.
 
+use crate::document::help::{Change, Help};
+
 /// A leading C-style operator and its equivalent keywords.
 pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {
     const OPERATORS: [(&str, &[&str]); 5] = [
@@ -17,37 +19,50 @@ pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static s
 pub(crate) const FAILED_CALL: &str =
     "after a call, test `call was refused` or `call timed out` to tell why it failed";
 
-pub(crate) fn instead_of(word: &str) -> Option<&'static str> {
+pub(crate) fn instead_of(word: &str) -> Option<Help> {
     Some(match word {
-        "true" => "write `yes`",
-        "false" => "write `no`",
-        "null" | "nil" | "undefined" => "write `none`",
-        "bool" | "boolean" => "write `yes/no`",
-        "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`",
-        "elif" | "elsif" | "elseif" => "write `else if`",
-        "goto" => "write `go to`",
-        "while" => "use `loop` with `break`, or `wait until`",
-        "then" | "do" | "begin" | "end" => "leave it out: blocks are marked by indentation",
-        "sleep" => "write `wait`",
-        "exit" => "write `stop`",
-        "refused" | "refusal" | "timeout" | "timed-out" | "timed_out" | "timedout" => FAILED_CALL,
-        "let" | "var" | "const" => "leave it out: assignment declares a variable",
+        "true" => Help::write("yes"),
+        "false" => Help::write("no"),
+        "null" | "nil" | "undefined" => Help::write("none"),
+        "bool" | "boolean" => Help::write("yes/no"),
+        "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`".into(),
+        "elif" | "elsif" | "elseif" => Help::write("else if"),
+        "goto" => Help::write("go to"),
+        "while" => "use `loop` with `break`, or `wait until`".into(),
+        "then" | "do" | "begin" | "end" => Help::new(
+            Change::Remove,
+            "leave it out: blocks are marked by indentation",
+            &[word],
+        ),
+        "sleep" => Help::write("wait"),
+        "exit" => Help::write("stop"),
+        "refused" | "refusal" | "timeout" | "timed-out" | "timed_out" | "timedout" => {
+            FAILED_CALL.into()
+        }
+        "let" | "var" | "const" => Help::new(
+            Change::Remove,
+            "leave it out: assignment declares a variable",
+            &[word],
+        ),
         "def" | "func" | "function" | "fn" | "method" => {
-            "a service has an `operation`; code that is used twice is a `procedure`"
+            "a service has an `operation`; code that is used twice is a `procedure`".into()
         }
         _ => return None,
     })
 }
 
 /// The hint for `ttl-1`, which is a name with a hyphen in it, if its parts are known.
-pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<String> {
+pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<Help> {
     let is_value = |part: &str| is_known(part) || part.parse::<u32>().is_ok();
     let hyphens = name.match_indices('-').map(|(at, _)| at);
     let parts = hyphens.map(|at| (&name[..at], &name[at + 1..]));
     let (one, other) = parts
         .into_iter()
         .find(|(one, other)| is_known(one) && is_value(other))?;
-    Some(format!("subtraction needs spaces: `{one} - {other}`"))
+    Some(Help::replace(
+        "subtraction needs spaces: `{}`",
+        &[&format!("{one} - {other}")],
+    ))
 }
 
 #[cfg(test)]
@@ -56,7 +71,11 @@ mod tests {
 
     fn hints(line: &str) -> Vec<String> {
         let (_, errors) = parse(&format!("operation x\n  {line}\n    return\n"));
-        errors.into_iter().flat_map(|error| error.help).collect()
+        errors
+            .into_iter()
+            .flat_map(|error| error.help)
+            .map(|it| it.text)
+            .collect()
     }
 
     #[test]
@@ -86,7 +105,7 @@ mod tests {
     #[test]
     fn a_minus_without_spaces_gets_a_hint() {
         let known = |part: &str| ["ttl", "retry-period", "drift"].contains(&part);
-        let hint = |name| super::minus(name, known);
+        let hint = |name| super::minus(name, known).map(|it| it.text);
         assert_eq!(
             hint("ttl-1").as_deref(),
             Some("subtraction needs spaces: `ttl - 1`")

@@ -29,7 +29,7 @@ impl Limit {
         let title = format!("more than {} {}", grouped(self.max), self.what);
         Diagnostic::new(span.clone(), title, "limit exceeded here")
             .note("the limits are listed in docs/reference/limits.md")
-            .help([self.help.to_string()])
+            .help([self.help.into()])
     }
 }
 

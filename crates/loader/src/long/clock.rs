@@ -2,6 +2,7 @@
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::{Entry, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::resolve::declaration::{ClockDecl, JumpDecl, Offset};
@@ -148,7 +149,7 @@ fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {
         let title = format!("{} needs a distance", quoted(&field.path));
         let label = "`ahead` or `back` is missing";
         let error = SpecError::at(&field.node.place, title, label);
-        let help = "add for example `ahead = 3`";
+        let help = Help::new(Change::AddKey, "add for example `{}`", &["ahead = 3"]);
         reader.errors.push(error.help([help]));
         return None;
     }

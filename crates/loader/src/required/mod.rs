@@ -7,6 +7,7 @@ mod released;
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
+use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::Node;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -117,7 +118,11 @@ impl Model {
         if self.format.predates_require() {
             let label = format!("this file has format {}", self.format.number);
             let error = SpecError::at(&entry.key_place, "`require` needs format 4", label);
-            return Err(error.help(["put `format = 4` at the top of the file"]));
+            return Err(error.help([Help::new(
+                Change::SetTopLevelKey,
+                "put `{}` at the top of the file",
+                &["format = 4"],
+            )]));
         }
         let nodes = field(&entry.node).list("properties such as `\"lost-update\"`")?;
         let listed = nodes.iter().map(|node| self.requirement(node));

@@ -1,10 +1,11 @@
 //! Applies variant settings and `--set` overrides to short-form documents.
 
 use fencepost_language::document::SpecError;
+use fencepost_language::document::help::Help;
 use fencepost_language::document::keys::names;
 use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::overrides::format_is_fixed;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{ask_if_meant, did_you_mean, listed, quoted};
 
 use super::keys;
 
@@ -173,10 +174,10 @@ fn no_such_key(root: &Node, entry: &Entry, note: &str) -> SpecError {
 }
 
 /// Suggests the dotted key when the table name was omitted.
-fn full_key(key: &str) -> Option<String> {
+fn full_key(key: &str) -> Option<Help> {
     let is_last_part = |full: &String| full.rsplit('.').next() == Some(key);
     let full = settable().into_iter().find(is_last_part)?;
-    Some(format!("did you mean {}?", quoted(&full)))
+    Some(ask_if_meant(&[&full]))
 }
 
 /// Every key that can be set, with one entry for all clients.

@@ -1,11 +1,12 @@
-//! Turns the help of an error into edits, where it quotes what to write.
+//! Turns the suggestions of an error into edits.
 //!
-//! The help does not say exactly which text to replace, so a fix lists the possible edits. The caller tries them.
+//! A suggestion does not say exactly which text to replace, so a fix lists the possible edits. The caller tries them.
 
 use std::ops::Range;
 
 use fencepost_language::collections::OrderBy;
-use fencepost_language::document::SpecError;
+use fencepost_language::document::help::{Change, Suggestion};
+use fencepost_language::document::{SpecError, suggested_changes};
 use fencepost_language::syntax::tokens;
 
 use crate::analysis::Analysis;
@@ -29,10 +30,9 @@ pub(super) fn of_error(analysis: &Analysis, error: &SpecError) -> Vec<Fix> {
         span,
         error,
     };
-    error
-        .suggestions()
+    suggested_changes(error)
         .iter()
-        .flat_map(|it| site.fixes(it))
+        .map(|it| site.fix(it))
         .collect()
 }
 
@@ -45,66 +45,20 @@ struct Site<'a> {
 }
 
 impl Site<'_> {
-    fn fixes(&self, help: &str) -> Vec<Fix> {
-        let quotes: Vec<&str> = help.split('`').skip(1).step_by(2).collect();
-        let fix = |verb: &str, code: &str, edits| Fix {
-            title: format!("{verb} `{code}`"),
-            edits,
+    fn fix(&self, suggestion: &Suggestion) -> Fix {
+        let (code, end) = (suggestion.code.as_str(), self.span.end);
+        let (verb, edits) = match suggestion.change {
+            Change::Replace => ("Write", self.replacements(code)),
+            Change::Remove => ("Remove", self.removals(code)),
+            Change::Append => ("Add", vec![Edit::new(end..end, format!(" {code}"))]),
+            Change::AddKey => ("Add", vec![self.key(code)]),
+            Change::SetTopLevelKey => ("Write", vec![self.top_level_key(code)]),
+            Change::AddTable => ("Add", vec![self.at_end(code)]),
+            Change::CloseString => ("Add", vec![self.closing(code)]),
+            Change::Declare => ("Declare", self.declaration(code)),
         };
-        let add = |code: &str, edit: Edit| vec![fix("Add", code, vec![edit])];
-        let each = |verb: &str, codes: &[&str], edits: &dyn Fn(&str) -> Vec<Edit>| {
-            let codes = codes.iter().filter(|it| !has_placeholder(it));
-            codes.map(|it| fix(verb, it, edits(it))).collect::<Vec<_>>()
-        };
-        let says = |words: &str| help.starts_with(words);
-        let (end, underlined) = (self.span.end, &self.text[self.span.clone()]);
-        match quotes[..] {
-            [] if says("write \"") => each("Write", &[&help["write ".len()..]], &|it| {
-                self.replacements(it)
-            }),
-            [] if says("leave out the colon") => vec![fix("Remove", ":", self.removals(":"))],
-            [] if says("leave it out") => {
-                vec![fix("Remove", underlined, self.removals(underlined))]
-            }
-            [code] if says("leave out `") && !has_placeholder(code) => {
-                vec![fix("Remove", code, self.removals(code))]
-            }
-            [line] if help.ends_with("at the top of the file") => {
-                vec![fix("Write", line, vec![self.top_level_key(line)])]
-            }
-            [table] if says("add a table") => add(table, self.at_end(table)),
-            [line] if says("add for example") && !has_placeholder(line) => {
-                add(line, self.key(line))
-            }
-            [table, line] if says("write `[") && table.ends_with(']') && line.contains(" = ") => {
-                add(line, self.at_end(&format!("{table}\n{line}")))
-            }
-            [closing] if says("end it with") => add(closing, self.closing(closing)),
-            ["state", line] if says("declare it with") => {
-                vec![fix("Declare", line, self.declaration(line))]
-            }
-            _ if says("add one of") => each("Add", &quotes, &|it| {
-                vec![Edit::new(end..end, format!(" {it}"))]
-            }),
-            _ => {
-                let lead = [
-                    "did you mean",
-                    "needs spaces:",
-                    "a comment begins with",
-                    "write",
-                ]
-                .into_iter();
-                let rest = lead.filter_map(|it| help.split_once(it)).next();
-                let codes = rest
-                    .map_or("", |(_, rest)| rest)
-                    .split('`')
-                    .skip(1)
-                    .step_by(2);
-                each("Write", &codes.collect::<Vec<_>>(), &|it| {
-                    self.replacements(it)
-                })
-            }
-        }
+        let title = format!("{verb} `{}`", code.lines().last().unwrap_or_default());
+        Fix { title, edits }
     }
 
     /// The code replaces what it resembles most: a word, the underlined text, or the whole statement.
@@ -250,10 +204,4 @@ impl Site<'_> {
         };
         vec![edit]
     }
-}
-
-/// Whether the code is a pattern, such as `at S` or `return …`.
-fn has_placeholder(code: &str) -> bool {
-    let mut words = code.split([' ', '.', ']']);
-    code.contains('…') || words.any(|it| matches!(it, "S" | "C" | "T" | "NAME"))
 }

@@ -8,6 +8,7 @@ use super::{NotConstant, Operand, Parameters, Value, as_amount, evaluate, find, 
 use crate::document::amount::Amount;
 use crate::document::duration;
 use crate::document::fraction::Fraction;
+use crate::document::help::Help;
 use crate::document::wording::quoted;
 use crate::program::timing::{Nanos, STEP_KEY};
 use crate::resolve::declaration::{Constant, Parameter};
@@ -91,8 +92,9 @@ pub(in crate::resolve) fn as_duration(
     };
     let lacks_unit = |what: &str, number: Fraction| {
         let title = format!("{what} is used as a duration, but {number} has no unit");
-        NotConstant::new(&expr.span, title).help(format!(
-            "the model sets `time.step`: write for example `{number}s` or `{number}ms`"
+        NotConstant::new(&expr.span, title).help(Help::replace(
+            "the model sets `time.step`: write for example `{}` or `{}`",
+            &[&format!("{number}s"), &format!("{number}ms")],
         ))
     };
     if let Some(parameter) = unitless(expr, parameters).filter(|_| steps != 0.into())

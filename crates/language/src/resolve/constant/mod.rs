@@ -8,6 +8,7 @@ use super::diagnostics::Diagnostics;
 use crate::document::amount::{Amount, NEVER_ROUNDED, not_whole};
 use crate::document::duration;
 use crate::document::fraction::Fraction;
+use crate::document::help::Help;
 use crate::document::wording::{did_you_mean, quoted};
 use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{BinaryOp, CallTarget, Expr, Span, SpannedExpr};
@@ -18,7 +19,7 @@ use crate::syntax::hints;
 pub(super) struct NotConstant {
     span: Span,
     title: String,
-    help: Option<String>,
+    help: Option<Help>,
     /// The location key of the parameter at fault.
     parameter: Option<u32>,
 }
@@ -33,7 +34,7 @@ impl NotConstant {
         }
     }
 
-    pub(super) fn help(self, help: impl Into<String>) -> NotConstant {
+    pub(super) fn help(self, help: impl Into<Help>) -> NotConstant {
         NotConstant {
             help: Some(help.into()),
             ..self
@@ -196,10 +197,10 @@ fn rounded_down(value: Amount, unit: Amount, span: &Span) -> Result<Value, NotCo
 }
 
 /// A hint for an unknown parameter.
-fn suggestion(name: &str, parameters: &Parameters<'_>) -> Option<String> {
+fn suggestion(name: &str, parameters: &Parameters<'_>) -> Option<Help> {
     let names = || parameters.iter().map(|one| one.name.as_str());
     hints::minus(name, |part| names().any(|known| known == part))
-        .or_else(|| hints::instead_of(name).map(str::to_string))
+        .or_else(|| hints::instead_of(name))
         .or_else(|| did_you_mean(name, names()))
 }
 

@@ -4,6 +4,7 @@
 use super::formula::any;
 use crate::analysis::types::contains;
 use crate::collections::IntoTree;
+use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::initial_state::VariableOwner;
 use crate::program::properties::{Ghost, Probe};
@@ -194,8 +195,9 @@ impl<'a> Lower<'a, '_> {
         let name = self.env.services[usize::from(service)].name;
         self.report
             .error(span, format!("{} has several servers", quoted(name)))
-            .help(format!(
-                "write `{name}[1]`, or `{name}[s]` under `all s in {name}: …`"
+            .help(Help::replace(
+                &format!("write `{{}}`, or `{name}[s]` under `all s in {name}: …`"),
+                &[&format!("{name}[1]")],
             ));
     }
 

@@ -1,6 +1,7 @@
 //! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
 
 use super::lock_indices::NamedLock;
+use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, Lock, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
@@ -63,7 +64,7 @@ impl Lower<'_, '_> {
             self.report
                 .error(span, format!("which lock does it `{what}`?"))
                 .note(format!("there are several: {}", listed(&names, "and")))
-                .help(format!("write `{what} {}`", names[0]));
+                .help(Help::write(&format!("{what} {}", names[0])));
             return None;
         };
         if let Ast::Name(name) = &named.node
@@ -72,7 +73,10 @@ impl Lower<'_, '_> {
             let title = format!("{} is not a lock", quoted(name));
             let error = self.report.error(&named.span, title);
             if what == "hold" {
-                error.help(format!("write `hold with {name}` to use it as the token"));
+                error.help(Help::replace(
+                    "write `{}` to use it as the token",
+                    &[&format!("hold with {name}")],
+                ));
             }
             return None;
         }

@@ -1,6 +1,6 @@
 //! Inlines procedure calls. Recursion is an error.
 
-use crate::document::wording::{counted, quoted};
+use crate::document::wording::{ask_if_meant, counted, quoted};
 use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
 use crate::resolve::lower::{Binding, Labels, Lower};
@@ -29,7 +29,7 @@ impl Lower<'_, '_> {
             let same = same.cloned();
             let error = self.report.error(&name.span, title);
             match same {
-                Some(same) => error.help(format!("did you mean {}?", quoted(&same))),
+                Some(same) => error.help(ask_if_meant(&[&same])),
                 None => error.nearest(&name.node, &known),
             };
             return;

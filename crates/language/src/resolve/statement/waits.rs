@@ -1,5 +1,6 @@
 //! Lowers `wait`, `wait until` and `wait any`.
 
+use crate::document::help::Help;
 use crate::program::{Domain, Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
 use crate::syntax::ast::{MaxWait, Span, SpannedExpr};
@@ -103,7 +104,10 @@ impl Lower<'_, '_> {
         if let Context::Operation(..) = self.context {
             self.report
                 .error(span, "`wait any` belongs to a thread of a client")
-                .help("in an operation, write `wait 0..any`");
+                .help(Help::replace(
+                    "in an operation, write `{}`",
+                    &["wait 0..any"],
+                ));
             return;
         }
         if self.in_thread("wait any", span) {

@@ -2,6 +2,7 @@
 
 use super::reserved::is_reserved;
 use super::token::{Lexeme, Token};
+use crate::document::help::{Change, Help};
 use crate::syntax::ast::{Formula, Name, Span, Spanned};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
@@ -148,7 +149,7 @@ impl<'a> Cursor<'a> {
                         format!("`{word}` is a reserved word"),
                         format!("expected {what}"),
                     )
-                    .help([format!("choose another name, for example `the-{word}`")]));
+                    .help([format!("choose another name, for example `the-{word}`").into()]));
                 }
                 self.at += 1;
                 Ok(Spanned {
@@ -204,19 +205,23 @@ impl<'a> Cursor<'a> {
     }
 
     /// A hint for a commonly misplaced token.
-    fn hint(&self) -> Option<String> {
+    fn hint(&self) -> Option<Help> {
         let hint = match self.ahead(0)? {
-            Token::Symbol("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
-            Token::Symbol(":") if self.ahead(1).is_none() => {
-                "leave out the colon: blocks are marked by indentation"
+            Token::Symbol("=") if self.at > 0 => {
+                Help::replace("`=` assigns; to compare, write `{}`", &["is"])
             }
+            Token::Symbol(":") if self.ahead(1).is_none() => Help::new(
+                Change::Remove,
+                "leave out the colon: blocks are marked by indentation",
+                &[":"],
+            ),
             Token::Word(word) if ["out", "was", "timed"].contains(&word.as_str()) => {
-                hints::FAILED_CALL
+                hints::FAILED_CALL.into()
             }
             Token::Word(word) => hints::instead_of(word)?,
             _ => return None,
         };
-        Some(hint.to_string())
+        Some(hint)
     }
 
     /// Accounts for tree levels that a loop builds above the operands parsed so far.
@@ -248,7 +253,7 @@ impl<'a> Cursor<'a> {
                 format!("an expression that is more than {MAX_DEPTH} levels deep"),
                 "too deep",
             )
-            .help(["assign part of it to a variable".to_string()]));
+            .help(["assign part of it to a variable".into()]));
         }
         self.depth += 1;
         let result = stacker::maybe_grow(256 << 10, 4 << 20, || read(self));

@@ -112,7 +112,7 @@ impl Cursor<'_> {
             let help = "compute the result in a variable, with a loop such as `for each x in …`; to wait for it, \
                         keep that variable in `state`";
             return Err(
-                Diagnostic::new(self.here(), title, "not allowed in code").help([help.to_owned()])
+                Diagnostic::new(self.here(), title, "not allowed in code").help([help.into()])
             );
         }
         let start = self.start();
@@ -128,7 +128,7 @@ impl Cursor<'_> {
             let help = "put the quantifier in parentheses: `(count c in client: c holds) <= 1`";
             return Err(self
                 .unexpected("the end of the quantifier")
-                .help([help.to_owned()]));
+                .help([help.into()]));
         }
         Ok(Some(self.formula(
             Formula::Quantified(quantifier, binder, body),

@@ -4,6 +4,7 @@ use std::mem::discriminant;
 
 use super::reserved::is_statement;
 use super::token::{Lexeme, Token};
+use crate::document::help::Help;
 use crate::syntax::ast::{Code, Item, TypeExpr};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::format::spacing::has_space;
@@ -66,32 +67,33 @@ pub(super) fn find(line: &[Lexeme]) -> Option<Increment> {
 impl Increment {
     pub(super) fn error(self, code: &Code) -> Diagnostic {
         let (variable, sign, amount) = (text(&self.variable), self.sign, &self.amount);
-        let raise = format!("write `raise {variable}`");
-        let assign = format!("write `{variable} = {variable} {sign} {amount}`");
-        let decrease = "a counter cannot be decreased".to_owned();
+        let raise = format!("raise {variable}");
+        let assign = format!("{variable} = {variable} {sign} {amount}");
+        let if_number = Help::replace("for a number, write `{}`", &[&assign]);
+        let decrease = "a counter cannot be decreased".into();
         let help = match (sign, self.declared_type(code)) {
             _ if variable.is_empty() => Vec::new(),
-            ("*" | "/", _) => vec![format!(
-                "`{sign}` takes only constants; choose between values with `if`"
-            )],
-            ("+", Some(TypeExpr::Counter)) => vec![raise],
+            ("*" | "/", _) => vec![
+                format!("`{sign}` takes only constants; choose between values with `if`").into(),
+            ],
+            ("+", Some(TypeExpr::Counter)) => vec![Help::write(&raise)],
             (_, Some(TypeExpr::Counter)) => vec![decrease],
-            (_, Some(TypeExpr::Range(..) | TypeExpr::Instant)) => vec![assign],
+            (_, Some(TypeExpr::Range(..) | TypeExpr::Instant)) => vec![Help::write(&assign)],
             ("+", Some(TypeExpr::Queue(..) | TypeExpr::Set(..))) => {
-                vec![format!("write `push {amount} to {variable}`")]
+                vec![Help::write(&format!("push {amount} to {variable}"))]
             }
             (_, Some(TypeExpr::Queue(..) | TypeExpr::Set(..))) => {
-                vec![format!("write `remove {amount} from {variable}`")]
+                vec![Help::write(&format!("remove {amount} from {variable}"))]
             }
             (_, Some(TypeExpr::Timer)) => {
-                vec![format!("start the timer again: `start {variable} for …`")]
+                vec![format!("start the timer again: `start {variable} for …`").into()]
             }
-            (_, Some(_)) => vec![format!("`{variable}` is neither a number nor a counter")],
+            (_, Some(_)) => vec![format!("`{variable}` is neither a number nor a counter").into()],
             ("+", None) => vec![
-                format!("for a counter, {raise}"),
-                format!("for a number, {assign}"),
+                Help::replace("for a counter, write `{}`", &[&raise]),
+                if_number,
             ],
-            (_, None) => vec![format!("for a number, {assign}"), decrease],
+            (_, None) => vec![if_number, decrease],
         };
         self.error.help(help)
     }

@@ -295,7 +295,7 @@ fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
                 "a declaration without a block",
                 "expected an indented block",
             )
-            .help(["indent its body by two spaces".to_string()]),
+            .help(["indent its body by two spaces".into()]),
         );
     }
     let new = parser.block(tree.below);

@@ -5,6 +5,7 @@ use super::expr::{at, into_call};
 use super::lookahead::begins_with_keyword;
 use super::reserved::STATEMENTS;
 use super::token::Token;
+use crate::document::help::Help;
 use crate::syntax::ast::{Basis, Call, Expr, Formula, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
@@ -334,8 +335,8 @@ impl Cursor<'_> {
             None => "invalid statement".to_string(),
         };
         let near = word.and_then(|word| nearest(word, &STATEMENTS));
-        let near = near.map(|near| format!("did you mean `{near}`?"));
-        let foreign = word.and_then(hints::instead_of).map(str::to_string);
+        let near = near.map(|near| Help::replace("did you mean `{}`?", &[near]));
+        let foreign = word.and_then(hints::instead_of);
         Diagnostic::new(span, title, "not understood")
             .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
             .help(foreign.or(near))

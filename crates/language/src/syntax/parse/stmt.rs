@@ -5,6 +5,7 @@ use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::at;
 use super::increment::{self, Increment};
 use super::token::{Line, Token};
+use crate::document::help::{Change, Help};
 use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::extensions::annotation;
@@ -54,7 +55,7 @@ impl Parser {
             let title = format!("blocks that are more than {MAX_DEPTH} levels deep");
             self.errors.push(
                 Diagnostic::new(span, title, "too deep")
-                    .help(["move part of it into a procedure".to_string()]),
+                    .help(["move part of it into a procedure".into()]),
             );
             return (None, 1);
         }
@@ -142,7 +143,7 @@ impl Parser {
                     line.peek_word(),
                     Some("loop" | "either" | "or" | "else" | "otherwise")
                 ) {
-                    error.help = vec!["leave out the colon".to_string()];
+                    error.help = vec![Help::new(Change::Remove, "leave out the colon", &[":"])];
                 }
                 self.errors.push(error);
                 at(String::new(), line.here())
@@ -169,7 +170,7 @@ impl Parser {
                     "a label without a statement",
                     "nothing follows",
                 )
-                .help(["write a statement after it, or a block below it".to_string()]),
+                .help(["write a statement after it, or a block below it".into()]),
             );
         }
         let body = self.block(&lines);
@@ -229,7 +230,7 @@ impl Parser {
             let title = format!("{of} without a block");
             self.errors.push(
                 Diagnostic::new(line.here(), title, "expected an indented block")
-                    .help(["indent its body by two spaces".to_string()]),
+                    .help(["indent its body by two spaces".into()]),
             );
         }
         self.block(tree.below)

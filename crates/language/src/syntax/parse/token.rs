@@ -12,6 +12,7 @@ use super::indent::{Levels, width};
 use crate::document::characters::{invisible, is_space, is_typographic_quote};
 use crate::document::duration;
 use crate::document::fraction::Fraction;
+use crate::document::help::{Change, Help};
 use crate::document::wording::quoted;
 use crate::syntax::ast::Span;
 use crate::syntax::diagnostic::Diagnostic;
@@ -92,7 +93,7 @@ fn mixed_indentation(span: Span) -> Diagnostic {
         "inconsistent use of tabs and spaces",
         "the block of this line depends on the width of a tab",
     )
-    .help(["indent this line and those above it with only tabs or only spaces".to_string()])
+    .help(["indent this line and those above it with only tabs or only spaces".into()])
 }
 
 /// `reported` has the titles of errors that one mistake repeats, such as pasted quotes. Each is reported once.
@@ -117,14 +118,14 @@ fn line(
         if rest.starts_with("//") {
             let comment =
                 Diagnostic::new(at..at + 2, "`//` does not start a comment", "unexpected");
-            errors.push(comment.help(["a comment begins with `#`".to_string()]));
+            errors.push(comment.help([Help::replace("a comment begins with `{}`", &["#"])]));
             break;
         }
         if let Some((symbol, words)) = hints::operator(rest) {
             let span = at..at + symbol.len();
             if !matches!(symbol, "==" | "!=") {
                 let title = format!("`{symbol}` has no meaning");
-                let help = format!("write `{}`", words.join(" "));
+                let help = Help::write(&words.join(" "));
                 errors.push(Diagnostic::new(span.clone(), title, "unexpected").help([help]));
             }
             lexemes.extend(words.iter().map(|word| Lexeme {
@@ -182,7 +183,7 @@ fn invalid_token(token: &Token, written: &str, span: Span) -> Option<Diagnostic>
 fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
     if let Some((title, help)) = invisible(wrong) {
-        return Diagnostic::new(span, title, "unexpected").help([help.to_string()]);
+        return Diagnostic::new(span, title, "unexpected").help([help.into()]);
     }
     if wrong == '"' || wrong == '\'' || is_typographic_quote(wrong) {
         return Diagnostic::new(span, "a quotation mark", "unexpected")
@@ -190,7 +191,11 @@ fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     }
     if let '{' | '}' | ';' = wrong {
         return Diagnostic::new(span, format!("`{wrong}` has no meaning"), "unexpected").help([
-            "leave it out: newlines end statements, and indentation marks blocks".to_string(),
+            Help::new(
+                Change::Remove,
+                "leave it out: newlines end statements, and indentation marks blocks",
+                &[&wrong.to_string()],
+            ),
         ]);
     }
     let shown: String = wrong.escape_debug().collect();

@@ -1,5 +1,6 @@
 //! Rejects short-form settings that are valid individually but conflict.
 
+use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::listed;
 use fencepost_language::document::{Location, SpecError};
@@ -97,11 +98,16 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
     } else {
         bounds_as("`KEY = 2`", &unbounded, " and ")
     };
+    let sentence = format!("add for example {remedy}");
+    let help = match unbounded[..] {
+        [key] => Help::new(Change::AddKey, &sentence, &[&format!("{key} = 2")]),
+        _ => sentence.into(),
+    };
     Err(error
         .note(
             "when attempts reach different servers, the counters of the servers diverge without bound, so the state space is infinite",
         )
-        .help([format!("add for example {remedy}")]))
+        .help([help]))
 }
 
 fn bounds_as(form: &str, keys: &[&str], between: &str) -> String {

@@ -1,0 +1,74 @@
+//! The help of an error: a sentence for the reader, and the changes that an editor can offer.
+
+/// What to do with the code of a [`Suggestion`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// Write it in place of the underlined text, one of its words, or its statement.
+    Replace,
+    /// Remove it from the underlined line.
+    Remove,
+    /// Add it after the underlined text.
+    Append,
+    /// Add this `key = value` to the underlined table.
+    AddKey,
+    /// Write this `key = value` at the top of the file, or change the key's value there.
+    SetTopLevelKey,
+    /// Add this table at the end of the file.
+    AddTable,
+    /// End the underlined string with these quotes.
+    CloseString,
+    /// Add this declaration under `state`.
+    Declare,
+}
+
+/// A change that may correct an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Suggestion {
+    /// What to do.
+    pub change: Change,
+    /// The text to add or remove.
+    pub code: String,
+}
+
+/// One line of help. A string converts to help without suggestions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Help {
+    /// The sentence.
+    pub text: String,
+    /// Alternatives to each other.
+    pub suggestions: Vec<Suggestion>,
+}
+
+impl Help {
+    /// Suggests the change with each of the `codes`. They also fill any `{}` in the sentence, in order.
+    pub fn new(change: Change, sentence: &str, codes: &[&str]) -> Help {
+        let mut parts = sentence.splitn(codes.len() + 1, "{}");
+        let mut help = Help::from(parts.next().unwrap_or_default());
+        for &code in codes {
+            help.text
+                .extend(parts.next().map(|rest| [code, rest].concat()));
+            let code = code.to_owned();
+            help.suggestions.push(Suggestion { change, code });
+        }
+        help
+    }
+
+    /// [`Help::new`] for replacements.
+    pub fn replace(sentence: &str, codes: &[&str]) -> Help {
+        Help::new(Change::Replace, sentence, codes)
+    }
+
+    /// "write `code`".
+    pub fn write(code: &str) -> Help {
+        Help::replace("write `{}`", &[code])
+    }
+}
+
+impl<T: Into<String>> From<T> for Help {
+    fn from(text: T) -> Help {
+        Help {
+            text: text.into(),
+            suggestions: Vec::new(),
+        }
+    }
+}
