@@ -36,7 +36,7 @@ impl Error {
 
 impl From<Vec<SpecError>> for Error {
     fn from(errors: Vec<SpecError>) -> Error {
-        Error::Setup(fencepost::check::rendered(&errors, false))
+        Error::Setup(fencepost_check::rendered(&errors, false))
     }
 }
 

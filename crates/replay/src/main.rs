@@ -20,6 +20,7 @@ use std::time::Duration;
 
 use clap::{Parser, value_parser};
 use fencepost::Property;
+use fencepost_check::{PlanError, Request};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
 
@@ -175,24 +176,23 @@ impl Session {
     fn counterexample_jobs(&self, property: Property) -> Result<Vec<Job>> {
         let (name, variant) = (property.name(), self.arguments.variant.as_deref());
         let (_, config) = self.load(variant)?;
-        let found = path::counterexample(&self.file, variant, &self.overrides, property)?;
-        let execution = found.ok_or_else(|| {
-            Error::setup(format!(
-                "`{name}` is proved, so there is no counterexample; choose another --variant"
-            ))
-        })?;
+        let plan = |variant| {
+            let plan = Request::new(&self.file, &self.overrides, &[property.into()]).plan(variant);
+            plan.map_err(|error| Error::Setup(PlanError::from(error).render(false)))
+        };
+        let trace = path::counterexample(plan(variant)?)?;
         let mut jobs = vec![Job {
             title: format!("the counterexample to {name}"),
-            script: translate::script(self.system, &execution)?,
+            script: translate::script(self.system, &path::execution(&trace)?)?,
             config,
             success: format!("reproduced: {name}"),
         }];
         if let Some(repair) = self.arguments.repair.as_deref() {
-            let (program, config) = self.load(Some(repair))?;
-            let repaired = path::until_refusal(&execution, &program, property)?;
+            let (_, config) = self.load(Some(repair))?;
+            let repaired = path::until_refusal(&trace, &plan(Some(repair))?, property)?;
             jobs.push(Job {
                 title: format!("the same schedule in {repair}"),
-                script: translate::script(self.system, &repaired)?,
+                script: translate::script(self.system, &path::execution(&repaired)?)?,
                 config,
                 success: format!("refused at step {}: {repair}", repaired.steps.len()),
             });

@@ -1,16 +1,14 @@
 //! The model executions to replay: a counterexample, the same schedule under a repair, or a random path.
 
-use std::sync::Arc;
-
-use fencepost::Property;
-use fencepost::check::{Run, one_world};
-use fencepost::search::{Fast, Verdict};
+use fencepost_check::compare::Comparison;
+use fencepost_check::prelude::*;
+use fencepost_check::{Backend, CheckPlan, PropertyResult, Session};
 use fencepost_language::program::Program;
-use fencepost_loader::{ModelFile, Override};
-use fencepost_search::Limits;
-use fencepost_semantics::interpreter::concrete::{Execution, Step};
-use fencepost_semantics::interpreter::{Event, Observation, Product, Response};
-use fencepost_semantics::property::PropertySet;
+use fencepost_search::{Fast, Limits};
+use fencepost_semantics::interpreter::concrete::Execution;
+use fencepost_semantics::interpreter::{Event, EventKind, Observation, Response};
+use fencepost_semantics::property::Property;
+use fencepost_trace::{Step, Trace};
 
 use crate::error::{Error, Result};
 use crate::interrupt;
@@ -20,70 +18,58 @@ const MAX_STEPS_PER_TICK: usize = 1000;
 /// A random path takes a fault, or ends a pause or outage, this many times less often than another event.
 const FAULT_RARITY: u8 = 8;
 
-/// Searches for the counterexample that `fencepost check` prints. `None` means that the property is proved.
-pub(crate) fn counterexample(
-    file: &ModelFile,
-    variant: Option<&str>,
-    overrides: &[Override],
-    property: Property,
-) -> Result<Option<Execution>> {
-    let job = one_world(file, variant, overrides, &[property])
-        .map_err(|error| Error::Setup(error.render(false)))?;
+/// The counterexample that `fencepost check` prints for a plan with one property.
+pub(crate) fn counterexample(plan: CheckPlan) -> Result<Trace> {
     let limits = Limits {
         interrupt: Some(interrupt::FLAG.clone()),
         ..Limits::default()
     };
-    let run = Run::of(job, &Fast::default(), &limits).map_err(|it| Error::setup(it.message))?;
-    let found = match run.outcome.verdict(property, &[]) {
-        Verdict::Violated(found) | Verdict::Reached(found) => found,
-        Verdict::Proved | Verdict::ProvedWithin(_) => return Ok(None),
-        Verdict::Unknown(_) => {
-            return Err(Error::setup(
-                "the search reached no verdict; `fencepost check` says why",
-            ));
-        }
-    };
-    let program = &run.job.model.program;
-    let product = Product::new(program, PropertySet::EMPTY);
-    let (mut state, mut execution) = (product.initial(), Execution::new(program));
-    for choice in found.choices {
-        let event = &product.events(&state)[choice];
-        state = product.step(&state, event).map_err(Error::setup)?;
-        execution.push(event).map_err(Error::setup)?;
+    let check = Session::new(Backend::Fast(Fast::default()), &limits).check_one(plan, None);
+    let check = check.map_err(|it| Error::setup(it.0))?;
+    if let Some(failed) = check.model_error() {
+        return Err(vec![failed.error.clone()].into());
     }
-    Ok(Some(execution))
+    let row = check.rows().next();
+    if let Some(proved) = row.filter(|it| it.verdict.is_proof()) {
+        return Err(Error::setup(format!(
+            "`{}` is proved, so there is no counterexample; choose another --variant",
+            proved.id
+        )));
+    }
+    let unknown = || Error::setup("the search reached no verdict; `fencepost check` says why");
+    row.and_then(PropertyResult::trace).ok_or_else(unknown)
 }
 
-/// Follows a counterexample's schedule in a repaired model, up to the first step at which the repair refuses a
-/// request that was accepted before.
+/// Follows a counterexample's schedule in a repair, as `--compare` does, up to the first request that is newly refused.
 pub(crate) fn until_refusal(
-    original: &Execution,
-    repair: &Arc<Program>,
+    original: &Trace,
+    repair: &CheckPlan,
     property: Property,
-) -> Result<Execution> {
+) -> Result<Trace> {
     let unsuitable = |why: &str| Error::setup(format!("the repair {why}; choose another --repair"));
-    let exact = repair.with_kept_grants().map(Arc::new);
-    let product = Product::new(
-        exact.as_ref().unwrap_or(repair),
-        PropertySet::from_iter([property]),
-    );
-    let (mut state, mut execution) = (product.initial(), Execution::new(repair));
-    for Step { event, .. } in &original.steps {
-        if !product.events(&state).contains(event) {
-            break;
-        }
-        state = product.step(&state, event).map_err(Error::setup)?;
-        execution.push(event).map_err(Error::setup)?;
-        if state.violated.contains(property) {
-            return Err(unsuitable(&format!("also violates `{}`", property.name())));
-        }
+    let comparison = Comparison::in_plan(repair, property.into(), original);
+    let mut trace = comparison.trace;
+    if trace.violation(property).is_some() {
+        return Err(unsuitable(&format!("also violates `{}`", property.name())));
     }
     let is_refusal = |pair| matches!(pair, (Response::Yes, Response::No | Response::Silence));
-    let mut steps = original.steps.iter().zip(&execution.steps);
-    let last = steps
+    // The first difference can precede the refusal, as when a lease lasts longer.
+    let difference = comparison.original_step.zip(comparison.step);
+    let (old_start, start) = difference.unwrap_or((0, 0));
+    let refusal = std::iter::zip(&original.steps[old_start..], &trace.steps[start..])
+        .take_while(|(old, new)| EventKind::of(&old.event) == EventKind::of(&new.event))
         .position(|(old, new)| answers(old).zip(answers(new)).any(is_refusal))
         .ok_or_else(|| unsuitable("leaves this schedule without a server refusing a request"))?;
-    execution.steps.truncate(last + 1);
+    trace.steps.truncate(start + refusal + 1);
+    Ok(trace)
+}
+
+/// The steps of a trace with concrete values.
+pub(crate) fn execution(trace: &Trace) -> Result<Execution> {
+    let mut execution = Execution::new(trace.program());
+    for step in &trace.steps {
+        execution.push(&step.event).map_err(Error::setup)?;
+    }
     Ok(execution)
 }
 

@@ -7,7 +7,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::concrete::{self, Execution};
 use fencepost_semantics::interpreter::{
-    self, Event, Interpreter, Observation, ObservedValue, Response, State,
+    self, Event, EventKind, Interpreter, Observation, ObservedValue, Response, State,
 };
 
 use crate::driver::{Mapping, Request, Snapshot, System};
@@ -108,22 +108,15 @@ impl<'a> Translator<'a> {
 
     /// Translates a server's rule. The only kind with a real counterpart ends a lease.
     fn expiry(&mut self, event: &Event, before: &State) -> Result<()> {
-        let Event::Serve {
-            service,
-            server,
-            act,
-            ref bound,
-            ..
-        } = *event
-        else {
+        let EventKind::Serve(it) = EventKind::of(event) else {
             return Ok(());
         };
-        let rule = &self.program.services[usize::from(service)].acts[usize::from(act)];
-        let (index, mapping) = self.server((service, server));
+        let rule = &self.program.services[usize::from(it.service)].acts[usize::from(it.number)];
+        let (index, mapping) = self.server((it.service, it.server));
         let is_expiry = mapping.expiry.is_some() && mapping.expiry == rule.given_name();
         let clients = match (is_expiry, &rule.binders[..]) {
-            (true, [Domain::Client]) => vec![self.name(bound[0])],
-            (true, []) => self.owners(before, (service, server))?,
+            (true, [Domain::Client]) => vec![self.name(it.bound[0])],
+            (true, []) => self.owners(before, (it.service, it.server))?,
             _ => return Err(unmapped(&format!("`{}`", rule.name))),
         };
         self.actions

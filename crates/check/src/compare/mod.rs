@@ -23,7 +23,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 
-use crate::{CheckResult, PropertyResult};
+use crate::{CheckPlan, CheckResult, PropertyResult};
 use difference::Kind;
 use other::Other;
 
@@ -59,6 +59,17 @@ impl Comparison {
             row.id,
             &row.trace()?,
         ))
+    }
+
+    /// The schedule in a configuration that no search has checked. It has no `options` and no `verdict`.
+    pub fn in_plan(plan: &CheckPlan, id: PropertyId, trace: &Trace) -> Comparison {
+        let other = Other {
+            plan,
+            options: String::new(),
+            is_fix: false,
+            verdict: String::new(),
+        };
+        Comparison::with(other, id, trace)
     }
 
     fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {

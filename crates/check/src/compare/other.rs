@@ -15,7 +15,7 @@ use crate::search::QueryExt;
 use crate::{CheckPlan, CheckResult, PropertyResult, Query};
 
 pub(super) struct Other<'a> {
-    plan: &'a CheckPlan,
+    pub plan: &'a CheckPlan,
     pub options: String,
     pub is_fix: bool,
     pub verdict: String,
