@@ -27,6 +27,7 @@ fn is_documentation(group: &Group) -> bool {
         && matches!(group.stream().into_iter().next(), Some(TokenTree::Ident(it)) if it == "doc")
 }
 
+/// `is_forbidden` gets each word, and each pair of segments of a path, as in `Event::Jump`.
 fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool) {
     let exempt = [
         "tests",
@@ -47,7 +48,9 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         }
     } else if path.extension().is_some_and(|it| it == "rs") {
         let source = fs::read_to_string(path).expect("a readable file");
-        for word in words(source.parse().expect("valid Rust")) {
+        let words = words(source.parse().expect("valid Rust"));
+        let paths = words.windows(4).filter(|it| it[1..3] == [":", ":"]);
+        for word in paths.map(<[String]>::concat).chain(words.iter().cloned()) {
             assert!(
                 !is_forbidden(path, &word),
                 "{} mentions `{word}`",
@@ -102,6 +105,23 @@ fn only_adapters_use_the_released_result_types() {
         "harness-report",
     ] {
         assert_never_mentions(&Path::new("crates").join(name), &is_forbidden);
+    }
+}
+
+/// Other code matches on `EventKind`, `PauseScope` and `CheckId`.
+#[test]
+fn only_its_encoding_names_a_variant_with_two_meanings() {
+    let is_forbidden = |path: &Path, word: &str| {
+        let owners: &[&str] = match word {
+            "Event::Jump" => &["interpreter/event.rs", "interpreter/event_kind.rs"],
+            "PauseTarget::Thread" => &["program/pauses.rs"],
+            "Trigger::Grant" | "deeds" => &["semantics/src/coverage.rs"],
+            _ => return false,
+        };
+        !owners.iter().any(|it| path.ends_with(it))
+    };
+    for directory in ["src", "crates"] {
+        assert_never_mentions(Path::new(directory), &is_forbidden);
     }
 }
 

@@ -1,7 +1,7 @@
 //! Converts model, planning and search errors into rendered command errors.
 
 use fencepost_loader::{Model, SpecError};
-use fencepost_search::{Cause, Failure};
+use fencepost_search::{Cause, Failure, INTERNAL_ERROR};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
@@ -52,7 +52,7 @@ fn classify(cause: Cause, message: String) -> CliError {
         Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {
             CliError::InvalidInput(message)
         }
-        Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
+        INTERNAL_ERROR | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
     }
 }
 

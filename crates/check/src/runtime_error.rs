@@ -3,7 +3,8 @@
 use fencepost_language::document::SpecError;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
-use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
+use fencepost_semantics::choice::Choice;
+use fencepost_semantics::interpreter::{Event, EventKind, ModelError, Product, StoppedTime};
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::{Trace, time};
 
@@ -85,7 +86,7 @@ enum End {
     Unexplained,
 }
 
-fn replay(product: &Product, choices: &[usize]) -> End {
+fn replay(product: &Product, choices: &[Choice]) -> End {
     // Errors quote real counter values, but a cycle only closes on renamed ones.
     let (mut real, mut normalised) = (product.initial(), product.initial());
     for choice in choices {
@@ -127,41 +128,44 @@ fn diagnostic(found: &ModelError, model: &Model) -> SpecError {
 
 fn describe_failing_event(model: &Model, event: &Event) -> String {
     let program = &model.program;
-    let who = match event {
-        Event::Act { thread, .. } => format!("the next step of {}", program.thread_name(*thread)),
-        Event::Proceed { thread, .. } => {
+    let who = match EventKind::of(event) {
+        EventKind::Act(thread) => format!("the next step of {}", program.thread_name(thread)),
+        EventKind::Proceed(thread, _) => {
             format!(
                 "the operation that {} waits for resumes",
-                program.thread_name(*thread)
+                program.thread_name(thread)
             )
         }
-        Event::Deliver { letter, .. } => {
-            let sender = program.sender(*letter);
+        EventKind::Deliver(letter) => {
+            let sender = program.sender(letter);
             format!("a message from {} arrives", program.thread_name(sender))
         }
-        Event::Handle { client, .. } | Event::Arrive { client, .. } => {
-            format!("{} handles a notification", model.client_name(*client))
+        EventKind::Handle { client, .. } | EventKind::Arrive { client, .. } => {
+            format!("{} handles a notification", model.client_name(client))
         }
-        Event::Serve { service, act, .. } => {
-            let service = &program.services[usize::from(*service)];
-            format!("{}: {}", service.name, service.acts[usize::from(*act)].name)
+        EventKind::Serve(rule) => {
+            let service = &program.services[usize::from(rule.service)];
+            let rule = &service.acts[usize::from(rule.number)];
+            format!("{}: {}", service.name, rule.name)
         }
-        Event::Fault { service, fault, .. } => {
-            let service = &program.services[usize::from(*service)];
-            let fault = &service.faults[usize::from(*fault)];
+        EventKind::Fault(fault) => {
+            let service = &program.services[usize::from(fault.service)];
+            let fault = &service.faults[usize::from(fault.number)];
             format!("{}: fault {}", service.name, fault.name)
         }
-        Event::Jump { .. } if event.as_time().is_some() => "time passes".to_string(),
-        Event::Jump { clock, .. } => {
-            let clock = &program.adversary.clocks.all[usize::from(*clock)];
+        EventKind::Time(_) => "time passes".to_string(),
+        EventKind::Jump { clock, .. } => {
+            let clock = &program.adversary.clocks.all[usize::from(clock)];
             format!("the clock of {} jumps", clock.name)
         }
-        Event::Begin { .. } => "the initial state".to_string(),
-        Event::Recover { .. } | Event::Restart { .. } => "recovery after a restart".to_string(),
-        Event::Tick => "the next tick".to_string(),
-        Event::Pause(_) | Event::Resume(_) | Event::Crash(_) | Event::Part { .. } | Event::Heal => {
-            "a fault starts or ends".to_string()
-        }
+        EventKind::Begin => "the initial state".to_string(),
+        EventKind::Recover(_) | EventKind::Restart(_) => "recovery after a restart".to_string(),
+        EventKind::Tick => "the next tick".to_string(),
+        EventKind::Pause(_)
+        | EventKind::Resume(_)
+        | EventKind::Crash(_)
+        | EventKind::Part
+        | EventKind::Heal => "a fault starts or ends".to_string(),
     };
     format!("{who}: this step fails")
 }

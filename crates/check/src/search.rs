@@ -8,8 +8,8 @@ use fencepost_loader::Model;
 use fencepost_oracle::Witness;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Abort, Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Pass, Stop,
-    Task, Undecided, Verdict,
+    Abort, Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Pass,
+    Stop, Task, Undecided, Verdict,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -122,7 +122,7 @@ impl Query {
             let Counterexample { choices, loop_from } = found;
             let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
             confirmed.map_err(|why| Failure {
-                cause: Cause::World,
+                cause: INTERNAL_ERROR,
                 message: format!(
                     "concrete replay does not confirm the counterexample to `{}`: {why}",
                     property.id(&program)

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use fencepost_search::Counterexample;
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
@@ -64,7 +65,7 @@ impl Content {
             })?;
             let actions = self.actions(&at);
             let known = actions.iter().position(|it| it.events == events);
-            path.choices.push(known.unwrap_or(actions.len()));
+            path.choices.push(known.unwrap_or(actions.len()) as Choice);
             if known.is_none() {
                 let target = Some(Arc::new(target.clone()));
                 self.shortcuts

@@ -11,6 +11,7 @@ use fencepost_check::prelude::*;
 use fencepost_document::collections::OrderBy;
 use fencepost_loader::Source;
 use fencepost_search::{Counterexample, Verdict};
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
@@ -231,14 +232,14 @@ impl Content {
     }
 
     /// The findings whose counterexample is this path.
-    pub(super) fn ending_at(&self, choices: &[usize]) -> impl Iterator<Item = &Entry> {
+    pub(super) fn ending_at(&self, choices: &[Choice]) -> impl Iterator<Item = &Entry> {
         self.findings
             .iter()
             .filter(move |it| it.path.as_ref().is_some_and(|path| path.choices == choices))
     }
 
     /// The counterexample with this path, which has its loop, its mark and the variables that its property reads.
-    pub(super) fn counterexample(&self, choices: &[usize]) -> Option<Arc<Trace>> {
+    pub(super) fn counterexample(&self, choices: &[Choice]) -> Option<Arc<Trace>> {
         let known = self.ending_at(choices).filter_map(|it| it.trace.as_ref());
         known.min_by_key(|trace| trace.loop_from.is_none()).cloned()
     }

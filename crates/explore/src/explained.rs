@@ -4,6 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_document::collections::OrderBy;
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
 use fencepost_trace::explanation::Explanation;
@@ -49,7 +50,7 @@ impl Content {
     /// `at` is where the path ends. `None` on a model error.
     pub(super) fn explain(
         &self,
-        choices: &[usize],
+        choices: &[Choice],
         path: &[Action],
         at: &Position,
     ) -> Option<Explained<'_>> {

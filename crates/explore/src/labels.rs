@@ -7,13 +7,13 @@ use super::content::Content;
 use super::position::Action;
 
 /// An action that has been tried at the end of a path.
-pub(super) struct Choice {
+pub(super) struct Tried {
     /// A replay that ends with its steps.
     pub trace: Trace,
     pub label: String,
 }
 
-impl Choice {
+impl Tried {
     /// The label after the time at which the action ends.
     pub(super) fn with_time(&self, content: &Content) -> String {
         let time = time::instant(self.trace.program(), self.trace.last_tick());
@@ -30,11 +30,11 @@ const DIFFERENCES: [fn(&StepDetails) -> Vec<String>; 3] = [
 
 impl Content {
     /// One entry for each of the actions after the path; `None` for a model error.
-    pub(super) fn choices(&self, path: &[Action], actions: &[Action]) -> Vec<Option<Choice>> {
+    pub(super) fn choices(&self, path: &[Action], actions: &[Action]) -> Vec<Option<Tried>> {
         let choice = |action: &Action| {
             let (trace, label) = self.ending(&[path, std::slice::from_ref(action)].concat())?;
             let label = self.rounding.apply(&label);
-            Some(Choice { trace, label })
+            Some(Tried { trace, label })
         };
         let mut choices = Vec::from_iter(actions.iter().map(choice));
         let mut all = Vec::from_iter(choices.iter_mut().flatten());
@@ -56,7 +56,7 @@ impl Content {
 }
 
 /// Appends what `remarks` says about each member of a group with one label.
-fn qualify(all: &mut [&mut Choice], remarks: impl Fn(&[&mut Choice]) -> Vec<String>) {
+fn qualify(all: &mut [&mut Tried], remarks: impl Fn(&[&mut Tried]) -> Vec<String>) {
     all.sort_by(|one, other| one.label.cmp(&other.label));
     let groups = all.chunk_by_mut(|one, next| one.label == next.label);
     for group in groups.filter(|it| it.len() > 1) {

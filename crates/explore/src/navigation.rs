@@ -6,11 +6,12 @@
 use std::sync::Arc;
 
 use fencepost_search::Counterexample;
+use fencepost_semantics::choice::{Choice, listed};
 use serde::Serialize;
 
 use super::content::Content;
 use super::explained::Violation;
-use super::labels::Choice;
+use super::labels::Tried;
 use super::path_view::{PathView, Step};
 use fencepost_report::address::fragment;
 
@@ -43,16 +44,14 @@ struct Move {
 
 impl Navigator {
     /// Returns `None` if a choice is out of range or its step fails.
-    pub(super) fn view(&self, choices: &[usize]) -> Option<Response> {
+    pub(super) fn view(&self, choices: &[Choice]) -> Option<Response> {
         let content = &*self.content;
         let (mut path, mut positions) = (Vec::new(), vec![content.start()]);
         for choice in choices {
             let at = positions.last()?;
             let delay = || content.product.event(&at.node, *choice).map(Into::into);
-            let action = content
-                .actions(at)
-                .into_iter()
-                .nth(*choice)
+            let action = listed(&content.actions(at), *choice)
+                .cloned()
                 .or_else(delay)?;
             positions.push(content.take(at, &action)?);
             path.push(action);
@@ -61,7 +60,7 @@ impl Navigator {
         let actions = content.actions(at);
         let tried = actions.iter().zip(content.choices(&path, &actions));
         let moves = (0..).zip(tried).filter_map(|(choice, (action, tried))| {
-            let (target, Choice { trace, label }) = (content.take(at, action)?, tried?);
+            let (target, Tried { trace, label }) = (content.take(at, action)?, tried?);
             let steps = &trace.steps[trace.steps.len() - action.events.len()..];
             let step = Step::new(content, label, steps, &target);
             Some(Move { choice, step })

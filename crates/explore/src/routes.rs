@@ -13,6 +13,7 @@ use super::page;
 use super::reload::{Reloadable, Status};
 use super::stateright::Stateright;
 use fencepost_report::address::{PATH_OF, STATERIGHT_UI};
+use fencepost_semantics::choice::Choice;
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 const RELOAD_STATUS: &str = "/.reload";
@@ -162,7 +163,7 @@ fn stateright_route(path: &str) -> Option<(&str, &'static str)> {
 }
 
 /// Parses action indices such as `/3/1`.
-fn choices(path: &str) -> Option<Vec<usize>> {
+fn choices(path: &str) -> Option<Vec<Choice>> {
     let mut parts = path.split('/');
     parts.next().filter(|first| first.is_empty())?;
     parts.map(|part| part.parse().ok()).collect()

@@ -4,8 +4,8 @@
 //! then the clients' steps. Time then advances to the next instant of the plan or of a timer.
 
 use fencepost_language::program::{ClientId, ThreadId};
-use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
-use fencepost_semantics::interpreter::{Event, ThreadStatus};
+use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::{Event, EventKind, ThreadStatus, TimeEvent};
 
 use super::deadlines::{awaits_due_timer, due_sites};
 use super::executor::Executor;
@@ -91,23 +91,21 @@ impl Executor<'_> {
 
     /// Whether the event happens as soon as it is enabled.
     fn is_early(&self, event: &Event, step: u64) -> bool {
-        match (event, event.as_time()) {
+        match EventKind::of(event) {
             // A wait of variable length lasts until the client's next written step.
-            (_, Some(TimeEvent::Expiry(timer))) => match self.node.state.timers[timer].site {
+            EventKind::Time(TimeEvent::Expiry(timer)) => match self.node.state.timers[timer].site {
                 Site::Wait(thread) => self.planned_client(thread).is_none_or(|it| {
                     !matches!(self.intent(it), Intent::Gap | Intent::Absent)
                         && !self.has_taken_written_step(it)
                 }),
                 _ => true,
             },
-            (Event::Deliver { .. }, _) => !self.is_held_back(event),
-            (Event::Act { thread, .. }, _) => {
-                self.planned_client(*thread).is_none() && self.may_step(*thread, step)
+            EventKind::Deliver(_) => !self.is_held_back(event),
+            EventKind::Act(thread) => {
+                self.planned_client(thread).is_none() && self.may_step(thread, step)
             }
-            _ => matches!(
-                event,
-                Event::Arrive { .. } | Event::Proceed { .. } | Event::Handle { .. }
-            ),
+            EventKind::Arrive { .. } | EventKind::Proceed(..) | EventKind::Handle { .. } => true,
+            _ => false,
         }
     }
 

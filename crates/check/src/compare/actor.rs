@@ -1,8 +1,10 @@
 //! [`Actor`]: who or what takes a step, by names that two configurations of a model share.
 
 use fencepost_language::program::{Program, ThreadId};
-use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
-use fencepost_semantics::interpreter::{DeliveryStage, Event, State};
+use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::{
+    DeliveryStage, Event, EventKind, Instance, State, TimeEvent,
+};
 
 /// An event without its choices and its outcome. Labels and operations are left out, because a fix may rename them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,58 +41,43 @@ pub(super) fn thread_name(program: &Program, thread: ThreadId) -> String {
 
 fn name(program: &Program, state: &State, event: &Event) -> String {
     let service = |id: u8| &program.services[usize::from(id)];
+    let place =
+        |it: &Instance| format!("{} {} {:?}", service(it.service).name, it.server, it.bound);
     let notice = |id: u8| &program.notices[usize::from(id)].name;
-    match event {
-        Event::Act { thread, .. } => format!("step {}", thread_name(program, *thread)),
-        Event::Proceed { thread, server, .. } => {
-            format!("call {} {server}", thread_name(program, *thread))
+    match EventKind::of(event) {
+        EventKind::Act(thread) => format!("step {}", thread_name(program, thread)),
+        EventKind::Proceed(thread, server) => {
+            format!("call {} {server}", thread_name(program, thread))
         }
-        Event::Deliver { letter, .. } => message(program, state, *letter).unwrap_or_default(),
-        Event::Handle {
-            client, handler, ..
-        } => {
-            let kind = &program.kinds[usize::from(program.clients[usize::from(*client)].kind)];
-            let handler = &kind.handlers[usize::from(*handler)];
+        EventKind::Deliver(letter) => message(program, state, letter).unwrap_or_default(),
+        EventKind::Handle { client, handler } => {
+            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            let handler = &kind.handlers[usize::from(handler)];
             format!("handler {}", notice(handler.notice))
         }
-        Event::Arrive { notice: id, .. } => format!("notice {}", notice(*id)),
-        Event::Serve {
-            service: id,
-            server,
-            act,
-            bound,
-            ..
-        } => {
-            let rule = &service(*id).acts[usize::from(*act)].name;
-            format!("rule {} {server} {rule} {bound:?}", service(*id).name)
+        EventKind::Arrive { notice: id, .. } => format!("notice {}", notice(id)),
+        EventKind::Serve(it) => {
+            let rule = &service(it.service).acts[usize::from(it.number)].name;
+            format!("rule {rule} {}", place(&it))
         }
-        Event::Fault {
-            service: id,
-            server,
-            fault,
-            bound,
-            ..
-        } => {
-            let fault = &service(*id).faults[usize::from(*fault)].name;
-            format!("fault {} {server} {fault} {bound:?}", service(*id).name)
+        EventKind::Fault(it) => {
+            let fault = &service(it.service).faults[usize::from(it.number)].name;
+            format!("fault {fault} {}", place(&it))
         }
-        Event::Pause(it) => format!("pause {}", program.pause_name(*it)),
-        Event::Resume(it) => format!("resume {}", program.pause_name(*it)),
-        Event::Crash(machine) => format!("crash {}", program.machine_name(*machine)),
-        Event::Restart { machine, .. } => format!("restart {}", program.machine_name(*machine)),
-        Event::Recover { machine, .. } => format!("recover {}", program.machine_name(*machine)),
-        Event::Part { .. } => "partition".to_owned(),
-        Event::Heal => "heal".to_owned(),
-        Event::Begin { .. } => "begin".to_owned(),
-        Event::Tick => "time".to_owned(),
-        Event::Jump { clock, .. } => match event.as_time() {
-            Some(TimeEvent::Expiry(it)) => timer(program, state.timers[it].site),
-            Some(_) => "time".to_owned(),
-            None => {
-                let clock = &program.adversary.clocks.all[usize::from(*clock)];
-                format!("jump {}", clock.name)
-            }
-        },
+        EventKind::Pause(it) => format!("pause {}", program.pause_name(it)),
+        EventKind::Resume(it) => format!("resume {}", program.pause_name(it)),
+        EventKind::Crash(machine) => format!("crash {}", program.machine_name(machine)),
+        EventKind::Restart(machine) => format!("restart {}", program.machine_name(machine)),
+        EventKind::Recover(machine) => format!("recover {}", program.machine_name(machine)),
+        EventKind::Part => "partition".to_owned(),
+        EventKind::Heal => "heal".to_owned(),
+        EventKind::Begin => "begin".to_owned(),
+        EventKind::Time(TimeEvent::Expiry(it)) => timer(program, state.timers[it].site),
+        EventKind::Tick | EventKind::Time(_) => "time".to_owned(),
+        EventKind::Jump { clock, .. } => {
+            let clock = &program.adversary.clocks.all[usize::from(clock)];
+            format!("jump {}", clock.name)
+        }
     }
 }
 

@@ -3,8 +3,8 @@
 //! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
 //! or says why the original step cannot happen.
 
-use fencepost_semantics::interpreter::timed::{Site, TimeEvent};
-use fencepost_semantics::interpreter::{Event, Response};
+use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::{Event, EventKind, Response, TimeEvent};
 use fencepost_trace::Trace;
 use fencepost_trace::requests::{self, Request, Stage, has_quorum, hindrance};
 use fencepost_trace::time::instant;
@@ -211,23 +211,25 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
             None => Some("there is no such thread".to_owned()),
         }
     };
-    let reason = match (&step.event, step.event.as_time()) {
-        (_, Some(TimeEvent::Expiry(timer))) => match state.timers[timer].site {
+    let reason = match EventKind::of(&step.event) {
+        EventKind::Time(TimeEvent::Expiry(timer)) => match state.timers[timer].site {
             Site::Lease(_) => "the lease does not expire then",
             _ => "the timer does not end then",
         },
-        _ if step.event.duration() > 0 => "the model lets no time pass",
-        (Event::Act { thread, .. } | Event::Proceed { thread, .. }, _) => {
+        EventKind::Tick | EventKind::Time(_) => "the model lets no time pass",
+        EventKind::Act(thread) | EventKind::Proceed(thread, _) => {
             let is_call = matches!(step.event, Event::Proceed { .. });
-            return of_thread(*thread, is_call)
+            return of_thread(thread, is_call)
                 .unwrap_or("the thread cannot take a step then".to_owned());
         }
-        (Event::Deliver { .. } | Event::Arrive { .. } | Event::Handle { .. }, _) => {
+        EventKind::Deliver(_) | EventKind::Arrive { .. } | EventKind::Handle { .. } => {
             "no such message can arrive then"
         }
-        (Event::Serve { .. }, _) => "no such rule is enabled then",
-        (Event::Resume(_) | Event::Recover { .. } | Event::Heal, _) => "no such fault can end then",
-        (Event::Begin { .. }, _) => "the configuration has no such choice",
+        EventKind::Serve(_) => "no such rule is enabled then",
+        EventKind::Resume(_) | EventKind::Recover(_) | EventKind::Heal => {
+            "no such fault can end then"
+        }
+        EventKind::Begin => "the configuration has no such choice",
         _ => "the configuration allows no such fault then",
     };
     reason.to_owned()

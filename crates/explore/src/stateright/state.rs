@@ -7,6 +7,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::{StateDescription, Trace};
 
@@ -122,9 +123,9 @@ impl State {
     }
 
     /// The action indices from the initial state to this one.
-    pub(super) fn choices(&self) -> Vec<usize> {
+    pub(super) fn choices(&self) -> Vec<Choice> {
         let steps = std::iter::successors(self.parent.as_ref(), |(state, _)| state.parent.as_ref());
-        let mut choices: Vec<_> = steps.map(|(_, index)| *index).collect();
+        let mut choices: Vec<_> = steps.map(|(_, index)| *index as Choice).collect();
         choices.reverse();
         choices
     }

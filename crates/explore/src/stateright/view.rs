@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use fencepost_search::Counterexample;
+use fencepost_semantics::choice::Choice;
 
 use super::state::State;
 use crate::explained::Violation;
@@ -80,7 +81,7 @@ fn entry(state: &State) -> String {
     )
 }
 
-fn path(state: &State, choices: Vec<usize>) -> String {
+fn path(state: &State, choices: Vec<Choice>) -> String {
     let (content, actions) = (&state.content, state.path());
     let steps: usize = actions.iter().map(|it| it.events.len()).sum();
     let is_drawn = content.product.world.program.timing.is_none()

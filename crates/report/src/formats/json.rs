@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_check::prelude::*;
+use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
@@ -147,7 +148,7 @@ struct CounterexampleView<'a> {
     values: Option<BTreeMap<String, String>>,
     faults: String,
     loop_from: Option<usize>,
-    choices: &'a [usize],
+    choices: &'a [Choice],
     steps: Vec<StepWithTime>,
     leases: Vec<LeaseView>,
     command: String,

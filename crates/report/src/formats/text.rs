@@ -11,7 +11,7 @@ pub(crate) use crate::property_table::{meaning, verdict_columns};
 use fencepost_check::prelude::*;
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Failure, Verdict};
+use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
@@ -202,7 +202,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
 #[must_use]
 pub fn failure(failure: &Failure, model: &Model) -> String {
     match failure.cause {
-        Cause::World => format!(
+        INTERNAL_ERROR => format!(
             "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in fencepost, not of the model; please report it with the model",
             failure.message,
             path(failure, model).join(", ")

@@ -2,7 +2,7 @@
 //!
 //! Statements run as in tick programs, and start a countdown by storing the index of a duration in it. After each
 //! event, `settle` replaces such indexes by handles to the state's [`Timer`]s, so copying a `timer` variable shares
-//! its timer. [`TimeEvent`]s take the place of the tick.
+//! its timer. [`TimeEvent`](super::TimeEvent)s take the place of the tick.
 //!
 //! Only the enabling of events depends on the ages of the timers. Without the ages, a state is therefore a location
 //! of a timed automaton, which is how the zone engine sees it.
@@ -27,7 +27,6 @@ pub(super) mod timer;
 mod transposition;
 mod wakeups;
 
-pub use super::event_kind::TimeEvent;
 pub use symmetry::{Interchangeable, Permutation, Symmetry};
 pub(super) use timer::interval;
 pub use timer::{Site, Timer, true_time};
