@@ -14,7 +14,7 @@
 //! ```
 //!
 //! A [`Checker`] holds the model and options, and returns a [`Report`] with a [`Verdict`] for each property.
-//! `fencepost new NAME` writes a model file to start from.
+//! `fencepost new NAME` writes a model file to start from. To check stateright actors instead, see [`actors`].
 //!
 //! # Inspecting a counterexample
 //!
@@ -51,7 +51,7 @@
 //! # Stability
 //!
 //! The items documented here are the supported API. The module paths of version 0.1.0 still compile, but are
-//! hidden. The `fencepost-*` crates are internal; do not depend on them directly.
+//! hidden. `fencepost-actors` is supported too. The other `fencepost-*` crates are internal; do not depend on them.
 
 mod api;
 mod atomic_file;
@@ -70,6 +70,8 @@ pub use api::verdict::Verdict;
 pub use cli::run_command_line;
 #[doc(hidden)]
 pub use compat::*;
+#[doc(inline)]
+pub use fencepost_actors as actors;
 #[doc(hidden)]
 pub use fencepost_check::LoadError;
 #[doc(inline)]

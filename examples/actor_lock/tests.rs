@@ -1,179 +1,185 @@
-use std::collections::HashSet;
-use std::io::ErrorKind;
-
-use fencepost::Property;
-use fencepost::Property::{GrantOverlap, LostUpdate, StaleOverwrite};
+use fencepost::Property::{DoubleGrant, GrantOverlap, LostUpdate, StaleOverwrite, TokenOrder};
+use fencepost::actors::{Report, Verdict};
 
 use super::*;
 
-const PROPERTIES: [Property; 3] = [GrantOverlap, StaleOverwrite, LostUpdate];
+/// What each kind of fencing leaves violated.
+const FENCING: [(&str, &[&str]); 3] = [
+    ("off", &["stale-overwrite", "lost-update"]),
+    ("on", &["lost-update"]),
+    ("reads", &[]),
+];
 
-fn config(options: &str) -> Config {
-    let arguments = ["actor_lock", "check"].into_iter();
-    match Command::try_parse_from(arguments.chain(options.split_whitespace())).unwrap() {
-        Command::Check(config) | Command::Explore { config, .. } => config,
+fn parse(flags: &str) -> Options {
+    #[derive(Parser)]
+    struct Flags {
+        #[command(flatten)]
+        options: Options,
     }
+    let arguments = ["actor_lock"].into_iter().chain(flags.split_whitespace());
+    Flags::try_parse_from(arguments).unwrap().options
 }
 
-fn is_pause(action: &ActorModelAction<Msg, (), ()>) -> bool {
-    matches!(action, ActorModelAction::Deliver { msg, .. } if *msg == Msg::Pause)
+fn check(flags: &str, skipped: &[&str]) -> Report {
+    let system = system(parse(flags)).skip(skipped.iter().copied());
+    system.timeout(Limit::Unlimited).check().unwrap()
 }
 
-/// Requires that the actor model and the catalogue's model both violate exactly `violated`, and
-/// that each proof of the actor model visits `states` states.
-fn assert_agrees(model: &str, bounds: &str, fencing: &str, violated: &[Property], states: usize) {
-    let config = config(&format!("{bounds} --fencing {fencing}"));
-    let checker = fencepost::Checker::from_catalogue(model).unwrap();
-    let checker = checker
-        .set("resource.fencing", fencing)
-        .set("lock.servers", config.servers);
-    let checker = PROPERTIES
-        .into_iter()
-        .fold(checker, fencepost::Checker::property);
-    let report = checker.run().unwrap();
-    for property in PROPERTIES {
-        let search = search(config, property.name(), MAX_TRANSITIONS);
-        if violated.contains(&property) {
-            report.assert_violated(property);
-            let steps = search.assert_any_discovery(property.name()).into_actions();
-            assert!(steps.iter().any(is_pause), "{steps:?}");
-        } else {
-            report.assert_holds(property);
-            search.assert_no_discovery(property.name());
-            assert!(search.state_count() < MAX_TRANSITIONS);
-            assert_eq!(search.unique_state_count(), states);
-        }
-    }
-}
-
-#[test]
-fn without_fencing_a_stale_write_is_accepted() {
-    assert_agrees(
-        "study-guide",
-        "",
-        "off",
-        &[StaleOverwrite, LostUpdate],
-        25_820,
+/// Requires that all other properties are proved.
+#[track_caller]
+fn assert_violates(flags: &str, violated: &[&str]) {
+    let report = check(flags, &[]);
+    let unproved = report.verdicts().filter(|it| it.1 != Verdict::Proved);
+    assert_eq!(
+        Vec::from_iter(unproved.map(|it| it.0)),
+        violated,
+        "{flags}\n{report}"
     );
+    violated.iter().for_each(|it| report.assert_violated(it));
+}
+
+fn assert_fencing(flags: &str) {
+    for (fencing, violated) in FENCING {
+        assert_violates(&format!("{flags} --fencing {fencing}"), violated);
+    }
 }
 
 #[test]
-fn without_a_pause_no_fencing_is_needed() {
-    let model = model(config("--fencing off"));
-    let (mut visited, mut stack) = (HashSet::new(), model.init_states());
-    while let Some(state) = stack.pop() {
-        for property in &model.properties {
-            assert!((property.condition)(&model, &state), "{state:?}");
-        }
-        if visited.insert(state.clone()) {
-            let steps = model.next_steps(&state).into_iter();
-            stack.extend(steps.filter(|it| !is_pause(&it.0)).map(|it| it.1));
+fn the_study_guide_has_the_verdicts_of_its_model_file() {
+    assert_fencing("--servers 5 --lease 10 --lockstep --attempts 1");
+    let properties = [
+        GrantOverlap,
+        DoubleGrant,
+        TokenOrder,
+        StaleOverwrite,
+        LostUpdate,
+    ];
+    for (fencing, violated) in FENCING {
+        let checker = fencepost::Checker::from_catalogue("study-guide").unwrap();
+        let checker = properties
+            .into_iter()
+            .fold(checker, fencepost::Checker::property);
+        let report = checker.set("resource.fencing", fencing).run().unwrap();
+        for property in properties {
+            if violated.contains(&property.name()) {
+                report.assert_violated(property);
+            } else {
+                report.assert_holds(property);
+            }
         }
     }
-    assert!(visited.iter().any(|it| it.history.writes.len() == 4));
-}
-
-#[test]
-fn fenced_writes_can_still_lose_an_update() {
-    assert_agrees("study-guide", "", "on", &[LostUpdate], 21_188);
-}
-
-#[test]
-fn fenced_reads_and_writes_are_safe_with_one_server() {
-    assert_agrees("study-guide", "", "reads", &[], 18_154);
 }
 
 #[test]
 #[ignore = "exhaustive"]
-fn tokens_from_three_independent_counters_do_not_fence() {
-    let (bounds, violated) = ("--servers 3 --attempts 1", [StaleOverwrite, LostUpdate]);
-    assert_agrees(
-        "independent-counters",
-        bounds,
-        "reads",
-        &violated,
-        1_555_982,
+fn a_second_attempt_changes_no_verdict() {
+    assert_fencing("");
+    assert_fencing("--servers 5 --lease 10 --lockstep");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn lockstep_agrees_with_the_full_search_of_three_servers_and_one_attempt() {
+    assert_fencing("--servers 3 --lease 10 --attempts 1 --lockstep");
+    assert_fencing("--servers 3 --lease 10 --attempts 1 --no-server-pauses");
+}
+
+/// A failed attempt raises the counter of one server, so two majorities can have the same highest count.
+#[test]
+#[ignore = "exhaustive"]
+fn tokens_do_not_fence_after_a_split_vote() {
+    let others = [
+        "grant-overlap",
+        "double-grant",
+        "stale-overwrite",
+        "lost-update",
+    ];
+    check("--fencing reads --servers 3 --pauses 0", &others).assert_violated("token-order");
+    assert_violates(
+        "--fencing reads --servers 3 --attempts 1",
+        &["token-order", "stale-overwrite", "lost-update"],
     );
+    check("--fencing reads --servers 2 --attempts 1", &[]).assert_violated("lost-update");
 }
 
+/// Four messages lead from a grant to its write: `Granted`, `Read`, `Value` and `Write`. The rival can write in the
+/// tick in which the lease expires. So the lock is safe exactly if `4 * delay + pause < lease`.
 #[test]
-fn a_server_that_grants_while_held_violates_grant_overlap() {
-    let options = "--attempts 1 --fencing reads --grant-while-held";
-    let (report, code) = check(config(options), MAX_TRANSITIONS);
-    let expected = "
-grant-overlap: violated, if messages arrive in this order
-   1         A -> server 1  Acquire
-   2         B -> server 1  Acquire
-
-stale-overwrite: proved";
-    assert!(report.contains(expected), "{report}");
-    assert_eq!(code, 1);
-}
-
-/// stateright compares only fingerprints. This search compares whole states.
-#[test]
-fn fingerprints_merge_no_states() {
-    for options in ["--fencing reads", "--servers 2 --attempts 1"] {
-        let model = model(config(options));
-        let (mut visited, mut stack) = (HashSet::new(), model.init_states());
-        while let Some(state) = stack.pop() {
-            if visited.insert(state.clone()) {
-                stack.extend(model.next_states(&state));
-            }
-        }
-        let search = search(model.cfg, "grant-overlap", MAX_TRANSITIONS);
-        assert_eq!(search.unique_state_count(), visited.len(), "{options}");
+fn the_verdict_changes_at_the_longest_safe_pause_and_delay() {
+    for (safe, too_long) in [
+        ("--pause 9", "--pause 10"),
+        ("--pause 0 --delay 2", "--pause 0 --delay 3"),
+        ("--delay 1 --pause 5", "--delay 1 --pause 6"),
+    ] {
+        let bounds = "--lease 10 --attempts 1 --pauses 1 --no-server-pauses";
+        assert_violates(&format!("{bounds} {safe}"), &[]);
+        assert_violates(
+            &format!("{bounds} {too_long}"),
+            &["stale-overwrite", "lost-update"],
+        );
     }
 }
 
 #[test]
-fn check_prints_its_bounds_and_a_shortest_counterexample() {
-    let (report, code) = check(config("--attempts 1 --fencing off"), MAX_TRANSITIONS);
-    let expected = r#"
-stale-overwrite: violated, if messages arrive in this order
-   1         A -> server 1  Acquire
-   2  server 1 -> A         Granted(1)
-   3         A -> resource  Read(1)
-   4    pauser -> A         Pause
-   5  resource -> A         Value("")
-   6         A -> server 1  Expire(Id(0))
-   7         B -> server 1  Acquire
-   8  server 1 -> B         Granted(2)
-   9         B -> resource  Read(2)
-  10  resource -> B         Value("")
-  11         B -> resource  Write(2, "B")
-  12  server 1 -> pauser    Expire(Id(0))
-  13    pauser -> A         Resume
-  14         A -> resource  Write(1, "A")
-
-"#;
-    assert!(report.starts_with("Bounds: 2 clients, attempts = 1, servers = 1."));
-    assert!(report.contains(expected), "{report}");
-    assert_eq!(code, 1);
+fn a_server_that_grants_while_held_is_found_although_the_fence_holds() {
+    let flags = "--attempts 1 --pauses 0 --fencing reads --grant-while-held";
+    assert_violates(flags, &["grant-overlap", "double-grant"]);
 }
 
+#[cfg(unix)]
 #[test]
-fn check_succeeds_if_every_property_is_proved() {
-    let (report, code) = check(config("--attempts 1 --fencing reads"), MAX_TRANSITIONS);
-    assert_eq!(
-        report.matches("proved within bounds").count(),
-        3,
-        "{report}"
-    );
-    assert_eq!(code, 0);
-}
+#[ignore = "exhaustive"]
+fn a_stopped_process_overwrites_unless_it_is_fenced() {
+    use std::io::{BufRead, BufReader, pipe};
+    use std::{env, process, sync::mpsc::channel, thread};
 
-#[test]
-fn a_search_that_gives_up_proves_nothing() {
-    let (report, code) = check(config("--fencing reads"), 100);
-    assert_eq!(report.matches("unknown").count(), 3, "{report}");
-    assert_eq!(code, 3);
-}
+    // The nodes are copies of this test.
+    if env::var_os("ACTOR_LOCK_NODE").is_some() {
+        spawn::run_node().unwrap();
+        return;
+    }
+    for (fencing, answer) in [("off", "Written"), ("on", "Rejected")] {
+        let mut node = process::Command::new(env::current_exe().unwrap());
+        node.args(["a_stopped_process_overwrites", "--ignored", "--nocapture"]);
+        let (reader, writer) = pipe().unwrap();
+        node.env("ACTOR_LOCK_NODE", "1").stderr(writer);
+        let config = parse(&format!(
+            "--servers 5 --attempts 1 --lease 5 --work 4 --fencing {fencing}"
+        ))
+        .config;
+        let (log, lines) = channel();
+        thread::spawn(move || {
+            BufReader::new(reader)
+                .lines()
+                .try_for_each(|it| log.send(it.unwrap()))
+        });
+        let starter = thread::spawn(move || spawn::start_all(config, &mut node));
+        let rest_of = |start: &str| loop {
+            let line: String = lines.recv_timeout(120 * TICK).expect(start);
+            if let Some(rest) = line.strip_prefix(start) {
+                break rest.to_owned();
+            }
+        };
+        let pid = rest_of("A listens").rsplit(' ').next().unwrap().to_owned();
+        let signal = |name| {
+            let kill = format!("kill -{name} {pid}");
+            assert!(
+                process::Command::new("sh")
+                    .args(["-c", &kill])
+                    .status()
+                    .unwrap()
+                    .success()
+            );
+        };
 
-#[test]
-fn explore_reports_a_port_that_is_taken() {
-    let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
-    let port = taken.local_addr().unwrap().port();
-    let error = explore(config(""), port).unwrap_err();
-    assert_eq!(error.kind(), ErrorKind::AddrInUse);
+        rest_of("A receives Value");
+        signal("STOP");
+        let first = rest_of("resource receives Write");
+        signal("CONT");
+        assert_eq!(first, r#"(2, "B")"#);
+        assert_eq!(rest_of("A receives "), answer);
+        for mut child in starter.join().unwrap().unwrap() {
+            assert!(child.wait().unwrap().success());
+        }
+    }
 }

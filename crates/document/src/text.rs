@@ -5,6 +5,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+pub use fencepost_escape::is_harmful;
+
 /// The text of a file or of one command-line argument.
 #[derive(Debug, PartialEq, Eq)]
 pub struct SourceText {
@@ -125,15 +127,6 @@ pub fn harmless(content: &str) -> String {
 /// As [`harmless`], for a name that must stay on one line.
 pub(crate) fn harmless_line(name: &str) -> String {
     harmless(&name.replace(['\n', '\t'], "?"))
-}
-
-/// Whether a character is unsafe to display: controls, line separators, and bidirectional or
-/// invisible formatting other than joiners.
-pub fn is_harmful(character: char) -> bool {
-    character.is_control()
-        || matches!(character,
-            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}'
-            | '\u{2060}'..='\u{206f}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
 }
 
 #[cfg(test)]

@@ -18,7 +18,6 @@ pub mod code_listing;
 mod contents;
 pub mod details;
 mod episodes;
-pub mod escape;
 pub mod explanation;
 mod faults;
 mod frame;
@@ -55,6 +54,7 @@ pub(crate) mod writes;
 mod tests;
 
 pub use faults::Faults;
+pub use fencepost_escape as escape;
 pub use frame::{DataValue, Frame};
 pub use leases::{LeaseEnd, LeaseInterval};
 pub use metadata::Metadata;

@@ -1,8 +1,15 @@
 //! Output escaping for terminals, XML, HTML and embedded JSON.
 //!
-//! Text from model files is untrusted. It must never control a terminal or become markup.
+//! Text from users is untrusted. It must never control a terminal or become markup.
 
-use fencepost_language::document::text::is_harmful;
+/// Whether a character is unsafe to display: controls, line separators, and bidirectional or
+/// invisible formatting other than joiners.
+pub fn is_harmful(character: char) -> bool {
+    character.is_control()
+        || matches!(character,
+            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}'
+            | '\u{2060}'..='\u{206f}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')
+}
 
 /// Replaces control and bidirectional-override characters, for plain-text output.
 pub fn printable(text: &str) -> String {

@@ -1,0 +1,62 @@
+//! JUnit XML, with a test case for each property. A library for it would add a dozen crates to every user's build.
+
+use fencepost_escape::markup;
+
+use crate::error::Error;
+use crate::report::{Report, Verdict};
+
+struct Case<'a> {
+    name: &'a str,
+    element: &'static str,
+    message: &'a str,
+    details: String,
+}
+
+pub(super) fn xml(suite: &str, result: &Result<Report, Error>) -> String {
+    let (suite, cases) = (markup(suite), cases(result));
+    let count = |element| cases.iter().filter(|it| it.element == element).count();
+    let (tests, failures, errors) = (cases.len(), count("failure"), count("error"));
+    let totals =
+        format!(r#"name="{suite}" tests="{tests}" failures="{failures}" errors="{errors}""#);
+    let mut xml = format!(
+        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {totals}>\n<testsuite {totals}>\n"
+    );
+    for case in &cases {
+        let (name, element) = (markup(case.name), case.element);
+        xml += &format!(r#"<testcase name="{name}" classname="{suite}"><{element}"#);
+        if element != "system-out" {
+            xml += &format!(r#" message="{}""#, markup(case.message));
+        }
+        let details: String = case.details.lines().map(|it| markup(it) + "\n").collect();
+        xml += &format!(">{details}</{element}></testcase>\n");
+    }
+    xml + "</testsuite>\n</testsuites>\n"
+}
+
+fn cases(result: &Result<Report, Error>) -> Vec<Case<'_>> {
+    let report = match result {
+        Ok(report) => report,
+        Err(error) => {
+            return vec![Case {
+                name: "system",
+                element: "error",
+                message: "the system cannot be checked",
+                details: error.to_string(),
+            }];
+        }
+    };
+    let cases = report.entries.iter().map(|entry| {
+        let timeline = entry.execution.as_ref().map_or("", |it| &it.1);
+        Case {
+            name: &entry.name,
+            element: match entry.verdict {
+                Verdict::Proved => "system-out",
+                Verdict::Violated | Verdict::Vacuous => "failure",
+                Verdict::Unknown => "error",
+            },
+            message: &entry.summary,
+            details: format!("{}\n{timeline}\n{}", entry.summary, report.assumptions),
+        }
+    });
+    cases.collect()
+}

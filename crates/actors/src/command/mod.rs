@@ -1,0 +1,221 @@
+//! The subcommands `check` and `explore`.
+
+#![allow(
+    clippy::disallowed_methods,
+    reason = "this crate's only output; reports and errors are already escaped"
+)]
+
+mod explorer;
+mod junit;
+
+use std::io::{self, Write};
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+use std::{env, fs};
+
+use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use fencepost_escape::printable;
+use stateright::Model;
+
+use crate::error::Error;
+use crate::limit::Limit;
+use crate::plan::Plan;
+use crate::report::Report;
+use crate::semantics::handlers::Checkable;
+use crate::system::System;
+
+/// The subcommands `check` and `explore`, with your own options `O`. Without options, use [`System::main`].
+///
+/// ```no_run
+/// use std::{process::ExitCode, time::Duration};
+/// use clap::Parser;
+/// use fencepost_actors::{Command, System};
+///
+/// #[derive(clap::Args)]
+/// struct Options {
+///     /// How many messages can be lost
+///     #[arg(long, default_value_t = 0)]
+///     losses: u32,
+/// }
+///
+/// fn main() -> ExitCode {
+///     Command::parse().run(|options: Options| system().losses(options.losses))
+/// }
+/// # fn system() -> System<()> { System::new(Duration::from_secs(1)) }
+/// ```
+///
+/// For further subcommands, make this a variant of your own enum, with `#[command(flatten)]`.
+#[derive(Debug)]
+pub struct Command<O: Args>(Verb<O>);
+
+/// Checks a system of actors
+#[derive(Debug, Parser)]
+enum Verb<O: Args> {
+    /// Check the properties. Exits with 1 if one is violated or vacuous, or else 3 if one is unknown
+    Check {
+        #[command(flatten)]
+        options: O,
+        #[command(flatten)]
+        search: SearchOptions,
+        /// Also write the verdicts to this file, as JUnit XML
+        #[arg(long, value_name = "FILE")]
+        junit: Option<PathBuf>,
+    },
+    /// Check the properties, and show the counterexamples in stateright's Explorer
+    Explore {
+        #[command(flatten)]
+        options: O,
+        #[command(flatten)]
+        search: SearchOptions,
+        /// The port on 127.0.0.1, or 0 for any free one
+        #[arg(long, default_value_t = 3000)]
+        port: u16,
+    },
+}
+
+#[derive(Args, Debug)]
+#[group(skip)]
+struct SearchOptions {
+    /// Check only this property. Can be repeated
+    #[arg(long, value_name = "NAME")]
+    property: Vec<String>,
+    /// Stop after this many states
+    #[arg(long, value_name = "N")]
+    max_states: Option<usize>,
+    /// Stop after this time, such as 30s
+    #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
+    timeout: Option<Duration>,
+}
+
+impl SearchOptions {
+    fn check(&self, plan: &mut Plan) -> Result<Report, Error> {
+        if !self.property.is_empty() {
+            plan.select(&self.property)?;
+        }
+        plan.max_states = self.max_states.map_or(plan.max_states, Limit::AtMost);
+        plan.timeout = self.timeout.map_or(plan.timeout, Limit::AtMost);
+        let report = Report::check(plan)?;
+        print(&report.to_string())?;
+        Ok(report)
+    }
+}
+
+/// # The command line
+impl<A: Checkable> System<A> {
+    /// Runs `check` or `explore`, as the program's arguments say. [`Command`] adds options of your own.
+    #[must_use = "return the exit code from `main`"]
+    pub fn main(self) -> ExitCode {
+        Command::parse().run(|()| self)
+    }
+}
+
+impl<O: Args> Command<O> {
+    /// Runs the subcommand. Returns the [report's exit code](Report::exit_code), or 2 after an error.
+    #[must_use = "return the exit code from `main`"]
+    pub fn run<A: Checkable>(self, system: impl FnOnce(O) -> System<A>) -> ExitCode {
+        let result = match self.0 {
+            Verb::Check {
+                options,
+                search,
+                junit,
+            } => check(system(options).plan, &search, junit),
+            Verb::Explore {
+                options,
+                search,
+                port,
+            } => explore(system(options), &search, port),
+        };
+        ExitCode::from(result.unwrap_or_else(|error| {
+            _ = writeln!(io::stderr(), "error: {}", error.0.trim_end());
+            2
+        }))
+    }
+}
+
+fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Result<u8, Error> {
+    let result = search.check(&mut plan);
+    if let Some(file) = junit {
+        let program = PathBuf::from(env::args_os().next().unwrap_or_default());
+        let suite = program.file_stem().unwrap_or_default().to_string_lossy();
+        fs::write(&file, junit::xml(&suite, &result))
+            .map_err(|error| Error(format!("cannot write {file:?}: {error}")))?;
+    }
+    Ok(result?.exit_code())
+}
+
+fn explore<A: Checkable>(
+    mut system: System<A>,
+    search: &SearchOptions,
+    port: u16,
+) -> Result<u8, Error> {
+    // `serve` panics if the port is taken, and does not say which one it has chosen.
+    let cannot_listen = |error| {
+        Error(format!(
+            "cannot listen on port {port}: {error}; try `--port 0`"
+        ))
+    };
+    let reservation = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(cannot_listen)?;
+    let address = reservation.local_addr().map_err(cannot_listen)?;
+    let report = search.check(&mut system.plan)?;
+    drop(reservation);
+
+    let mut text = format!("\nThe Explorer is at http://{address}/#/steps/0 until Ctrl-C.\n");
+    for entry in &report.entries {
+        if let Some(link) = explorer::link(entry) {
+            text += &format!("  {}: http://{address}/{link}\n", printable(&entry.name));
+        }
+    }
+    print(&text)?;
+    explorer::Viewer::new(system, report)
+        .checker()
+        .serve(address);
+    Ok(0)
+}
+
+fn print(text: &str) -> Result<(), Error> {
+    match io::stdout().write_all(text.as_bytes()) {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+            Err(Error(format!("cannot print the report: {error}")))
+        }
+        _ => Ok(()),
+    }
+}
+
+// clap derives these only for an enum, whose variants and fields would be public.
+impl<O: Args> Parser for Command<O> {}
+
+impl<O: Args> CommandFactory for Command<O> {
+    fn command() -> clap::Command {
+        Verb::<O>::command()
+    }
+
+    fn command_for_update() -> clap::Command {
+        Verb::<O>::command_for_update()
+    }
+}
+
+impl<O: Args> FromArgMatches for Command<O> {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        Verb::from_arg_matches(matches).map(Command)
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        self.0.update_from_arg_matches(matches)
+    }
+}
+
+impl<O: Args> Subcommand for Command<O> {
+    fn augment_subcommands(command: clap::Command) -> clap::Command {
+        Verb::<O>::augment_subcommands(command)
+    }
+
+    fn augment_subcommands_for_update(command: clap::Command) -> clap::Command {
+        Verb::<O>::augment_subcommands_for_update(command)
+    }
+
+    fn has_subcommand(name: &str) -> bool {
+        Verb::<O>::has_subcommand(name)
+    }
+}

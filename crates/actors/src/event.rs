@@ -1,0 +1,129 @@
+//! What the user's mapping sees, and what it answers.
+
+use std::time::Duration;
+
+use stateright::actor::{Actor, Id};
+
+use crate::limit::Limit;
+
+/// Something that an actor does, for [`System::events`](crate::System::events).
+///
+/// A step shows its message or timeout first, and then each message that it sends.
+#[non_exhaustive]
+pub enum Observation<'a, A: Actor> {
+    /// `dst` receives a message.
+    #[non_exhaustive]
+    Received {
+        /// The sender.
+        src: Id,
+        /// The recipient.
+        dst: Id,
+        /// The message.
+        msg: &'a A::Msg,
+        /// The recipient's state before the step.
+        state: &'a A::State,
+    },
+    /// A timer fires.
+    #[non_exhaustive]
+    Timeout {
+        /// The actor that set the timer.
+        id: Id,
+        /// The timer.
+        timer: &'a A::Timer,
+        /// The actor's state before the step.
+        state: &'a A::State,
+    },
+    /// `src` sends a message.
+    #[non_exhaustive]
+    Sent {
+        /// The sender.
+        src: Id,
+        /// The recipient.
+        dst: Id,
+        /// The message.
+        msg: &'a A::Msg,
+        /// The sender's state after the step.
+        state: &'a A::State,
+    },
+}
+
+impl<A: Actor> Clone for Observation<'_, A> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<A: Actor> Copy for Observation<'_, A> {}
+
+/// What an [`Observation`] means for the lock or its data. The built-in properties are defined over these events.
+///
+/// The first argument of each constructor is the actor that takes the step. Any other actor there is an error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Event {
+    pub(crate) actor: usize,
+    pub(crate) client: usize,
+    pub(crate) kind: Kind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Grant(Limit<Duration>),
+    Renew(Limit<Duration>),
+    Release,
+    Token(u64),
+    Read,
+    Write,
+    BlindWrite,
+}
+
+impl Event {
+    /// `server` gives `client` a lease, which lasts for `lease` in true time or until its [release](Self::release).
+    ///
+    /// Neither a crash nor a fast timer ends the lease. A *grant* starts when the client's leases reach the
+    /// [quorum](crate::System::quorum). The client is *under* it from the next message of one of those servers.
+    pub fn grant(server: Id, client: Id, lease: impl Into<Limit<Duration>>) -> Self {
+        Self::new(server, client, Kind::Grant(lease.into()))
+    }
+
+    /// `server` lets the lease of `client` run for `lease` from now.
+    ///
+    /// This continues the client's grant even after an expiry or a crash, unless another grant came between.
+    pub fn renew(server: Id, client: Id, lease: impl Into<Limit<Duration>>) -> Self {
+        Self::new(server, client, Kind::Renew(lease.into()))
+    }
+
+    /// `server` ends the lease of `client`, if it has one. A lease with a duration expires without this event.
+    pub fn release(server: Id, client: Id) -> Self {
+        Self::new(server, client, Kind::Release)
+    }
+
+    /// `client` takes `token` as the fencing token of the grant that it is under.
+    pub fn token(client: Id, token: u64) -> Self {
+        Self::new(client, client, Kind::Token(token))
+    }
+
+    /// `resource` sends its value to `client`. The read counts when it arrives, unless the client ignores it.
+    pub fn read(resource: Id, client: Id) -> Self {
+        Self::new(resource, client, Kind::Read)
+    }
+
+    /// `resource` accepts the write that it is receiving from `client`.
+    ///
+    /// The write is judged by the client's grant, and by what it had last read or written, when it sent the message.
+    pub fn write(resource: Id, client: Id) -> Self {
+        Self::new(resource, client, Kind::Write)
+    }
+
+    /// Like [`write`](Self::write), for a value that depends on no earlier read. It never loses an update.
+    pub fn blind_write(resource: Id, client: Id) -> Self {
+        Self::new(resource, client, Kind::BlindWrite)
+    }
+
+    fn new(actor: Id, client: Id, kind: Kind) -> Self {
+        Event {
+            actor: actor.into(),
+            client: client.into(),
+            kind,
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! What a verdict covers.
+
+use std::time::Duration;
+
+use fencepost_escape::printable;
+
+use super::wording::count;
+use crate::limit::Limit::{AtMost, Unlimited};
+use crate::plan::{Plan, Property};
+use crate::semantics::property::BuiltIn;
+use crate::semantics::settings::{FaultKind, Settings};
+
+pub(crate) fn describe(plan: &Plan) -> String {
+    let settings = &plan.machine.settings;
+    let (faults, absent) = faults(settings);
+    let actors = format!(
+        "{}: {}",
+        count(settings.names.len(), "actor"),
+        settings.names.join(", ")
+    );
+    let mut unchecked = vec!["liveness, which is not offered for actors".to_owned()];
+    if !plan.skipped.is_empty() {
+        unchecked.push(plan.skipped.join(", "));
+    }
+    let sections = [
+        ("Bounds", [vec![actors], faults].concat()),
+        ("Assumed", assumed(plan, &absent)),
+        ("Not checked", unchecked),
+    ];
+    let mut text = String::new();
+    for (mut heading, lines) in sections {
+        for line in lines {
+            text += &format!("{heading:13}{}\n", printable(&line));
+            heading = "";
+        }
+    }
+    text
+}
+
+/// A line for each fault that can happen, and the names of the others.
+fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
+    let mut lines = Vec::new();
+    let mut absent = vec!["delay", "losses", "duplicates", "reordering", "crashes"];
+    if settings.tick.is_some() {
+        absent.extend(["pauses", "drift"]);
+    }
+    let mut add = |name, bound: String| {
+        absent.retain(|it| *it != name);
+        lines.push(format!("{name}: {bound}"));
+    };
+    let length = |limit| match limit {
+        AtMost::<Duration>(length) => format!("up to {length:?}"),
+        Unlimited => "of any length".to_owned(),
+    };
+    if settings.delay != AtMost(Duration::ZERO) {
+        add("delay", length(settings.delay));
+    }
+    if settings.reordering {
+        add("reordering", "of any messages in flight".to_owned());
+    }
+    for fault in &settings.faults {
+        let times = match fault.count {
+            AtMost(0) => continue,
+            AtMost(times) => format!("at most {times}"),
+            Unlimited => "any number".to_owned(),
+        };
+        match &fault.kind {
+            FaultKind::Pause(actors, limit) => add(
+                "pauses",
+                format!(
+                    "{times}, {}, among {}",
+                    length(*limit),
+                    settings.list(actors)
+                ),
+            ),
+            FaultKind::Crash(actors) => add(
+                "crashes",
+                format!("{times}, among {}", settings.list(actors)),
+            ),
+            FaultKind::Loss => add("losses", times),
+            FaultKind::Duplicate => add("duplicates", times),
+        }
+    }
+    for (actors, percent) in &settings.drifts {
+        add(
+            "drift",
+            format!(
+                "up to {percent}% of each timer of {}",
+                settings.list(actors)
+            ),
+        );
+    }
+    (lines, absent)
+}
+
+fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
+    let settings = &plan.machine.settings;
+    let mut lines = vec![match settings.tick {
+        Some(tick) => format!(
+            "a tick is {tick:?}; all actors start at tick 0; a handler is atomic and takes no time"
+        ),
+        None => "a timer can fire at any time; a handler is atomic".to_owned(),
+    }];
+    if !absent_faults.is_empty() {
+        lines.push(format!("no {}", absent_faults.join(", no ")));
+    }
+    if !settings.lockstep.is_empty() {
+        lines.push(format!(
+            "in lockstep, which hides split votes: {}",
+            settings.list(&settings.lockstep)
+        ));
+    }
+    if plan.checked().any(Property::is_built_in) {
+        lines.push(format!(
+            "the events are mapped correctly; one lock, with a quorum of {}",
+            settings.quorum
+        ));
+    }
+    if plan
+        .checked()
+        .any(|it| matches!(it, Property::BuiltIn(BuiltIn::LostUpdate)))
+    {
+        lines.push(
+            "each resource keeps one value; a write builds on its client's last read or write"
+                .to_owned(),
+        );
+    }
+    lines
+}

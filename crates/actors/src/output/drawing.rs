@@ -1,0 +1,98 @@
+//! Draws a timeline as SVG: one lane for each actor, with time running down.
+
+use fencepost_escape::markup;
+
+use super::timeline::{Row, Timeline};
+use crate::semantics::step::Input;
+
+const ROW: usize = 22;
+const CHARACTER: usize = 7;
+const MARGIN: usize = 44;
+const INK: &str = "#1c2733";
+const LEASE: &str = "#2e9e6b";
+const PAUSED: &str = "#f0b429";
+const DOWN: &str = "#9aa5b1";
+const VIOLATION: &str = "#c81e1e";
+
+pub(crate) fn svg(timeline: &Timeline<'_>) -> String {
+    let mut body = text(6, ROW, INK, "tick");
+    let bottom = (timeline.rows.len() + 2) * ROW;
+    let (mut lanes, mut left) = (Vec::new(), MARGIN);
+    for name in &timeline.plan.machine.settings.names {
+        let width = name.chars().count().max(4) * CHARACTER + 8;
+        let x = left + width / 2;
+        body += &format!("<g text-anchor='middle'>{}</g>", text(x, ROW, INK, name));
+        body += &format!("<path d='M{x} {}V{bottom}' stroke='#d5dbe1'/>", ROW + 10);
+        lanes.push(x);
+        left += width;
+    }
+    for (index, row) in timeline.rows.iter().enumerate() {
+        let y = (index + 2) * ROW;
+        let colour = if row.is_violation { VIOLATION } else { INK };
+        body += &bars(row, &lanes, y);
+        body += &arrows(row, &lanes, y);
+        body += &text(6, y, INK, &row.tick);
+        body += &text(left + 8, y, colour, &row.text);
+    }
+    let legend = [(LEASE, "has a lease"), (PAUSED, "paused"), (DOWN, "down")];
+    for (index, (colour, label)) in legend.into_iter().enumerate() {
+        let x = MARGIN + index * 110;
+        body += &bar(x, bottom + ROW / 2, colour);
+        body += &text(x + 14, bottom + ROW, INK, label);
+    }
+    let longest = timeline
+        .rows
+        .iter()
+        .map(|it| it.text.chars().count())
+        .fold(40, usize::max);
+    let (width, height) = (left + 16 + longest * CHARACTER, bottom + 2 * ROW);
+    format!(
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {width} {height}' font-family='sans-serif' \
+         font-size='13' style='background:white;width:100%;max-width:{width}px'>{body}</svg>"
+    )
+}
+
+fn bars(row: &Row, lanes: &[usize], y: usize) -> String {
+    let mut bars = String::new();
+    for leases in row.world.ledger.leases_by_client() {
+        bars += &bar(lanes[leases[0].client] - 9, y, LEASE);
+    }
+    for (x, process) in lanes.iter().zip(&row.world.actors) {
+        if process.pause.is_some() {
+            bars += &bar(x + 1, y, PAUSED);
+        } else if process.state.is_none() {
+            bars += &bar(x + 1, y, DOWN);
+        }
+    }
+    bars
+}
+
+fn arrows(row: &Row, lanes: &[usize], y: usize) -> String {
+    let shapes = row.moves.iter().map(|made| {
+        let x = lanes[made.actor];
+        let (from, dashes) = match &made.input {
+            Input::Receive(it) | Input::ReceiveCopy(it) => (lanes[it.src], "none"),
+            Input::Lose(it) => (lanes[it.src], "3"),
+            _ => return format!("<circle cx='{x}' cy='{y}' r='3' fill='{INK}'/>"),
+        };
+        let back = if from < x { -8 } else { 8 };
+        format!(
+            "<path d='M{from} {y}H{x}' stroke='{INK}' stroke-dasharray='{dashes}'/>\
+             <path d='M{x} {y}l{back} -4v8z' fill='{INK}'/>"
+        )
+    });
+    shapes.collect()
+}
+
+fn bar(x: usize, y: usize, colour: &str) -> String {
+    format!(
+        "<rect x='{x}' y='{y}' width='8' height='{ROW}' fill='{colour}' shape-rendering='crispEdges'/>"
+    )
+}
+
+fn text(x: usize, y: usize, colour: &str, content: &str) -> String {
+    format!(
+        "<text x='{x}' y='{y}' dy='4' fill='{colour}'>{}</text>",
+        markup(content)
+    )
+}

@@ -1,0 +1,116 @@
+//! The words for steps, events and states.
+
+use fencepost_escape::printable;
+
+use crate::event::{Event, Kind};
+use crate::limit::Limit::{AtMost, Unlimited};
+use crate::semantics::settings::Settings;
+use crate::semantics::step::{Input, Move, Step};
+use crate::semantics::world::World;
+
+/// A move with its events.
+pub(crate) type Made = (Move, Vec<Event>);
+
+pub(crate) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+pub(crate) fn step(settings: &Settings, step: &Step) -> String {
+    let Step::Moves(moves) = step else {
+        return "a tick passes".to_owned();
+    };
+    let made: Vec<_> = moves.iter().map(|it| (it.clone(), Vec::new())).collect();
+    sentences(settings, &made).join("; ")
+}
+
+/// One sentence for each move, or one for all if every server in lockstep does the same.
+pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
+    let mut names: Vec<_> = settings.names.iter().map(String::as_str).collect();
+    let separate = made.iter().map(|it| sentence(&names, it)).collect();
+    if made.len() < 2 || made.len() != settings.lockstep.len() {
+        return separate;
+    }
+    for server in &settings.lockstep {
+        names[*server] = "each server";
+    }
+    let (_, first) = &made[0];
+    let is_reply = made.iter().all(|it| it.0.actor == made[0].0.actor);
+    let effects =
+        |events: &[Event]| -> Vec<_> { events.iter().map(|it| (it.client, it.kind)).collect() };
+    if is_reply {
+        let events = made.iter().flat_map(|it| it.1.clone()).collect();
+        vec![sentence(&names, &(made[0].0.clone(), events))]
+    } else if made[0].0.input != Input::Start
+        && made.iter().all(|it| effects(&it.1) == effects(first))
+    {
+        vec![sentence(&names, &made[0])]
+    } else {
+        separate
+    }
+}
+
+fn sentence(names: &[&str], (made, events): &Made) -> String {
+    let action = match &made.input {
+        Input::Start => "starts".to_owned(),
+        Input::Receive(it) => format!("receives {:?} from {}", it.msg, names[it.src]),
+        Input::ReceiveCopy(it) => format!("receives a copy of {:?} from {}", it.msg, names[it.src]),
+        Input::Lose(it) => format!("misses {:?} from {}, which is lost", it.msg, names[it.src]),
+        Input::Timeout(timer) => match format!("{timer:?}").as_str() {
+            "()" => "times out".to_owned(),
+            timer => format!("times out ({timer})"),
+        },
+        Input::Choose(key, choice) => format!("chooses {choice:?} for {key}"),
+        Input::Pause(_) => "pauses".to_owned(),
+        Input::Resume => "resumes".to_owned(),
+        Input::Crash => "crashes".to_owned(),
+        Input::Restart => "restarts".to_owned(),
+    };
+    let mut text = format!("{} {action}", names[made.actor]);
+    for event in events {
+        let client = names[event.client];
+        text += &match event.kind {
+            Kind::Grant(AtMost(lease)) => format!(", grants {client} {lease:?}"),
+            Kind::Grant(Unlimited) => format!(", grants {client} the lock"),
+            Kind::Renew(_) => format!(", renews {client}'s lease"),
+            Kind::Release => format!(", releases {client}"),
+            Kind::Token(token) => format!(", takes token {token}"),
+            Kind::Read => ", sends its value".to_owned(),
+            Kind::Write | Kind::BlindWrite => ", accepts the write".to_owned(),
+        };
+    }
+    printable(&text)
+}
+
+/// Each actor with its storage, its timers, and the messages on their way to it.
+pub(crate) fn state(settings: &Settings, world: &World) -> String {
+    let within = |deadline| match deadline {
+        AtMost::<u32>(ticks) => format!("within {}", count(ticks as usize, "tick")),
+        Unlimited => "at any time".to_owned(),
+    };
+    let mut lines = Vec::from_iter(world.failure.iter().map(|it| format!("{it:?}")));
+    for (actor, process) in world.actors.iter().enumerate() {
+        let name = &settings.names[actor];
+        lines.push(match &process.state {
+            Some(state) if process.pause.is_some() => format!("{name} (paused): {state:?}"),
+            Some(state) => format!("{name}: {state:?}"),
+            None => format!("{name} is down"),
+        });
+        lines.extend(process.storage.iter().map(|it| format!("  saved {it:?}")));
+        for it in world.timers.iter().filter(|it| it.actor == actor) {
+            lines.push(format!(
+                "  timer {:?} is due {}",
+                it.timer,
+                within(it.deadline)
+            ));
+        }
+        for it in world.network.messages.iter().filter(|it| it.dst == actor) {
+            lines.push(format!(
+                "  {:?} from {} arrives {}",
+                it.msg,
+                settings.names[it.src],
+                within(it.deadline)
+            ));
+        }
+    }
+    lines.join("\n")
+}

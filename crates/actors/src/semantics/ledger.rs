@@ -1,0 +1,299 @@
+//! Follows leases, grants and values, and judges the built-in properties.
+//!
+//! The ledger keeps no history: a grant is forgotten once nothing refers to it, and a value is only current or
+//! outdated. So actors with finitely many states have a finite search, however long they run.
+
+use super::network::{Context, Network};
+use super::property::{BuiltIn, Evidence};
+use crate::limit::Limit;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Ledger {
+    /// Sorted by client, and then by server.
+    pub(crate) leases: Vec<Lease>,
+    /// Oldest first. Everything else refers to a grant by its index here.
+    grants: Vec<Grant>,
+    /// One for each actor.
+    clients: Vec<Client>,
+    highest_token: Option<u64>,
+    written: Resources,
+    /// Those that have not saved anything since their last write.
+    unsaved: Resources,
+    /// From the last step only.
+    pub(crate) evidence: Vec<(BuiltIn, Evidence)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Lease {
+    pub(crate) client: usize,
+    pub(crate) server: usize,
+    pub(crate) ticks_left: Limit<u32>,
+    pub(crate) predates_crash: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Grant {
+    /// `None` once the client has shown its token.
+    token_range: Option<TokenRange>,
+    /// Those that have accepted a write under a later grant.
+    overtaken_at: Resources,
+}
+
+/// The highest token of the earlier grants, and the lowest of the later ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct TokenRange {
+    above: Option<u64>,
+    below: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Client {
+    newest_grant: Option<usize>,
+    /// The newest grant that it has heard of.
+    under: Option<usize>,
+    /// Those whose value its next write would not descend from.
+    outdated_at: Resources,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Resources(u64);
+
+impl Resources {
+    fn contains(self, resource: usize) -> bool {
+        self.0 & (1 << resource) != 0
+    }
+
+    fn set(&mut self, resource: usize, is_member: bool) {
+        self.0 = (self.0 & !(1 << resource)) | (u64::from(is_member) << resource);
+    }
+}
+
+impl Ledger {
+    pub(crate) fn new(actors: usize) -> Self {
+        Ledger {
+            clients: vec![Client::default(); actors],
+            ..Ledger::default()
+        }
+    }
+
+    pub(crate) fn leases_by_client(&self) -> impl Iterator<Item = &[Lease]> {
+        self.leases.chunk_by(|a, b| a.client == b.client)
+    }
+
+    /// The clients that have a quorum.
+    pub(crate) fn holders(&self, quorum: usize) -> impl Iterator<Item = usize> {
+        let quorums = self.leases_by_client().filter(move |it| it.len() >= quorum);
+        quorums.map(|it| it[0].client)
+    }
+
+    pub(crate) fn tick(&mut self) {
+        self.leases.retain_mut(|lease| {
+            lease.ticks_left.count_down();
+            !lease.ticks_left.is_zero()
+        });
+    }
+
+    pub(crate) fn grant(&mut self, lease: Lease, is_renewal: bool, quorum: usize) {
+        let Lease { client, server, .. } = lease;
+        let replaced = self.release(server, client);
+        if self.leases.iter().any(|it| it.server == server) {
+            self.judge(BuiltIn::GrantOverlap, true);
+        }
+        self.leases.push(lease);
+        self.leases.sort_by_key(|it| (it.client, it.server));
+        if self.holders(quorum).count() > 1 {
+            self.judge(BuiltIn::DoubleGrant, true);
+        }
+
+        let own = self.leases.iter().filter(|it| it.client == client);
+        let reaches_quorum = match replaced {
+            None => own.count() == quorum,
+            Some(old) => {
+                old.predates_crash && own.filter(|it| !it.predates_crash).count() == quorum
+            }
+        };
+        let record = &mut self.clients[client];
+        let has_last_grant = record
+            .newest_grant
+            .is_some_and(|it| it + 1 == self.grants.len());
+        if reaches_quorum && !(is_renewal && has_last_grant) {
+            record.newest_grant = Some(self.grants.len());
+            self.grants.push(Grant {
+                token_range: Some(TokenRange {
+                    above: self.highest_token,
+                    below: None,
+                }),
+                overtaken_at: Resources::default(),
+            });
+        }
+        if client == server {
+            record.under = record.newest_grant;
+        }
+    }
+
+    pub(crate) fn release(&mut self, server: usize, client: usize) -> Option<Lease> {
+        self.find_lease(server, client)
+            .map(|index| self.leases.remove(index))
+    }
+
+    fn find_lease(&self, server: usize, client: usize) -> Option<usize> {
+        self.leases
+            .iter()
+            .position(|it| (it.server, it.client) == (server, client))
+    }
+
+    pub(crate) fn token(&mut self, client: usize, token: u64) {
+        let Some(own) = self.clients[client].under else {
+            return self.doubt(
+                BuiltIn::TokenOrder,
+                "a client takes a token before it has heard of any grant",
+            );
+        };
+        self.highest_token = self.highest_token.max(Some(token));
+        for later in self.grants[own + 1..]
+            .iter_mut()
+            .flat_map(|it| &mut it.token_range)
+        {
+            later.above = later.above.max(Some(token));
+        }
+        let Some(TokenRange { above, below }) = self.grants[own].token_range.take() else {
+            return;
+        };
+        for earlier in self.grants[..own]
+            .iter_mut()
+            .flat_map(|it| &mut it.token_range)
+        {
+            earlier.below = Some(earlier.below.map_or(token, |it| it.min(token)));
+        }
+        if above.or(below).is_some() {
+            let is_outside =
+                above.is_some_and(|it| token <= it) || below.is_some_and(|it| token >= it);
+            self.judge(BuiltIn::TokenOrder, is_outside);
+        }
+    }
+
+    /// The recipient of the message at `index` accepts it as a write.
+    pub(crate) fn write(&mut self, network: &mut Network, index: usize, is_blind: bool) {
+        let request = &network.messages[index];
+        let (resource, context) = (request.dst, request.context);
+        let is_overwrite = self.written.contains(resource);
+        if let Some(own) = context.under {
+            if is_overwrite {
+                self.judge(
+                    BuiltIn::StaleOverwrite,
+                    self.grants[own].overtaken_at.contains(resource),
+                );
+            }
+            for earlier in &mut self.grants[..own] {
+                earlier.overtaken_at.set(resource, true);
+            }
+        } else {
+            self.doubt(
+                BuiltIn::StaleOverwrite,
+                "a client writes before it has heard of any grant",
+            );
+        }
+        if is_overwrite && !is_blind {
+            self.judge(BuiltIn::LostUpdate, context.basis_is_outdated);
+        }
+        self.written.set(resource, true);
+        self.unsaved.set(resource, true);
+        self.replace_value(network, index);
+    }
+
+    /// Only the writer knows the new value: from the message at `index` until its next read.
+    fn replace_value(&mut self, network: &mut Network, index: usize) {
+        let (writer, resource) = (network.messages[index].src, network.messages[index].dst);
+        for client in &mut self.clients {
+            client.outdated_at.set(resource, true);
+        }
+        for message in &mut network.messages {
+            message.context.basis_is_outdated |= message.dst == resource;
+            if let Some(is_outdated) = &mut message.context.answer_is_outdated {
+                *is_outdated |= message.src == resource;
+            }
+        }
+        let end = network.link(writer, resource).end;
+        for message in &mut network.messages[index..end] {
+            message.context.basis_is_outdated = false;
+            if message.context.ends_basis {
+                return;
+            }
+        }
+        self.clients[writer].outdated_at.set(resource, false);
+    }
+
+    /// The context of a message that is sent now.
+    pub(crate) fn context(&self, src: usize, dst: usize, answers_read: bool) -> Context {
+        Context {
+            under: self.clients[src].under,
+            announces: self
+                .find_lease(src, dst)
+                .and(self.clients[dst].newest_grant),
+            answer_is_outdated: answers_read.then_some(false),
+            basis_is_outdated: self.clients[src].outdated_at.contains(dst),
+            ends_basis: false,
+        }
+    }
+
+    pub(crate) fn receive(&mut self, network: &mut Network, index: usize, is_ignored: bool) {
+        let message = &network.messages[index];
+        let client = &mut self.clients[message.dst];
+        client.under = client.under.max(message.context.announces);
+        if !is_ignored && let Some(is_outdated) = message.context.answer_is_outdated {
+            client.outdated_at.set(message.src, is_outdated);
+            network.end_basis(message.dst, message.src);
+        }
+    }
+
+    pub(crate) fn save(&mut self, actor: usize) {
+        self.unsaved.set(actor, false);
+    }
+
+    pub(crate) fn crash(&mut self, network: &mut Network, actor: usize) {
+        for lease in &mut self.leases {
+            lease.predates_crash |= lease.server == actor;
+        }
+        self.clients[actor].outdated_at = self.written;
+        for dst in 0..self.clients.len() {
+            network.end_basis(actor, dst);
+        }
+        if self.unsaved.contains(actor) {
+            self.doubt(
+                BuiltIn::LostUpdate,
+                "a resource crashes with a write that it has not saved",
+            );
+        }
+    }
+
+    pub(crate) fn forget_unused_grants(&mut self, network: &mut Network) {
+        let of_clients = self
+            .clients
+            .iter_mut()
+            .flat_map(|it| [&mut it.newest_grant, &mut it.under]);
+        let contexts = network.messages.iter_mut().map(|it| &mut it.context);
+        let of_messages = contexts.flat_map(|it| [&mut it.under, &mut it.announces]);
+        let mut references: Vec<&mut usize> = of_clients.chain(of_messages).flatten().collect();
+        for grant in (0..self.grants.len()).rev() {
+            if references.iter().all(|it| **it != grant) {
+                self.grants.remove(grant);
+                for later in references.iter_mut().filter(|it| ***it > grant) {
+                    **later -= 1;
+                }
+            }
+        }
+    }
+
+    fn judge(&mut self, property: BuiltIn, is_violated: bool) {
+        let evidence = if is_violated {
+            Evidence::Violated
+        } else {
+            Evidence::Held
+        };
+        self.evidence.push((property, evidence));
+    }
+
+    fn doubt(&mut self, property: BuiltIn, reason: &'static str) {
+        self.evidence.push((property, Evidence::Unclear(reason)));
+    }
+}

@@ -1,0 +1,62 @@
+//! The built-in properties.
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum BuiltIn {
+    GrantOverlap,
+    DoubleGrant,
+    TokenOrder,
+    StaleOverwrite,
+    LostUpdate,
+}
+
+/// What one step shows about a property, from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Evidence {
+    /// The step could have violated it, so a proof is not vacuous.
+    Held,
+    /// The step cannot be judged, for this reason.
+    Unclear(&'static str),
+    Violated,
+}
+
+impl BuiltIn {
+    pub(crate) const ALL: [Self; 5] = [
+        Self::GrantOverlap,
+        Self::DoubleGrant,
+        Self::TokenOrder,
+        Self::StaleOverwrite,
+        Self::LostUpdate,
+    ];
+
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::GrantOverlap => "grant-overlap",
+            Self::DoubleGrant => "double-grant",
+            Self::TokenOrder => "token-order",
+            Self::StaleOverwrite => "stale-overwrite",
+            Self::LostUpdate => "lost-update",
+        }
+    }
+
+    pub(crate) fn violation(self) -> &'static str {
+        match self {
+            Self::GrantOverlap => "two clients' leases overlap on one server",
+            Self::DoubleGrant => "two clients have a quorum at the same instant",
+            Self::TokenOrder => "a later grant's token is not higher than an earlier one's",
+            Self::StaleOverwrite => {
+                "a write is accepted under an older grant than an earlier write"
+            }
+            Self::LostUpdate => "a write replaces a value that its client has not seen",
+        }
+    }
+
+    pub(crate) fn vacuity(self) -> &'static str {
+        match self {
+            Self::GrantOverlap => "no server has an `Event::grant` for two clients",
+            Self::DoubleGrant => "fewer than two clients ever have a quorum",
+            Self::TokenOrder => "no execution has an `Event::token` for two grants",
+            Self::StaleOverwrite => "no write follows another",
+            Self::LostUpdate => "no `Event::write` follows another write",
+        }
+    }
+}

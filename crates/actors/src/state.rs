@@ -1,0 +1,70 @@
+//! The public view of a state.
+
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::marker::PhantomData;
+
+use stateright::actor::Id;
+
+use crate::semantics::handlers::Checkable;
+use crate::semantics::value::Value;
+use crate::semantics::world::World;
+
+/// A state of a [`System`](crate::System), as an invariant sees it. Compare only states of the same system.
+pub struct State<A> {
+    pub(crate) world: World,
+    actor: PhantomData<fn() -> A>,
+}
+
+impl<A: Checkable> State<A> {
+    pub(crate) fn new(world: World) -> Self {
+        State {
+            world,
+            actor: PhantomData,
+        }
+    }
+
+    /// The state of an actor, or `None` while it is down. Panics if there is no such actor.
+    pub fn actor(&self, id: impl Into<Id>) -> Option<&A::State> {
+        let process = &self.world.actors[usize::from(id.into())];
+        process.state.as_ref().map(Value::get)
+    }
+
+    /// The states of the actors that are not down, including the paused ones.
+    pub fn actors(&self) -> impl Iterator<Item = &A::State> {
+        (0..self.world.actors.len()).filter_map(|id| self.actor(id))
+    }
+
+    /// What an actor has last saved. Panics if there is no such actor.
+    pub fn storage(&self, id: impl Into<Id>) -> Option<&A::Storage> {
+        let process = &self.world.actors[usize::from(id.into())];
+        process.storage.as_ref().map(Value::get)
+    }
+}
+
+// Deriving these would require them of `A`.
+impl<A: Checkable> Clone for State<A> {
+    fn clone(&self) -> Self {
+        State::new(self.world.clone())
+    }
+}
+
+impl<A> PartialEq for State<A> {
+    fn eq(&self, other: &Self) -> bool {
+        self.world == other.world
+    }
+}
+
+impl<A> Eq for State<A> {}
+
+impl<A> Hash for State<A> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.world.hash(hasher);
+    }
+}
+
+impl<A> fmt::Debug for State<A> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.world.fmt(f)
+    }
+}

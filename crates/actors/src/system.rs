@@ -1,0 +1,254 @@
+//! The builder of a system.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use fencepost_escape::printable;
+use stateright::actor::Id;
+
+use crate::error::Error;
+use crate::event::{Event, Observation};
+use crate::limit::Limit;
+use crate::plan::{Plan, Property};
+use crate::report::Report;
+use crate::semantics::handlers::{Checkable, Handlers, Mapping};
+use crate::semantics::property::BuiltIn;
+use crate::semantics::settings::{Fault, FaultKind, Settings};
+use crate::semantics::transition::Machine;
+use crate::semantics::world::World;
+use crate::state::State;
+
+/// Actors with a clock, faults and properties. The [crate's documentation](crate) has an example.
+///
+/// No method rejects its arguments: [`check`](Self::check) reports any mistake.
+#[must_use = "a system does nothing until it is checked"]
+pub struct System<A: Checkable> {
+    actors: Vec<Arc<A>>,
+    mapping: Mapping<A>,
+    pub(crate) plan: Plan,
+}
+
+/// # Actors and time
+impl<A: Checkable> System<A> {
+    /// A system whose time passes in steps of `tick`, which must divide every duration.
+    ///
+    /// A timer fires at any tick of its range, including the end. One that is set to stateright's `model_timeout()`,
+    /// the range from zero to zero, fires at any time or never. So does a random choice.
+    pub fn new(tick: Duration) -> Self {
+        Self::with(Settings::new(Some(tick)))
+    }
+
+    /// A system without a clock, like stateright's `ActorModel`: timers and messages take any time.
+    pub fn untimed() -> Self {
+        Self::with(Settings::new(None))
+    }
+
+    fn with(settings: Settings) -> Self {
+        let mapping: Mapping<A> = Arc::new(|_, _| {});
+        let handlers = Arc::new(Handlers::new(Vec::new(), mapping.clone()));
+        let plan = Plan {
+            machine: Machine { settings, handlers },
+            properties: Vec::new(),
+            skipped: Vec::new(),
+            max_states: Limit::AtMost(2_000_000),
+            max_in_flight: 16,
+            timeout: Limit::AtMost(Duration::from_secs(300)),
+        };
+        System {
+            actors: Vec::new(),
+            mapping,
+            plan,
+        }
+    }
+
+    /// Adds actors, whose ids count from 0 in this order. Reports call them by `Actor::name`.
+    pub fn actors(mut self, actors: impl IntoIterator<Item = A>) -> Self {
+        self.actors.extend(actors.into_iter().map(Arc::new));
+        let names: Vec<_> = self.actors.iter().map(|it| printable(&it.name())).collect();
+        let distinct = names
+            .iter()
+            .enumerate()
+            .map(|(id, name)| match name.as_str() {
+                "" => format!("actor {id}"),
+                _ if names.iter().filter(|it| *it == name).count() > 1 => format!("{name} {id}"),
+                _ => name.clone(),
+            });
+        self.plan.machine.settings.names = distinct.collect();
+        self.with_new_handlers()
+    }
+
+    fn with_new_handlers(mut self) -> Self {
+        let handlers = Handlers::new(self.actors.clone(), self.mapping.clone());
+        self.plan.machine.handlers = Arc::new(handlers);
+        self
+    }
+}
+
+/// # Faults
+///
+/// All are off by default. A `count` applies to a whole execution, and is shared by the actors of that call. A further
+/// call adds a count of its own.
+impl<A: Checkable> System<A> {
+    /// Lets these actors pause between two handlers, each time for up to `length`.
+    ///
+    /// The messages and timeouts of a paused actor wait for it. One pause can follow another at once.
+    pub fn pauses(
+        self,
+        actors: impl IntoIterator<Item = impl Into<Id>>,
+        count: impl Into<Limit<u32>>,
+        length: impl Into<Limit<Duration>>,
+    ) -> Self {
+        self.fault(
+            FaultKind::Pause(indices(actors), length.into()),
+            count.into(),
+        )
+    }
+
+    /// Lets each message take any time from zero to `delay`.
+    pub fn delay(mut self, delay: impl Into<Limit<Duration>>) -> Self {
+        self.plan.machine.settings.delay = delay.into();
+        self
+    }
+
+    /// Lets the network lose messages.
+    pub fn losses(self, count: impl Into<Limit<u32>>) -> Self {
+        self.fault(FaultKind::Loss, count.into())
+    }
+
+    /// Lets the network deliver a message again, within that message's [delay](Self::delay).
+    pub fn duplicates(self, count: impl Into<Limit<u32>>) -> Self {
+        self.fault(FaultKind::Duplicate, count.into())
+    }
+
+    /// Lets a message overtake an earlier one with the same sender and recipient.
+    pub fn reordering(mut self) -> Self {
+        self.plan.machine.settings.reordering = true;
+        self
+    }
+
+    /// Lets these actors crash between two handlers, and restart from their storage at any time or never.
+    ///
+    /// An actor loses its state, its timers, its random choices, and the messages that arrive while it is down.
+    pub fn crashes(
+        self,
+        actors: impl IntoIterator<Item = impl Into<Id>>,
+        count: impl Into<Limit<u32>>,
+    ) -> Self {
+        self.fault(FaultKind::Crash(indices(actors)), count.into())
+    }
+
+    /// Lets each timer of these actors fire early or late, by up to `percent` of its duration. That must fit the tick.
+    pub fn drift(mut self, actors: impl IntoIterator<Item = impl Into<Id>>, percent: u32) -> Self {
+        self.plan
+            .machine
+            .settings
+            .drifts
+            .push((indices(actors), percent));
+        self
+    }
+
+    fn fault(mut self, kind: FaultKind, count: Limit<u32>) -> Self {
+        self.plan
+            .machine
+            .settings
+            .faults
+            .push(Fault { kind, count });
+        self
+    }
+}
+
+/// # Properties
+impl<A: Checkable> System<A> {
+    /// Maps messages and timeouts to [events](Event), and turns on the five [built-in properties](crate#properties).
+    ///
+    /// `mapping` returns an `Option` or a `Vec`. A further call adds its events to those of the first.
+    pub fn events<I: IntoIterator<Item = Event>>(
+        mut self,
+        mapping: impl Fn(Observation<'_, A>) -> I + Send + Sync + 'static,
+    ) -> Self {
+        let earlier = self.mapping;
+        self.mapping = Arc::new(move |seen, events| {
+            earlier(seen, events);
+            events.extend(mapping(seen));
+        });
+        if !self.plan.properties.iter().any(Property::is_built_in) {
+            self.plan
+                .properties
+                .extend(BuiltIn::ALL.map(Property::BuiltIn));
+        }
+        self.with_new_handlers()
+    }
+
+    /// Sets how many servers must give a client a lease before it has the lock. The default is 1.
+    pub fn quorum(mut self, servers: usize) -> Self {
+        self.plan.machine.settings.quorum = servers;
+        self
+    }
+
+    /// Adds a condition that must hold in every state.
+    pub fn invariant(
+        mut self,
+        name: &str,
+        holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let holds = Arc::new(move |world: &World| holds(&State::new(world.clone())));
+        self.plan
+            .properties
+            .push(Property::Invariant(name.to_owned(), holds));
+        self
+    }
+
+    /// Leaves out properties, such as `token-order` for a lock without tokens. The report lists them.
+    pub fn skip<'a>(mut self, properties: impl IntoIterator<Item = &'a str>) -> Self {
+        self.plan
+            .skipped
+            .extend(properties.into_iter().map(str::to_owned));
+        self
+    }
+}
+
+/// # The search
+///
+/// If the search reaches a limit, each property without a counterexample is *unknown*.
+impl<A: Checkable> System<A> {
+    /// Assumes that these servers act as one: equal messages to or from them, and equal timeouts, are a single step.
+    ///
+    /// Five servers then take no more states than one. This **hides split votes**, and the report says so. Also check
+    /// fewer servers without it. Servers in lockstep cannot pause, crash or drift.
+    pub fn lockstep(mut self, servers: impl IntoIterator<Item = impl Into<Id>>) -> Self {
+        self.plan.machine.settings.lockstep = indices(servers);
+        self
+    }
+
+    /// Limits the number of states. The default is two million.
+    pub fn max_states(mut self, states: impl Into<Limit<usize>>) -> Self {
+        self.plan.max_states = states.into();
+        self
+    }
+
+    /// Limits the messages in flight from one actor to another. The default is 16.
+    pub fn max_in_flight(mut self, messages: usize) -> Self {
+        self.plan.max_in_flight = messages;
+        self
+    }
+
+    /// Limits the real time of the search. The default is five minutes.
+    pub fn timeout(mut self, timeout: impl Into<Limit<Duration>>) -> Self {
+        self.plan.timeout = timeout.into();
+        self
+    }
+
+    /// Searches every execution with stateright, breadth-first and on one thread.
+    ///
+    /// # Errors
+    /// If the system is described wrongly. A violation is not an error, but a verdict in the report.
+    pub fn check(&self) -> Result<Report, Error> {
+        Report::check(&self.plan)
+    }
+}
+
+fn indices(actors: impl IntoIterator<Item = impl Into<Id>>) -> Vec<usize> {
+    let distinct: BTreeSet<Id> = actors.into_iter().map(Into::into).collect();
+    distinct.into_iter().map(usize::from).collect()
+}

@@ -1,0 +1,212 @@
+//! Limits, mistakes, and the ways in which stateright alone would give a wrong result.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::{borrow::Cow, time::Duration};
+
+use fencepost_actors::{Limit::Unlimited, System, Verdict};
+use stateright::actor::{Actor, Id, Out, model_timeout};
+use stateright::util::HashableHashSet;
+use stateright::{Checker, Model};
+
+use crate::toy::Input::{Msg, Start, Timeout};
+use crate::toy::{BAD, SECOND, Toy, after, assert_contains, idle, system, toy};
+
+/// Counts from 1 to `end`, with one state for each number.
+fn counter(end: u32) -> Toy {
+    toy(move |_, state, o| {
+        *state += 1;
+        if *state < end {
+            o.set_timer(0, model_timeout());
+        }
+    })
+}
+
+#[track_caller]
+fn assert_unknown(system: System<Toy>, reason: &str) {
+    let report = system.check().unwrap();
+    assert_eq!(report.verdict("good"), Some(Verdict::Unknown), "{report}");
+    assert_eq!(report.exit_code(), 3);
+    assert_contains(report, reason);
+}
+
+#[test]
+fn a_counterexample_is_a_shortest_one_while_another_property_is_open() {
+    let system = system([counter(50)]).invariant("small", |it| it.actor(0) < Some(&4));
+    let report = system.check().unwrap();
+    assert_contains(&report, "counterexample to small (3 steps)");
+    report.assert_proved("good");
+    assert_eq!(report.states(), 50);
+}
+
+#[test]
+fn a_limit_gives_unknown() {
+    system([counter(50)])
+        .max_states(50)
+        .check()
+        .unwrap()
+        .assert_passed();
+    assert_unknown(
+        system([counter(50)]).max_states(49),
+        "stopped after 49 states",
+    );
+    assert_unknown(
+        system([counter(50)]).timeout(Duration::ZERO),
+        "raise `timeout`",
+    );
+    let heartbeat = toy(|_, _, o| {
+        o.send(Id::from(1), 0);
+        o.set_timer(0, after(1));
+    });
+    let flooded = system([heartbeat, idle()]).pauses([1], 1, Unlimited);
+    assert_unknown(flooded, "over 16 messages from actor 0 wait for actor 1");
+}
+
+#[test]
+fn a_loop_that_stops_the_clock_proves_nothing() {
+    let spinner = || {
+        toy(|input, state, o| match input {
+            Start(_) => {
+                o.set_timer(0, after(2));
+                o.send(Id::from(0), 0);
+            }
+            Msg(turn) => o.send(Id::from(0), 1 - turn),
+            _ => *state = BAD,
+        })
+    };
+    assert_unknown(system([spinner()]), "keep time from passing");
+    system([spinner()])
+        .delay(SECOND)
+        .check()
+        .unwrap()
+        .assert_violated("good");
+}
+
+#[test]
+fn a_panic_has_a_path_and_proves_nothing() {
+    let fragile = toy(|input, _, o| match input {
+        Timeout(timer) => panic!("timer {timer}"),
+        _ => o.set_timer(7, after(2)),
+    });
+    let in_invariant = system([counter(9)]).invariant("wrong", |it| it.actor(5).is_some());
+    for (system, expected) in [
+        (
+            system([fragile]),
+            "   2  actor 0 times out (7)\n      ^ panics",
+        ),
+        (
+            system([toy(|_, _, _| panic!("at once")), idle()]),
+            "violated: at once",
+        ),
+        (in_invariant, "violated: index out of bounds"),
+    ] {
+        let report = system.check().unwrap();
+        report.assert_violated("panic");
+        assert_eq!(report.verdict("good"), Some(Verdict::Unknown));
+        assert_contains(report, expected);
+    }
+}
+
+/// Puts a number into one of two sets. Both results have the same hash.
+struct Sets;
+
+impl Actor for Sets {
+    type Msg = ();
+    type State = [HashableHashSet<u8>; 2];
+    type Timer = ();
+    type Random = usize;
+    type Storage = ();
+
+    fn on_start(&self, _: Id, _: &Option<()>, o: &mut Out<Self>) -> Self::State {
+        o.choose_random("<set>", vec![0, 1]);
+        Self::State::default()
+    }
+
+    fn on_random(&self, _: Id, sets: &mut Cow<Self::State>, set: &usize, _: &mut Out<Self>) {
+        sets.to_mut()[*set].insert(7);
+    }
+
+    fn name(&self) -> String {
+        "<b>\u{1b}[2J".to_owned()
+    }
+}
+
+fn sets() -> System<Sets> {
+    let system = System::untimed().actors([Sets]);
+    system.invariant("<empty>\u{1b}", |state| {
+        state.actors().all(|it| it[1].is_empty())
+    })
+}
+
+#[test]
+fn states_with_equal_hashes_stay_apart() {
+    let report = sets().check().unwrap();
+    assert_eq!((report.states(), report.exit_code()), (3, 1));
+}
+
+#[test]
+fn names_stay_text_in_the_report_and_the_drawing() {
+    assert!(!sets().check().unwrap().to_string().contains('\u{1b}'));
+    let checker = sets().checker().threads(2).spawn_dfs().join();
+    let svg = checker
+        .model()
+        .as_svg(checker.assert_any_discovery("safe"))
+        .unwrap();
+    let document = roxmltree::Document::parse(&svg).unwrap();
+    let text: String = document.descendants().filter_map(|it| it.text()).collect();
+    assert_contains(text, "<b>\u{fffd}[2J chooses 1 for <set>");
+}
+
+#[test]
+fn a_mistake_gets_an_error() {
+    let timer = |start, end| system([toy(move |_, _, o| o.set_timer(0, start..end))]);
+    let plain = || system([idle()]);
+    let calls = AtomicU32::new(0);
+    let impure = toy(move |_, state, _| *state = calls.fetch_add(1, Ordering::Relaxed));
+    for (system, expected) in [
+        (
+            timer(SECOND, 3 * SECOND / 2),
+            "a timer of 1.5s does not fit the tick of 1s",
+        ),
+        (timer(2 * SECOND, SECOND), "put the shorter duration first"),
+        (
+            timer(SECOND, Duration::from_secs(u64::MAX)),
+            "too many ticks",
+        ),
+        (
+            timer(SECOND, SECOND).drift([0], 10),
+            "10% of a timer of 1s is 100ms",
+        ),
+        (plain().drift([0], 101), "at most 100%"),
+        (plain().delay(SECOND / 2), "the delay of 500ms does not fit"),
+        (
+            plain().pauses([0], 1, SECOND / 2),
+            "a pause of 500ms does not fit",
+        ),
+        (plain().pauses(0..0, 1, SECOND), "`pauses` names no actor"),
+        (plain().crashes([1], 1), "`crashes` names Id(1)"),
+        (plain().crashes([0], 1).lockstep([0]), "both name actor 0"),
+        (plain().quorum(0), "the quorum is 0"),
+        (
+            plain().skip(["god"]),
+            "no property \"god\"; choose from: good",
+        ),
+        (plain().skip(["good"]), "no property to check"),
+        (plain().invariant("good", |_| true), "is taken"),
+        (system([]), "has 0 actors"),
+        (
+            system([toy(|_, _, o| o.send(Id::from(4), 0))]),
+            "a message names Id(4)",
+        ),
+        (system([impure]), "two results for the same arguments"),
+        (
+            System::new(Duration::ZERO).actors([idle()]),
+            "the tick is zero",
+        ),
+        (
+            System::untimed().actors([idle()]).delay(SECOND),
+            "needs a clock",
+        ),
+    ] {
+        assert_contains(system.check().unwrap_err(), expected);
+    }
+}
