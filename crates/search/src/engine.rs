@@ -133,7 +133,7 @@ impl Until {
     }
 }
 
-/// Why a search must be repeated. ARCHITECTURE.md has a table of these.
+/// Why a search must be repeated. `docs/internals/soundness.md` has a table of these.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Restart {
     /// A promise differed from the grant that it was derived from.

@@ -2,7 +2,7 @@
 //!
 //! A lasso is a stem followed by a cycle that meets an [`AcceptanceCondition`]. In a finite graph
 //! one exists exactly if a strongly connected component (Kosaraju's algorithm) of the allowed
-//! transitions meets every condition.
+//! transitions meets every condition. stateright's `eventually` ignores cycles, and is not used.
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,4 +1,5 @@
-//! [`Fact`]: the outcome of a step, in terms that two configurations of a model share.
+//! [`Fact`]: the outcome of a step, in terms that two configurations of a model share. Text would not do, because a
+//! fix renames labels and adds steps.
 
 use fencepost_language::program::ClientId;
 use fencepost_language::program::clocks::Rate;

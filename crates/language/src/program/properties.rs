@@ -1,6 +1,7 @@
 //! The properties that a model states itself: `[property.NAME]` tables and `assert` statements.
 //!
-//! Each is checked in a search of its own, on the program that [`Program::select`] returns.
+//! Each is checked in a search of its own, on the program that [`Program::select`] returns. So the variables that it reads
+//! weaken no other search's reductions.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,6 +1,6 @@
 //! The driver: chooses the engine, runs the passes, restarts where an abstraction is inexact, and merges the findings.
 //!
-//! Every search of every command goes through [`check`]. ARCHITECTURE.md lists each reason for a further search.
+//! Every search of every command goes through [`check`]. `docs/internals/soundness.md` lists each reason for a further search.
 
 mod clock_ranges;
 pub(crate) mod in_flight;
