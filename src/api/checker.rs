@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use fencepost_catalogue as catalogue;
+use fencepost_check::{Backend, Mode, Options, Session};
 use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, SpecError};
 use fencepost_search::{Fast, Limits};
 
 use crate::{Clients, Error, PropertyId, Report};
-use fencepost_catalogue as catalogue;
-use fencepost_check::{Backend, Mode, Options, Session};
 
 const MAX_THREADS: usize = 128;
 

@@ -2,11 +2,11 @@
 
 use std::fmt;
 
+use fencepost_report::sanitise::Sanitised;
+use fencepost_report::{Invocation, Replayed, trace_format};
 use fencepost_trace::timeline;
 
 use crate::{Error, TraceFormat};
-use fencepost_report::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed, trace_format};
 
 /// An execution that violates a property. `Display` prints its explanation and timeline.
 #[derive(Debug)]

@@ -3,13 +3,13 @@
 use std::fmt;
 
 use fencepost_check::prelude::*;
-use fencepost_search::Verdict as SearchVerdict;
-
-use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 use fencepost_check::{CheckResult, ClientScope, Conclusion};
 use fencepost_report::formats::{json, junit, text};
 use fencepost_report::sanitise::Sanitised;
 use fencepost_report::{Invocation, Replayed, ReportOptions, clients, html};
+use fencepost_search::Verdict as SearchVerdict;
+
+use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///

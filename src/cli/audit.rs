@@ -10,6 +10,10 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use fencepost_audit::{
     Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Restart, Unit, Zone,
 };
+use fencepost_audit_report::{Request, ci, html, json, text};
+use fencepost_check::Conclusion;
+use fencepost_report::block::Block;
+use fencepost_report::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
 use super::invocation::without_option;
@@ -17,10 +21,6 @@ use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::search_args::time_limit;
 use super::{CliError, CliResult};
-use fencepost_audit_report::{Request, ci, html, json, text};
-use fencepost_check::Conclusion;
-use fencepost_report::block::Block;
-use fencepost_report::sanitise::Sanitised;
 
 /// Check the logs of a real lock, or a Jepsen history
 ///
@@ -130,12 +130,15 @@ impl Audit {
             properties: self.property.clone(),
             examples: self.examples.get(),
         };
+        let invalid = |error: Error| {
+            let message = format!("error: {}\n", printable(&error.to_string()));
+            self.reported(&error, message)
+        };
         let mut dialect = Dialect::default();
         dialect.aliases.clone_from(&self.map);
         dialect.ttl_unit = self.ttl_unit;
-        self.set_zones(&mut dialect).map_err(|why| {
-            self.reported(&Error::new(&why), format!("error: {}\n", printable(&why)))
-        })?;
+        self.set_zones(&mut dialect)
+            .map_err(|why| invalid(Error::new(why)))?;
         dialect.restarts.clone_from(&self.restart);
         dialect.precision = self.precision;
         dialect.max_memory = self.max_memory.map(|it| it.get().saturating_mul(1 << 20));
@@ -150,12 +153,7 @@ impl Audit {
         let Some(audit) = within(self.timeout, move || request.run_with(dialect)) else {
             return self.report_timeout();
         };
-        let mut audit = audit.map_err(|error| {
-            self.reported(
-                &error,
-                format!("error: {}\n", printable(&error.to_string())),
-            )
-        })?;
+        let mut audit = audit.map_err(invalid)?;
         fencepost_audit_report::accept(&mut audit, &self.accept);
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
@@ -165,7 +163,7 @@ impl Audit {
                 Format::Html => Sanitised::plain(&html::report(&audit)),
                 Format::Markdown => as_markdown(&text::render(&audit, false, self.verbose)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
-                Format::Junit => junit_xml(&ci::suite(&audit, began.elapsed()))?,
+                Format::Junit => junit_xml(&[ci::suite(&audit, began.elapsed())])?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),
             }))
         })?;

@@ -5,14 +5,20 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
+use fencepost_check::{
+    Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
+};
 use fencepost_loader::{ModelFile, Override};
+use fencepost_pipeline::Error;
+use fencepost_report::formats::files::place;
+use fencepost_report::formats::text;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
 use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
-use super::output::{emit, emit_stderr, painted, wants_color};
+use super::output::{emit, emit_stderr, painted};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -21,13 +27,6 @@ use super::watch::{self, Revision};
 use super::{CliError, CliResult, save_expect};
 use crate::LoadError;
 use crate::resolve::{self, Input, Skipped};
-use fencepost_check::{
-    Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
-};
-use fencepost_pipeline::Error;
-use fencepost_report::ReportOptions;
-use fencepost_report::formats::files::place;
-use fencepost_report::formats::text;
 
 /// Check a model's properties over all schedules
 ///
@@ -153,14 +152,14 @@ impl Check {
             outputs.check_files(origins(&files))?;
             self.session(plans, begin, revision)
         };
-        let (style, mut gap) = (report_options(), "");
+        let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
         let show = |model: &[CheckResult]| {
             if !outputs.streams_text() || is_outdated() {
                 return Ok(());
             }
             let gap = std::mem::replace(&mut gap, "\n");
-            emit(painted(&style, |style| {
+            emit(painted(|style| {
                 gap.to_owned() + &text::models(model, style, self.verbose)
             }))
         };
@@ -171,8 +170,8 @@ impl Check {
         }
 
         let (checks, conclusion) = (&reports.checks, reports.conclusion());
-        outputs.write(&reports, &style, self.verbose)?;
-        destinations.write(checks, conclusion, &style.invocation)?;
+        outputs.write(&reports, self.verbose)?;
+        destinations.write(checks, conclusion, &invocation())?;
         // The first search that was cut off had the largest share of the limits.
         let stopped = checks
             .iter()
@@ -200,7 +199,7 @@ impl Check {
         if session.is_worker() {
             return finish(session, Conclusion::Unknown);
         }
-        let conclusion = save_expect::save(&recordings, &reports.checks, &report_options())?;
+        let conclusion = save_expect::save(&recordings, &reports.checks)?;
         emit_notes(&[skipped.notes(&origins(&files)), reports.notes].concat());
         finish(session, conclusion)
     }
@@ -289,13 +288,6 @@ fn finish(session: Session, conclusion: Conclusion) -> CliResult {
         emit_stderr(&format!("{name} has finished; process 0 has the report"));
     }
     Ok(code)
-}
-
-fn report_options() -> ReportOptions {
-    ReportOptions {
-        color: wants_color(),
-        invocation: invocation(),
-    }
 }
 
 /// On standard error, so that they accompany every format.

@@ -25,8 +25,7 @@ impl Completions {
         let name = command.get_name().to_string();
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut command, name, &mut script);
-        let script = String::from_utf8(script)
-            .map_err(|error| CliError::Internal(format!("error: {error}")))?;
+        let script = String::from_utf8(script).map_err(CliError::internal)?;
         emit(&script).map(|()| 0)
     }
 }

@@ -18,11 +18,12 @@ static RUNNING: Mutex<Option<Running>> = Mutex::new(None);
 /// A process can install only one handler.
 static IS_HANDLED: AtomicBool = AtomicBool::new(false);
 
-/// Makes the next Ctrl-C set `stop` and print `note`. Replaces any earlier registration.
-pub(super) fn register(stop: Arc<AtomicBool>, note: Option<&'static str>) {
+/// Makes the next Ctrl-C set the returned flag and print `note`. Replaces any earlier registration.
+pub(super) fn register(note: Option<&'static str>) -> Arc<AtomicBool> {
+    let stop = Arc::default();
     if let Ok(mut running) = RUNNING.lock() {
         *running = Some(Running {
-            stop,
+            stop: Arc::clone(&stop),
             note,
             was_pressed: false,
         });
@@ -31,6 +32,7 @@ pub(super) fn register(stop: Arc<AtomicBool>, note: Option<&'static str>) {
         // If this fails, Ctrl-C keeps its default effect of ending the process.
         let _ = ctrlc::set_handler(pressed);
     }
+    stop
 }
 
 fn pressed() {

@@ -1,15 +1,15 @@
 //! Converts model, planning and search errors into rendered command errors.
 
+use fencepost_check::{PlanError, SearchError, rendered};
 use fencepost_loader::{Model, SpecError};
+use fencepost_pipeline::Error;
+use fencepost_report::formats::text;
+use fencepost_report::sanitise::Sanitised;
 use fencepost_search::{Cause, Failure, INTERNAL_ERROR};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
 use crate::LoadError;
-use fencepost_check::{PlanError, SearchError, rendered};
-use fencepost_pipeline::Error;
-use fencepost_report::formats::text;
-use fencepost_report::sanitise::Sanitised;
 
 pub(super) fn spec_error(error: SpecError) -> CliError {
     diagnostic(|color| error.render(color))

@@ -10,6 +10,10 @@ use std::{path, slice, thread};
 
 use anstream::adapter::strip_str;
 use clap::Args;
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options};
+use fencepost_explore::{Address, Reloadable, Server, Stateright};
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::{links, text};
 use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
@@ -20,10 +24,6 @@ use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
-use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options};
-use fencepost_explore::{Address, Reloadable, Server, Stateright};
-use fencepost_report::ReportOptions;
-use fencepost_report::formats::{links, text};
 
 /// Browse a model's states and counterexamples
 ///
@@ -83,7 +83,7 @@ impl Explore {
             let check = self.check(&self.model, &revision, || {
                 Server::listen(&self.addr)
                     .map(|it| server = Some(it))
-                    .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
+                    .map_err(CliError::invalid)
             })?;
             if let Some(server) = server.filter(|_| !revision.is_outdated()) {
                 break (server, check);
@@ -112,9 +112,7 @@ impl Explore {
             Some(file) => self.serve_file(&file.to_string_lossy(), server, stateright, watch),
             None => server.serve_with(&stateright, &watch.quit),
         };
-        served
-            .map(|()| 0)
-            .map_err(|error| CliError::Internal(format!("error: {error}")))
+        served.map(|()| 0).map_err(CliError::internal)
     }
 
     /// Serves until Ctrl-C, and loads the file again after each save.
@@ -189,9 +187,9 @@ impl Explore {
 
 fn start_stateright(check: &CheckResult) -> Result<Stateright, CliError> {
     Stateright::serve(check).map_err(|error| match error.kind() {
-        ErrorKind::InvalidInput => CliError::InvalidInput(format!("error: {error}")),
-        _ => CliError::Internal(format!(
-            "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
+        ErrorKind::InvalidInput => CliError::invalid(error),
+        _ => CliError::internal(format!(
+            "cannot start stateright's Explorer on 127.0.0.1: {error}"
         )),
     })
 }
@@ -208,8 +206,8 @@ fn enter_empty_directory() -> Result<TempDir, CliError> {
     tempfile::tempdir()
         .and_then(|directory| std::env::set_current_dir(&directory).map(|()| directory))
         .map_err(|error| {
-            CliError::InvalidInput(format!(
-                "error: cannot create a temporary directory: {error}; set TMPDIR to a writable one"
+            CliError::invalid(format!(
+                "cannot create a temporary directory: {error}; set TMPDIR to a writable one"
             ))
         })
 }

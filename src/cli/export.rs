@@ -4,10 +4,12 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
+use fencepost_check::{Query, Request};
 use fencepost_language::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
+use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
@@ -15,8 +17,6 @@ use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
-use fencepost_check::{Query, Request};
-use fencepost_report::formats::files::place;
 
 /// Export a model as Promela, for SPIN
 ///
@@ -93,8 +93,8 @@ impl Export {
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
         let selected = |query: &Query| PropertyId::selected_in(&query.model.program);
         let cannot_export = |id: PropertyId| {
-            CliError::InvalidInput(format!(
-                "error: `{id}` is a liveness property, which cannot be exported; use `check` for it"
+            CliError::invalid(format!(
+                "`{id}` is a liveness property, which cannot be exported; use `check` for it"
             ))
         };
         if let Some(id) = self.property.iter().copied().find(is_liveness) {
@@ -113,7 +113,7 @@ impl Export {
         {
             let advice = format!("`{id}` needs an export of its own, with only --property {id}");
             if plan.asked_by_name {
-                return Err(CliError::InvalidInput(format!("error: {advice}")));
+                return Err(CliError::invalid(advice));
             }
             emit_stderr(&format!("note: {advice}"));
         }
@@ -145,15 +145,14 @@ impl Export {
             source: file.origin.clone(),
             counts: None,
         };
-        fencepost_promela::promela(&program, asked.into(), &head)
-            .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
+        fencepost_promela::promela(&program, asked.into(), &head).map_err(CliError::invalid)
     }
 }
 
 fn check_file(out: &Path, model: &Path) -> Result<(), CliError> {
     if place(out) == place(model) {
-        return Err(CliError::InvalidInput(format!(
-            "error: --out {} would overwrite the model; give it another name",
+        return Err(CliError::invalid(format!(
+            "--out {} would overwrite the model; give it another name",
             write::shown(out)
         )));
     }

@@ -4,14 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use fencepost_language::document::read;
-use fencepost_loader::SpecError;
-use fencepost_loader::formatted::{self, Difference, Formatted};
+use fencepost_loader::formatted::{self, Formatted};
+use fencepost_report::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
 use super::errors::{spec_error, spec_errors};
 use super::output::{emit, emit_encoded};
 use super::{CliError, CliResult, write};
-use fencepost_report::sanitise::Sanitised;
 
 const STDIN: &str = "-";
 
@@ -50,11 +49,14 @@ impl Fmt {
             return self.format_stdin();
         }
         let files = self.files()?;
-        let (texts, errors) = format_all(&files);
-        let changing: Vec<_> = texts
-            .into_iter()
-            .filter(|(_, text)| text.before != text.after)
-            .collect();
+        let (mut changing, mut errors) = (Vec::new(), Vec::new());
+        for file in &files {
+            match Formatted::read(file) {
+                Ok(text) if text.before == text.after => {}
+                Ok(text) => changing.push((file.as_path(), text)),
+                Err(found) => errors.extend(found),
+            }
+        }
         if self.check {
             changing
                 .iter()
@@ -121,22 +123,10 @@ fn unchanged(text: &str) -> Result<Sanitised, CliError> {
     }
     let others = text.lines().zip(shown.as_str().lines());
     let line = others.take_while(|(one, other)| one == other).count() + 1;
-    Err(CliError::InvalidInput(format!(
-        "error: line {line} contains a terminal control character or a CI command, so it is not \
+    Err(CliError::invalid(format!(
+        "line {line} contains a terminal control character or a CI command, so it is not \
          written to standard output\n  remove it, or format in place with `fencepost fmt FILE`"
     )))
-}
-
-fn format_all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
-    let mut texts = Vec::new();
-    let mut errors = Vec::new();
-    for file in files {
-        match Formatted::read(file) {
-            Ok(text) => texts.push((file.as_path(), text)),
-            Err(found) => errors.extend(found),
-        }
-    }
-    (texts, errors)
 }
 
 fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
@@ -155,18 +145,9 @@ fn print_difference(text: &Formatted) -> Result<(), CliError> {
     let Some(difference) = text.difference() else {
         return Ok(());
     };
-    let Difference {
-        line,
-        before,
-        after,
-    } = difference;
-    let sides = [('-', before), ('+', after)];
-    let sides = sides
-        .into_iter()
-        .filter_map(|(sign, side)| side.map(|side| format!("  {sign} {side}\n")));
-    let sides: String = sides.collect();
-    emit(&format!(
-        "{}:{line} would change\n{sides}",
-        printable(&text.origin)
-    ))
+    let (origin, line) = (printable(&text.origin), difference.line);
+    let mut message = format!("{origin}:{line} would change\n");
+    message.extend(difference.before.map(|it| format!("  - {it}\n")));
+    message.extend(difference.after.map(|it| format!("  + {it}\n")));
+    emit(&message)
 }

@@ -3,8 +3,7 @@
 use std::net::SocketAddr;
 
 use fencepost_language::document::wording::for_a_shell;
-
-use fencepost_report::Invocation;
+use fencepost_report::{Invocation, ReportOptions};
 
 pub(super) fn default_address() -> SocketAddr {
     SocketAddr::from(([127, 0, 0, 1], 3000))
@@ -42,4 +41,11 @@ fn program() -> String {
         "fencepost"
     }
     .to_string()
+}
+
+pub(super) fn report_options(color: bool) -> ReportOptions {
+    ReportOptions {
+        color,
+        invocation: invocation(),
+    }
 }

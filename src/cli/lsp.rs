@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use clap::Args;
 use fencepost_check::prelude::*;
+use fencepost_check::{Budget, PlanError, Query, Request, RuntimeError};
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, Verdicts, serve};
+use fencepost_report::explanation::explain_row;
 use fencepost_search::{Fast, Limits, Verdict};
 
 use super::{CliError, CliResult};
 use crate::PropertyId;
-use fencepost_check::{Budget, PlanError, Query, Request, RuntimeError};
-use fencepost_report::explanation::explain_row;
 
 const MANUAL: &[&str] = &[
     include_str!("../../docs/reference/language.md"),
@@ -54,8 +54,8 @@ impl Lsp {
         match serve(BufReader::new(io::stdin()), output, host) {
             Ok(Ending::Orderly) => Ok(0),
             Ok(Ending::Abrupt) => Ok(1),
-            Err(error) => Err(CliError::InvalidInput(format!(
-                "error: cannot write the output: {error}"
+            Err(error) => Err(CliError::invalid(format!(
+                "cannot write the output: {error}"
             ))),
         }
     }

@@ -61,9 +61,8 @@ fn pages(program: Command) -> Vec<(String, Man)> {
 
 fn rendered(page: &Man) -> Result<String, CliError> {
     let mut text = Vec::new();
-    page.render(&mut text)
-        .map_err(|error| CliError::Internal(format!("error: {error}")))?;
-    String::from_utf8(text).map_err(|error| CliError::Internal(format!("error: {error}")))
+    page.render(&mut text).map_err(CliError::internal)?;
+    String::from_utf8(text).map_err(CliError::internal)
 }
 
 fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> CliResult {
@@ -82,8 +81,8 @@ fn unknown_subcommand(subcommand: Option<&str>, pages: &[(String, Man)]) -> CliE
         .iter()
         .filter_map(|(name, _)| name.strip_prefix("fencepost-"))
         .collect();
-    CliError::InvalidInput(format!(
-        "error: there is no command `{}`; the commands are {}",
+    CliError::invalid(format!(
+        "there is no command `{}`; the commands are {}",
         subcommand.unwrap_or_default(),
         subcommands.join(", ")
     ))

@@ -1,18 +1,16 @@
 //! `fencepost margin`: finds the value of one key at which the verdict changes.
 
 use clap::Args;
-use fencepost_analyses::margin::MarginExt;
+use fencepost_analyses::margin::{self, MarginExt, Plan};
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
-use super::invocation::invocation;
+use super::invocation::{invocation, report_options};
 use super::model_args::{ModelArgs, one_model};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
-use fencepost_analyses::margin::{self, Plan};
-use fencepost_report::ReportOptions;
 
 /// Find the value of one key at which the verdict changes
 ///
@@ -65,10 +63,8 @@ pub(super) struct Margin {
 impl Margin {
     pub(super) fn run(&self) -> CliResult {
         let file = one_model("margin", &self.model)?;
-        let (variant, overrides) = (
-            self.model_args.variant.as_deref(),
-            self.model_args.overrides()?,
-        );
+        let variant = self.model_args.variant.as_deref();
+        let overrides = self.model_args.overrides()?;
         let plan =
             Plan::new(&file, variant, &overrides, &self.key, &self.property).map_err(plan_error)?;
         let range = plan
@@ -93,12 +89,8 @@ impl Margin {
         found.explain(self.search.max_states(), &mut |plan, zones| {
             session.check_one(plan, Some(zones))
         })?;
-        let options = |color| ReportOptions {
-            color,
-            invocation: invocation(),
-        };
         self.output.write(
-            |color| margin::text_in_detail(&found, &options(color), self.verbose),
+            |color| margin::text_in_detail(&found, &report_options(color), self.verbose),
             || margin::json(&found, &invocation()),
         )?;
         Ok(found.conclusion().exit_code())

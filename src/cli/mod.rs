@@ -28,7 +28,6 @@ mod search_args;
 mod shrink;
 mod study;
 mod sweep;
-mod sweep_progress;
 pub(crate) mod sweep_target;
 mod test;
 mod test_progress;

@@ -5,6 +5,7 @@ use clap::builder::PossibleValuesParser;
 use fencepost_language::document::client::MAX_CLIENTS;
 use fencepost_language::document::{Location, SourceText};
 use fencepost_loader::{CLIENT_COUNT, Fencing, Model, ModelFile, Override, broken_limits};
+use fencepost_report::warning;
 use fencepost_trace::escape::printable;
 
 use super::CliError;
@@ -80,8 +81,8 @@ impl OverrideArgs {
             [CLIENT_COUNT, "clients"].contains(&it.key()) && it.entry().node.text() == Some("any")
         };
         match overrides.iter().any(is_any) {
-            true => Err(CliError::InvalidInput(
-                "error: only `check` takes any number of clients; give a number, such as `--clients 3`".to_owned(),
+            true => Err(CliError::invalid(
+                "only `check` takes any number of clients; give a number, such as `--clients 3`",
             )),
             false => Ok(overrides),
         }
@@ -104,8 +105,8 @@ impl OverrideArgs {
             .collect::<Result<_, _>>()
             .map_err(spec_error)?;
         match duplicate_key(&overrides) {
-            Some(key) => Err(CliError::InvalidInput(format!(
-                "error: `{key}` is set twice on the command line; leave one of the two out"
+            Some(key) => Err(CliError::invalid(format!(
+                "`{key}` is set twice on the command line; leave one of the two out"
             ))),
             None => Ok(overrides),
         }
@@ -128,11 +129,8 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 
 /// For the commands whose output has no place for warnings.
 pub(super) fn warn_about_limits(model: &Model) {
-    for it in broken_limits(model).iter().map(|it| &it.warning) {
-        emit_stderr(&printable(&format!(
-            "warning: {}:{}: {}",
-            it.origin, it.line, it.message
-        )));
+    for limit in broken_limits(model) {
+        emit_stderr(&warning::line(&limit.warning));
     }
 }
 
@@ -140,8 +138,8 @@ pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, C
     let files = crate::resolve(argument).map_err(spec_errors)?;
     match <[ModelFile; 1]>::try_from(files) {
         Ok([file]) => Ok(file),
-        Err(files) => Err(CliError::InvalidInput(format!(
-            "error: `{subcommand}` takes one model at a time, and {} has {}; name one of its files",
+        Err(files) => Err(CliError::invalid(format!(
+            "`{subcommand}` takes one model at a time, and {} has {}; name one of its files",
             printable(argument),
             files.len()
         ))),

@@ -4,17 +4,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use fencepost_catalogue as catalogue;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
+use fencepost_report::catalogue as report;
+use fencepost_report::sanitise::Sanitised;
 use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::emit;
 use super::{CliError, CliResult};
-use fencepost_catalogue as catalogue;
-use fencepost_report::catalogue as report;
-use fencepost_report::sanitise::Sanitised;
 
 /// List the built-in models, or show one of them
 ///
@@ -93,9 +93,7 @@ impl Models {
         };
         emit(text).map(|()| 0)
     }
-}
 
-impl Models {
     fn expanded_or_slots(&self, name: &str) -> Result<String, CliError> {
         let file = one_model("models", name)?;
         let variant = self.model_args.variant.as_deref();
@@ -103,8 +101,8 @@ impl Models {
         if self.expanded {
             let is_changed = variant.is_some() || !overrides.is_empty();
             if is_changed && !file.is_short() {
-                return Err(CliError::InvalidInput(format!(
-                    "error: {name} is already in the long form, so it can only be printed unchanged\n\n\
+                return Err(CliError::invalid(format!(
+                    "{name} is already in the long form, so it can only be printed unchanged\n\n\
                      Leave out --variant, --fencing and --set; `check` takes them with the model."
                 )));
             }
@@ -116,20 +114,19 @@ impl Models {
             .into_iter()
             .filter(|property| !property.is_about_loops() && model.not_asked(*property).is_none());
         let compiled = Compiled::new(&model.program, asked.collect(), Options::default())
-            .map_err(|message| CliError::InvalidInput(format!("error: {message}")))?;
+            .map_err(CliError::invalid)?;
         Ok(compiled.describe().text())
     }
 }
 
 fn write_pages(directory: &Path) -> Result<(), CliError> {
-    let pages = report::pages(&catalogue::models())
-        .map_err(|error| CliError::Internal(format!("error: {error}")))?;
+    let pages = report::pages(&catalogue::models()).map_err(CliError::internal)?;
     for (name, text) in &pages {
         let path = directory.join(name);
         fs::create_dir_all(path.parent().unwrap_or(directory))
             .and_then(|()| crate::atomic_file::write(&path, text.as_bytes()))
             .map_err(|error| {
-                CliError::InvalidInput(format!("error: cannot write {}: {error}", path.display()))
+                CliError::invalid(format!("cannot write {}: {error}", path.display()))
             })?;
     }
     let written = format!("Wrote {} pages to {}\n", pages.len(), directory.display());
@@ -142,6 +139,6 @@ fn render(models: &[ModelFile], format: Format) -> Result<Sanitised, CliError> {
         Format::Markdown => Ok(Sanitised::plain(&report::markdown(models))),
         Format::Json => report::json(models)
             .map(|text| Sanitised::json(&text))
-            .map_err(|error| CliError::Internal(format!("error: {error}"))),
+            .map_err(CliError::internal),
     }
 }

@@ -100,9 +100,6 @@ fn create(path: &Path, text: &str) -> Result<(), CliError> {
             std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
             _ => error.to_string(),
         };
-        CliError::InvalidInput(format!(
-            "error: {} cannot be written: {reason}",
-            path.display()
-        ))
+        CliError::invalid(format!("{} cannot be written: {reason}", path.display()))
     })
 }

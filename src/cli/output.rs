@@ -9,12 +9,13 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
-use fencepost_language::document::encoding::Encoding;
-
-use super::result::{CliError, INVALID_INPUT};
 use fencepost_check::Conclusion;
+use fencepost_language::document::encoding::Encoding;
 use fencepost_report::ReportOptions;
 use fencepost_report::sanitise::Sanitised;
+
+use super::invocation::report_options;
+use super::result::{CliError, INVALID_INPUT};
 
 /// Respects `NO_COLOR` and `CLICOLOR`.
 pub(super) fn wants_color() -> bool {
@@ -29,15 +30,8 @@ pub(super) fn stderr_is_terminal() -> bool {
     std::io::stderr().is_terminal()
 }
 
-pub(super) fn painted(
-    options: &ReportOptions,
-    render: impl Fn(&ReportOptions) -> String,
-) -> Sanitised {
-    let with = |color| ReportOptions {
-        color,
-        ..options.clone()
-    };
-    Sanitised::painted(options.color, |color| render(&with(color)))
+pub(super) fn painted(render: impl Fn(&ReportOptions) -> String) -> Sanitised {
+    Sanitised::painted(wants_color(), |color| render(&report_options(color)))
 }
 
 /// Writes to standard output. A broken pipe is ignored so that the exit code still reflects the verdict.
@@ -55,8 +49,8 @@ pub(super) fn emit_encoded(text: &Sanitised, encoding: Encoding) -> Result<(), C
 
 pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), CliError> {
     if std::io::stdout().is_terminal() {
-        return Err(CliError::InvalidInput(
-            "error: a terminal cannot show a picture; write it to a file".to_string(),
+        return Err(CliError::invalid(
+            "a terminal cannot show a picture; write it to a file",
         ));
     }
     write(bytes)
@@ -67,8 +61,8 @@ fn write(bytes: &[u8]) -> Result<(), CliError> {
     match out.write_all(bytes).and_then(|()| out.flush()) {
         Ok(()) => Ok(()),
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
-        Err(error) => Err(CliError::InvalidInput(format!(
-            "error: cannot write the output: {error}"
+        Err(error) => Err(CliError::invalid(format!(
+            "cannot write the output: {error}"
         ))),
     }
 }

@@ -1,22 +1,23 @@
 //! `--format` and `--out`: pairs each report format with its destination and writes the reports.
 
 use std::path::{Path, PathBuf};
+use std::slice;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
-
-use super::errors::spec_errors;
-use super::output::{emit, emit_stderr, painted, wants_color};
-use super::{CliError, write};
-use crate::LoadError;
 use fencepost_check::{WantedFixes, rendered};
 use fencepost_pipeline::Reports;
-use fencepost_report::ReportOptions;
 use fencepost_report::formats::files::place;
 use fencepost_report::formats::test_suite::{self, Suite};
 use fencepost_report::formats::{github, junit, markdown, text};
-use fencepost_report::html;
+use fencepost_report::html::findings::of_error;
 use fencepost_report::sanitise::Sanitised;
+
+use super::errors::spec_errors;
+use super::invocation::invocation;
+use super::output::{emit, emit_stderr, painted, wants_color};
+use super::{CliError, write};
+use crate::LoadError;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -44,6 +45,11 @@ struct Output {
 /// The requested reports, in order. Defaults to the text report on standard output.
 #[derive(Clone, Debug)]
 pub(super) struct Outputs(Vec<Output>);
+
+const DEFAULT: Output = Output {
+    format: Format::Human,
+    file: None,
+};
 
 const FORMAT: &str = "format";
 const OUT: &str = "out";
@@ -114,35 +120,28 @@ fn indexed_values<T: Clone + Send + Sync + 'static>(
 ) -> impl Iterator<Item = (usize, T)> {
     let places = matches.indices_of(option).into_iter().flatten();
     let values = matches.get_many::<T>(option).into_iter().flatten().cloned();
-    places.zip(values).collect::<Vec<_>>().into_iter()
+    places.zip(values)
 }
 
 impl Outputs {
     fn validated(mut outputs: Vec<Output>) -> Result<Outputs, clap::Error> {
         if outputs.is_empty() {
-            outputs.push(Output {
-                format: Format::Human,
-                file: None,
-            });
+            outputs.push(DEFAULT);
         }
         let together = |output: &Output| matches!(output.format, Format::Human | Format::Github);
         let on_stdout: Vec<_> = outputs.iter().filter(|one| one.file.is_none()).collect();
-        if let (Some(alone), true) = (
-            on_stdout.iter().find(|output| !together(output)),
-            on_stdout.len() > 1,
-        ) {
+        if on_stdout.len() > 1
+            && let Some(alone) = on_stdout.iter().find(|output| !together(output))
+        {
             return Err(stdout_conflict(alone.format));
         }
-        let twice = |(place, one): (usize, &Output)| {
-            let taken = outputs[..place]
-                .iter()
-                .any(|other| one.file.is_some() && one.file == other.file || *one == *other);
-            taken.then(|| one.clone())
-        };
-        match outputs.iter().enumerate().find_map(twice) {
-            Some(output) => Err(duplicate_output(&output)),
-            None => Ok(Outputs(outputs)),
+        for (index, output) in outputs.iter().enumerate() {
+            let clashes = |it: &Output| it == output || it.file.is_some() && it.file == output.file;
+            if outputs[..index].iter().any(clashes) {
+                return Err(duplicate_output(output));
+            }
         }
+        Ok(Outputs(outputs))
     }
 
     /// Drops the text report from standard output, to make way for a counterexample.
@@ -154,8 +153,8 @@ impl Outputs {
             .find(|format| *format != Format::Human)
         {
             None => Ok(Outputs(others.cloned().collect())),
-            Some(format) => Err(CliError::InvalidInput(format!(
-                "error: `--format {0}` and a counterexample both use standard output\n  give one of \
+            Some(format) => Err(CliError::invalid(format!(
+                "`--format {0}` and a counterexample both use standard output\n  give one of \
                  them a file: --format {0} --out FILE, or --trace-out FILE",
                 name(format)
             ))),
@@ -163,7 +162,7 @@ impl Outputs {
     }
 
     pub(super) fn streams_text(&self) -> bool {
-        self.on_stdout(Format::Human)
+        self.0.contains(&DEFAULT)
     }
 
     /// The fixes that these reports print, and an HTML page besides if `with_page`.
@@ -177,10 +176,6 @@ impl Outputs {
         }
     }
 
-    fn on_stdout(&self, format: Format) -> bool {
-        self.0.contains(&Output { format, file: None })
-    }
-
     /// Checks, before a long search, that each file is writable and is neither an input nor another report.
     pub(super) fn check_files(
         &self,
@@ -192,8 +187,8 @@ impl Outputs {
             write::check_file(file)?;
             let place = place(file);
             if taken.contains(&place) {
-                return Err(CliError::InvalidInput(format!(
-                    "error: --out {} would overwrite a model that is checked, or another report; give \
+                return Err(CliError::invalid(format!(
+                    "--out {} would overwrite a model that is checked, or another report; give \
                      it another name",
                     write::shown(file)
                 )));
@@ -205,22 +200,17 @@ impl Outputs {
 
     /// Writes the reports of a check. The text report on standard output has been streamed already and only
     /// needs its summary.
-    pub(super) fn write(
-        &self,
-        reports: &Reports,
-        options: &ReportOptions,
-        verbose: bool,
-    ) -> Result<(), CliError> {
-        let invocation = &options.invocation;
+    pub(super) fn write(&self, reports: &Reports, verbose: bool) -> Result<(), CliError> {
+        let invocation = &invocation();
         self.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human if to_file => reports.text(invocation, verbose),
-                Format::Human => painted(options, |options| {
-                    text::summary_in_detail(&reports.checks, options, verbose)
-                }),
-                Format::Json => reports.json(invocation).map_err(internal_error)?,
-                Format::Junit => reports.junit(invocation).map_err(internal_error)?,
-                Format::Html => reports.html(invocation).map_err(internal_error)?,
+                Format::Human => {
+                    painted(|options| text::summary_in_detail(&reports.checks, options, verbose))
+                }
+                Format::Json => reports.json(invocation).map_err(CliError::internal)?,
+                Format::Junit => reports.junit(invocation).map_err(CliError::internal)?,
+                Format::Html => reports.html(invocation).map_err(CliError::internal)?,
                 Format::Markdown => reports.markdown(invocation),
                 Format::Github => reports.github(invocation, &base()),
             }))
@@ -233,29 +223,15 @@ impl Outputs {
     pub(super) fn load_errors(&self, failures: &[LoadError], loaded: &[&str]) -> CliError {
         let errors = failures.iter().flat_map(|it| &it.errors);
         let errors: Vec<_> = errors.cloned().collect();
-        let report = |format, to_file: bool| {
-            Ok(match format {
-                Format::Human => {
-                    to_file.then(|| Sanitised::plain(&(rendered(&errors, false) + "\n")))
-                }
-                Format::Json => None,
-                Format::Html => to_file.then(|| error_page(&rendered(&errors, false))),
-                Format::Markdown => Some(as_markdown(&rendered(&errors, false))),
-                Format::Junit => Some(Sanitised::plain(
-                    &junit::load_errors(failures).map_err(internal_error)?,
-                )),
-                Format::Github => Some(Sanitised::annotations(&github::load_errors(
-                    failures,
-                    &base(),
-                ))),
-            })
-        };
+        let message = rendered(&errors, false) + "\n";
+        let annotations = github::load_errors(failures, &base());
+        let report = |()| self.write_error(&message, &junit::load_suites(failures), &annotations);
         let failed = failures.iter().map(|it| it.origin.as_str());
         let writable = self.check_files(failed.chain(loaded.iter().copied()));
-        match writable.and_then(|()| self.write_each(report)) {
+        match writable.and_then(report) {
             Ok(()) => spec_errors(errors),
             Err(error) => {
-                emit_stderr(&rendered(&errors, false));
+                emit_stderr(&message);
                 error
             }
         }
@@ -263,17 +239,26 @@ impl Outputs {
 
     /// Writes an error of `test` or `audit` to the reports that have a form for it, and returns it.
     pub(super) fn input_error(&self, message: String, suite: &Suite, annotation: &str) -> CliError {
-        let written = self.write_each(|format, to_file| {
+        let written = self.write_error(&message, slice::from_ref(suite), annotation);
+        written.err().unwrap_or(CliError::InvalidInput(message))
+    }
+
+    fn write_error(
+        &self,
+        message: &str,
+        suites: &[Suite],
+        annotation: &str,
+    ) -> Result<(), CliError> {
+        self.write_each(|format, to_file| {
             Ok(match format {
-                Format::Human => to_file.then(|| Sanitised::plain(&message)),
+                Format::Human => to_file.then(|| Sanitised::plain(message)),
                 Format::Json => None,
-                Format::Html => to_file.then(|| error_page(&message)),
-                Format::Markdown => Some(as_markdown(&message)),
-                Format::Junit => Some(junit_xml(suite)?),
+                Format::Html => to_file.then(|| Sanitised::plain(&of_error(message))),
+                Format::Markdown => Some(as_markdown(message)),
+                Format::Junit => Some(junit_xml(suites)?),
                 Format::Github => Some(Sanitised::annotations(annotation)),
             })
-        });
-        written.err().unwrap_or(CliError::InvalidInput(message))
+        })
     }
 
     /// Writes what `report` returns for each format; its flag says whether that goes to a file. Files come first,
@@ -337,15 +322,15 @@ impl SingleOutput {
     ) -> Result<(), CliError> {
         self.outputs().write_each(|format, to_file| {
             Ok(Some(match format {
-                Format::Json => Sanitised::json(&json().map_err(internal_error)?),
+                Format::Json => Sanitised::json(&json().map_err(CliError::internal)?),
                 _ => Sanitised::painted(!to_file && wants_color(), &text),
             }))
         })
     }
 }
 
-pub(super) fn junit_xml(suite: &Suite) -> Result<Sanitised, CliError> {
-    let xml = test_suite::xml(std::slice::from_ref(suite)).map_err(internal_error)?;
+pub(super) fn junit_xml(suites: &[Suite]) -> Result<Sanitised, CliError> {
+    let xml = test_suite::xml(suites).map_err(CliError::internal)?;
     Ok(Sanitised::plain(&xml))
 }
 
@@ -354,17 +339,9 @@ pub(super) fn as_markdown(text: &str) -> Sanitised {
     Sanitised::plain(&markdown::code_block(text))
 }
 
-pub(super) fn error_page(message: &str) -> Sanitised {
-    Sanitised::plain(&html::findings::of_error(message))
-}
-
 /// The directory from which GitHub resolves the paths of annotations.
 pub(super) fn base() -> PathBuf {
     std::env::current_dir().unwrap_or_default()
-}
-
-fn internal_error(error: impl std::fmt::Display) -> CliError {
-    CliError::Internal(format!("error: {error}"))
 }
 
 pub(super) fn name(value: impl ValueEnum) -> String {

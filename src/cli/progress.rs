@@ -1,4 +1,4 @@
-//! The search progress line, shown on standard error if that is a terminal.
+//! The progress of searches and sweeps, shown on standard error if that is a terminal.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, Once};
@@ -52,10 +52,7 @@ impl Drop for Progress {
 
 fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
-    let bar = ProgressBar::no_length();
-    if let Ok(style) = ProgressStyle::with_template("{spinner} {msg}") {
-        bar.set_style(style);
-    }
+    let bar = ProgressBar::no_length().with_style(style("{spinner} {msg}"));
     let mut turn = None;
     while !is_over.load(Ordering::Relaxed) {
         std::thread::park_timeout(REFRESH_INTERVAL);
@@ -90,4 +87,17 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
         memory.unwrap_or_default(),
         elapsed.as_secs()
     )
+}
+
+/// The bar of a sweep. It is redrawn on a timer, because one cell can take long.
+pub(super) fn of_cells(cells: usize) -> ProgressBar {
+    let template =
+        "{bar:30} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps finished cells)";
+    let bar = ProgressBar::new(cells as u64).with_style(style(template));
+    bar.enable_steady_tick(REFRESH_INTERVAL);
+    bar
+}
+
+pub(super) fn style(template: &str) -> ProgressStyle {
+    ProgressStyle::with_template(template).expect("the template is valid")
 }

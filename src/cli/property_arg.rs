@@ -2,9 +2,10 @@
 
 use std::ffi::OsStr;
 
-use crate::PropertyId;
 use clap::builder::{NonEmptyStringValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Command};
+
+use crate::PropertyId;
 
 /// Offers the predefined names for help and completion, but accepts any: the model may declare it.
 #[derive(Clone)]

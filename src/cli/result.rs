@@ -1,5 +1,7 @@
 //! The result and error types of subcommands.
 
+use std::fmt::Display;
+
 use fencepost_report::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
@@ -14,6 +16,14 @@ pub(super) enum CliError {
 }
 
 impl CliError {
+    pub(super) fn invalid(cause: impl Display) -> CliError {
+        CliError::InvalidInput(format!("error: {cause}"))
+    }
+
+    pub(super) fn internal(cause: impl Display) -> CliError {
+        CliError::Internal(format!("error: {cause}"))
+    }
+
     /// The complete message, possibly coloured.
     pub(super) fn message(&self) -> Sanitised {
         match self {

@@ -1,18 +1,18 @@
 //! `fencepost run`: executes one schedule file and reports its violations.
 
 use clap::Args;
+use fencepost_check::Conclusion;
 use fencepost_language::document::SpecError;
+use fencepost_report::schedule as report;
+use fencepost_schedule::catalogue;
 
 use super::CliResult;
 use super::errors::{spec_error, spec_errors};
-use super::invocation::invocation;
+use super::invocation::{invocation, report_options};
 use super::model_args::{OverrideArgs, warn_about_limits};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use crate::PropertyId;
-use fencepost_check::Conclusion;
-use fencepost_report::{ReportOptions, schedule as report};
-use fencepost_schedule::catalogue;
 
 /// Execute one schedule and report its violations
 ///
@@ -71,16 +71,12 @@ impl Run {
         let search =
             report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
         let text = |color| {
-            let options = ReportOptions {
-                color,
-                invocation: invocation(),
-            };
             report::run_in_detail(
                 &self.schedule,
                 &file,
                 &search,
                 &execution,
-                &options,
+                &report_options(color),
                 self.verbose,
             )
         };

@@ -2,23 +2,23 @@
 
 use std::fmt::Write as _;
 
+use fencepost_check::expectations::{Change, Recording, Update, recorded_word};
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Waiver};
 use fencepost_language::document::wording::{counted, for_a_shell};
 use fencepost_loader::SpecError;
-use fencepost_report::InvocationExt;
+use fencepost_report::block::Block;
+use fencepost_report::{InvocationExt, verdict, warning};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
 use super::errors::spec_errors;
+use super::invocation::invocation;
 use super::output::{emit, painted};
 use super::watch::is_on_disk;
 use super::{CliError, write};
 use crate::LoadError;
 use crate::resolve::Input;
-use fencepost_check::expectations::{Change, Recording, Update, recorded_word};
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Waiver};
-use fencepost_report::block::Block;
-use fencepost_report::{ReportOptions, verdict, warning};
 
 /// Loads a model that can be written back.
 pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
@@ -45,7 +45,6 @@ pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
 pub(super) fn save(
     recordings: &[Recording],
     checks: &[CheckResult],
-    options: &ReportOptions,
 ) -> Result<Conclusion, CliError> {
     if let Some(error) = checks.iter().find_map(CheckResult::model_error) {
         let message = error.render(false) + "\n\nNothing was saved.";
@@ -53,7 +52,7 @@ pub(super) fn save(
     }
     if checks.iter().any(CheckResult::was_interrupted) {
         let block = Block::new(Conclusion::Unknown, "Interrupted. Nothing was saved.");
-        emit(painted(options, |it| block.text(it.color, true)))?;
+        emit(painted(|it| block.text(it.color, true)))?;
         return Ok(Conclusion::Unknown);
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
@@ -66,8 +65,8 @@ pub(super) fn save(
             continue;
         };
         if !recording.is_current() {
-            return Err(CliError::InvalidInput(format!(
-                "error: {} changed during the check, so nothing was saved; run the command again",
+            return Err(CliError::invalid(format!(
+                "{} changed during the check, so nothing was saved; run the command again",
                 printable(origin)
             )));
         }
@@ -79,8 +78,8 @@ pub(super) fn save(
         .map(|(it, update)| (it.path.clone(), &update.content));
     write::replace(&Vec::from_iter(files))?;
     let count = updates.iter().map(|(_, it)| it.changes.len()).sum();
-    let block = block(checks, count, updates.len(), options);
-    emit(painted(options, |options| {
+    let block = block(checks, count, updates.len());
+    emit(painted(|options| {
         let warnings = warning::about_code(&Vec::from_iter(checks), options);
         format!("{text}{warnings}{}", block.text(options.color, true))
     }))?;
@@ -119,7 +118,7 @@ fn described(origin: &str, update: &Update) -> String {
     text + "\n"
 }
 
-fn block(checks: &[CheckResult], changes: usize, files: usize, options: &ReportOptions) -> Block {
+fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     let rows = || checks.iter().flat_map(CheckResult::rows);
     let is_left = |it: &&PropertyResult| {
         recorded_word(it).is_none()
@@ -167,9 +166,7 @@ fn block(checks: &[CheckResult], changes: usize, files: usize, options: &ReportO
         block.warnings.push(
             "A violation is now expected. Read its counterexample before you commit.".to_owned(),
         );
-        block
-            .next
-            .push(options.invocation.recheck(&row.plan, row.id));
+        block.next.push(invocation().recheck(&row.plan, row.id));
     }
     block
 }

@@ -17,7 +17,7 @@ pub(super) struct Schema {}
 
 impl Schema {
     pub(super) fn run(&self) -> CliResult {
-        let text = schema::text().map_err(|error| CliError::Internal(format!("error: {error}")))?;
+        let text = schema::text().map_err(CliError::internal)?;
         emit(&text).map(|()| 0)
     }
 }

@@ -9,6 +9,8 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use fencepost_check::released::search::Engine;
+use fencepost_check::{Backend, CheckPlan, Session};
 use fencepost_language::document::{duration, read};
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
@@ -20,9 +22,6 @@ use super::outputs::name;
 use super::progress::Progress;
 use super::watch::Revision;
 use super::{CliError, ctrl_c};
-use fencepost_check::CheckPlan;
-use fencepost_check::released::search::Engine;
-use fencepost_check::{Backend, Session};
 
 #[derive(Args)]
 #[command(next_help_heading = "Search options")]
@@ -88,7 +87,7 @@ impl SearchArgs {
         let cluster = self.cluster()?;
         let mut limits = match revision {
             Some(revision) => self.limits(&revision.interrupt),
-            None => self.interruptible_limits(),
+            None => self.limits(&ctrl_c::register(None)),
         };
         limits.spent.since = Some(begin);
         let threads = self.threads();
@@ -122,15 +121,14 @@ impl SearchArgs {
     pub(super) fn study(&self) -> Result<(Box<dyn Engine + Sync>, Limits), CliError> {
         self.reject_hosts("study")?;
         self.check_engine_options()?;
-        Ok((self.engine(self.threads()), self.interruptible_limits()))
+        Ok((
+            self.engine(self.threads()),
+            self.limits(&ctrl_c::register(None)),
+        ))
     }
 
-    pub(super) fn cells(
-        &self,
-        subcommand: &str,
-        stop: &Arc<AtomicBool>,
-    ) -> Result<SweepSearch, CliError> {
-        self.reject_hosts(subcommand)?;
+    pub(super) fn cells(&self, stop: &Arc<AtomicBool>) -> Result<SweepSearch, CliError> {
+        self.reject_hosts("sweep")?;
         self.check_engine_options()?;
         let threads = NonZero::new(self.threads()).unwrap_or(NonZero::<usize>::MIN);
         let mut limits = self.limits(stop);
@@ -158,8 +156,8 @@ impl SearchArgs {
             EngineKind::Fast => "--hosts".to_string(),
             other => format!("--engine {}", name(other)),
         };
-        Err(CliError::InvalidInput(format!(
-            "error: {subject} is timed, and {option} only supports ticks\n\nOmit {option} to use the zone \
+        Err(CliError::invalid(format!(
+            "{subject} is timed, and {option} only supports ticks\n\nOmit {option} to use the zone \
              engine on this machine, or choose a --variant without `time.step`."
         )))
     }
@@ -168,8 +166,8 @@ impl SearchArgs {
         if self.hosts.is_none() {
             return Ok(());
         }
-        Err(CliError::InvalidInput(format!(
-            "error: `{subcommand}` searches on one machine only\n\nLeave out --hosts; `check` can search \
+        Err(CliError::invalid(format!(
+            "`{subcommand}` searches on one machine only\n\nLeave out --hosts; `check` can search \
              together with other processes."
         )))
     }
@@ -177,29 +175,17 @@ impl SearchArgs {
     /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
     /// is sequential, and stateright counts its states only at the end.
     fn check_engine_options(&self) -> Result<(), CliError> {
-        let is = |engine| self.engine == engine;
-        let has_threads = self.threads.is_some_and(|threads| threads > 1);
-        let given = [
-            ("--hosts", self.hosts.is_some(), is(EngineKind::Fast)),
-            (
-                "--max-memory",
-                self.max_memory.is_some(),
-                is(EngineKind::Fast),
-            ),
-            (
-                "--max-states",
-                self.max_states.is_some(),
-                !is(EngineKind::Stateright),
-            ),
-            ("--threads", has_threads, !is(EngineKind::Plain)),
-        ];
-        let refused = given.iter().find(|(_, is_given, can)| *is_given && !can);
-        let Some((option, _, _)) = refused else {
-            return Ok(());
+        let option = match self.engine {
+            EngineKind::Fast => return Ok(()),
+            _ if self.hosts.is_some() => "--hosts",
+            _ if self.max_memory.is_some() => "--max-memory",
+            EngineKind::Stateright if self.max_states.is_some() => "--max-states",
+            EngineKind::Plain if self.threads.is_some_and(|threads| threads > 1) => "--threads",
+            _ => return Ok(()),
         };
         let engine = name(self.engine);
-        Err(CliError::InvalidInput(format!(
-            "error: --engine {engine} does not support {option}\n\nOmit {option}, or omit --engine to use the fast engine."
+        Err(CliError::invalid(format!(
+            "--engine {engine} does not support {option}\n\nOmit {option}, or omit --engine to use the fast engine."
         )))
     }
 
@@ -207,12 +193,11 @@ impl SearchArgs {
         let (Some(file), Some(process)) = (&self.hosts, self.process) else {
             return Ok(None);
         };
-        let invalid = |message: String| CliError::InvalidInput(format!("error: {message}"));
         let text = read::text(file, "the list of hosts").map_err(super::errors::spec_error)?;
         let cluster = Cluster::from_list(&text, process);
         cluster
             .map(Some)
-            .map_err(|failure| invalid(failure.message))
+            .map_err(|failure| CliError::invalid(failure.message))
     }
 
     pub(super) fn max_states(&self) -> Option<usize> {
@@ -236,12 +221,6 @@ impl SearchArgs {
             spent: SharedUsage::default(),
         }
         .begun()
-    }
-
-    fn interruptible_limits(&self) -> Limits {
-        let interrupt = Arc::default();
-        ctrl_c::register(Arc::clone(&interrupt), None);
-        self.limits(&interrupt)
     }
 
     fn reductions(&self) -> Reductions {

@@ -1,17 +1,16 @@
 //! `fencepost study`: prints the computed sections of the study guide.
 
 use clap::Args;
+use fencepost_analyses::study::{self, SearchOptions, Section, StudyError};
+use fencepost_check::Conclusion;
+use fencepost_report::sanitise::Sanitised;
 use fencepost_search::Limit;
 
-use super::invocation::invocation;
+use super::invocation::report_options;
 use super::output::{emit, painted, wants_color};
 use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
-use fencepost_analyses::study::{self, SearchOptions, Section, StudyError};
-use fencepost_check::Conclusion;
-use fencepost_report::ReportOptions;
-use fencepost_report::sanitise::Sanitised;
 
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///
@@ -35,10 +34,7 @@ pub(super) struct Study {
 
 impl Study {
     pub(super) fn run(&self) -> CliResult {
-        let options = ReportOptions {
-            color: wants_color(),
-            invocation: invocation(),
-        };
+        let options = report_options(wants_color());
         let sections = self.sections()?;
         let (engine, limits) = self.search.study()?;
         let searches = SearchOptions::new(&*engine, limits.clone());
@@ -53,9 +49,7 @@ impl Study {
             if let Err(defect @ StudyError::Defect(_)) = &body {
                 return Err(CliError::Internal(defect.to_string()));
             }
-            emit(painted(&options, |options| {
-                study::heading(section, options)
-            }))?;
+            emit(painted(|options| study::heading(section, options)))?;
             match body {
                 Ok(body) => emit(Sanitised::ours(&body))?,
                 Err(error) => {

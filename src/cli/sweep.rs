@@ -4,6 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
+use fencepost_analyses::sweep::{
+    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, picture,
+};
+use fencepost_report::sanitise::Sanitised;
 use fencepost_search::Limits;
 use fencepost_semantics::property::PropertyId;
 
@@ -13,13 +17,10 @@ use super::output::{emit, emit_picture};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
-use super::sweep_progress::{Progress, stopped_by_ctrl_c};
 use super::sweep_target::Target;
-use super::{CliError, CliResult};
-use fencepost_analyses::sweep::{
-    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, picture,
-};
-use fencepost_report::sanitise::Sanitised;
+use super::{CliError, CliResult, ctrl_c, progress};
+
+const STOPPING: &str = "note: stopping; finished cells will be reported";
 
 /// Check a model for every value of one or two numeric parameters
 ///
@@ -86,56 +87,54 @@ pub(super) struct Sweep {
     search: SearchArgs,
 }
 
-type Renderer = fn(&SweepReport) -> Result<Content, String>;
-
-enum Content {
-    Text(Sanitised),
-    Pixels(Vec<u8>),
+/// The formats that have an option of their own.
+#[derive(Clone, Copy)]
+enum Format {
+    Svg,
+    Png,
+    Csv,
+    Json,
 }
 
-impl Content {
-    fn text(text: String) -> Content {
-        Content::Text(Sanitised::plain(&text))
-    }
-
-    fn bytes(&self) -> &[u8] {
-        match self {
-            Content::Text(text) => text.as_str().as_bytes(),
-            Content::Pixels(bytes) => bytes,
-        }
-    }
-
-    fn show(self) -> Result<(), CliError> {
-        match self {
-            Content::Text(text) => emit(text),
-            Content::Pixels(bytes) => emit_picture(&bytes),
+impl Format {
+    fn write(self, result: &SweepReport, target: &Target) -> Result<(), CliError> {
+        let grid = &result.grid;
+        let text = match self {
+            Format::Svg => Sanitised::plain(&picture::svg(grid).map_err(CliError::internal)?),
+            Format::Csv => Sanitised::plain(&sweep::csv(grid).map_err(CliError::internal)?),
+            Format::Json => Sanitised::json(&sweep::json(result).map_err(CliError::internal)?),
+            Format::Png => {
+                let pixels = picture::png(grid).map_err(CliError::internal)?;
+                return match target {
+                    Target::Standard => emit_picture(&pixels),
+                    Target::File(_) => target.write(&pixels).map_err(unwritable),
+                };
+            }
+        };
+        match target {
+            Target::Standard => emit(text),
+            Target::File(_) => target.write(text.as_str().as_bytes()).map_err(unwritable),
         }
     }
 }
 
 impl Sweep {
     pub(super) fn run(&self) -> CliResult {
-        let stop = stopped_by_ctrl_c();
-        let cells = self.search.cells("sweep", &stop)?;
+        let stop = ctrl_c::register(Some(STOPPING));
+        let cells = self.search.cells(&stop)?;
         let targets = self.targets()?;
         let plan = self.plan(&cells.limits)?;
         if plan.is_timed() {
             self.search.check_timed("the model")?;
         }
-        let prediction = self.prediction(&plan)?;
+        let predict = |text| Prediction::new(&Formula::parse(text, plan.axes())?, &plan);
+        let prediction = self.formula.as_deref().map(predict);
+        let prediction = prediction.transpose().map_err(spec_error)?;
         let result = self.compute(&plan, prediction.as_ref(), cells, &stop)?;
-        let mut is_shown = false;
-        for (target, render) in targets {
-            let content =
-                render(&result).map_err(|error| CliError::Internal(format!("error: {error}")))?;
-            match target {
-                Target::Standard => {
-                    content.show()?;
-                    is_shown = true;
-                }
-                Target::File(_) => target.write(content.bytes()).map_err(unwritable)?,
-            }
+        for (target, format) in &targets {
+            format.write(&result, target)?;
         }
+        let is_shown = targets.iter().any(|it| it.0 == Target::Standard);
         if !is_shown || self.output.has_file() {
             self.output.write(
                 |color| sweep::report(&result, color),
@@ -152,8 +151,8 @@ impl Sweep {
             [] => one_model("sweep", sweep::DEFAULT_MODEL)?,
             [model] => one_model("sweep", model)?,
             [_, second, ..] => {
-                return Err(CliError::InvalidInput(format!(
-                    "error: `sweep` takes one model, and `{second}` would be another; an axis is \
+                return Err(CliError::invalid(format!(
+                    "`sweep` takes one model, and `{second}` would be another; an axis is \
                      KEY=FROM..TO"
                 )));
             }
@@ -170,44 +169,17 @@ impl Sweep {
             .map_err(plan_error)
     }
 
-    fn prediction(&self, plan: &Plan) -> Result<Option<Prediction>, CliError> {
-        let predict = |text: &String| -> Result<Prediction, fencepost_loader::SpecError> {
-            Prediction::new(&Formula::parse(text, plan.axes())?, plan)
-        };
-        self.formula
-            .as_ref()
-            .map(predict)
-            .transpose()
-            .map_err(spec_error)
-    }
-
     /// Checks that the destinations are writable before any cell is computed.
-    fn targets(&self) -> Result<Vec<(Target, Renderer)>, CliError> {
-        let renderers: [(&Option<String>, Renderer); 4] = [
-            (&self.svg, |result| {
-                picture::svg(&result.grid)
-                    .map(Content::text)
-                    .map_err(error_text)
-            }),
-            (&self.png, |result| {
-                picture::png(&result.grid)
-                    .map(Content::Pixels)
-                    .map_err(error_text)
-            }),
-            (&self.csv, |result| {
-                sweep::csv(&result.grid)
-                    .map(Content::text)
-                    .map_err(error_text)
-            }),
-            (&self.json, |result| {
-                sweep::json(result)
-                    .map(|text| Content::Text(Sanitised::json(&text)))
-                    .map_err(error_text)
-            }),
+    fn targets(&self) -> Result<Vec<(Target, Format)>, CliError> {
+        let formats = [
+            (&self.svg, Format::Svg),
+            (&self.png, Format::Png),
+            (&self.csv, Format::Csv),
+            (&self.json, Format::Json),
         ];
-        let asked = renderers
+        let asked = formats
             .into_iter()
-            .filter_map(|(word, render)| Some((Target::named(word.as_ref()?), render)));
+            .filter_map(|(word, format)| Some((Target::named(word.as_ref()?), format)));
         let targets: Vec<_> = asked.collect();
         let report =
             (self.output.is_given() && !self.output.has_file()).then_some(&Target::Standard);
@@ -223,16 +195,16 @@ impl Sweep {
         cells: SweepSearch,
         stop: &Arc<AtomicBool>,
     ) -> Result<SweepReport, CliError> {
-        let progress = Progress::of(plan.cells());
+        let progress = progress::of_cells(plan.cells());
         let options = SweepOptions {
             engine: cells.engine.as_ref(),
             limits: cells.limits,
             threads: Some(cells.threads),
             stop,
-            on_cell: &|| progress.step(),
+            on_cell: &|| progress.inc(1),
         };
         let grid = plan.compute(&options);
-        progress.finish();
+        progress.finish_and_clear();
         let grid = grid.map_err(|error| failed(&error))?;
         let comparison = prediction.map(|prediction| prediction.compare(&grid));
         Ok(SweepReport { grid, comparison })
@@ -250,8 +222,4 @@ fn failed(error: &CellFailure) -> CliError {
 
 fn unwritable(error: impl std::fmt::Display) -> CliError {
     CliError::InvalidInput(error.to_string())
-}
-
-fn error_text(error: impl std::fmt::Display) -> String {
-    error.to_string()
 }

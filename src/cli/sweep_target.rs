@@ -1,15 +1,14 @@
 //! Output destinations of a sweep: an atomically replaced file, or standard output.
 
-use std::fmt;
 use std::fs::OpenOptions;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fmt, io};
 
 use fencepost_language::document::harmless;
 use fencepost_language::document::wording::for_a_shell;
+use fencepost_report::formats::files::place;
 
 use crate::atomic_file;
-use fencepost_report::formats::files::place;
 
 /// An output destination.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,51 +23,16 @@ pub enum Target {
 #[derive(Debug)]
 pub struct TargetError {
     path: PathBuf,
-    error: io::Error,
+    reason: String,
 }
 
 impl fmt::Display for TargetError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let path = self.path.display().to_string();
         let path = harmless(&path);
-        write!(f, "error: `{path}` cannot be written: {}", self.reason())
+        write!(f, "error: `{path}` cannot be written: {}", self.reason)
     }
 }
-
-impl TargetError {
-    /// Hides wrapped library errors, which may name a temporary file.
-    fn reason(&self) -> String {
-        match self.error.get_ref() {
-            Some(inner) if !inner.is::<PathError>() => self.error.kind().to_string(),
-            _ => self.error.to_string(),
-        }
-    }
-}
-
-#[derive(Debug)]
-enum PathError {
-    Clash,
-    NoDirectory(PathBuf),
-}
-
-impl fmt::Display for PathError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            PathError::Clash => f.write_str("two outputs have this destination"),
-            PathError::NoDirectory(directory) => {
-                let directory = directory.display().to_string();
-                write!(
-                    f,
-                    "there is no directory `{}`\n  make it first: mkdir -p {}",
-                    harmless(&directory),
-                    harmless(&for_a_shell(&directory))
-                )
-            }
-        }
-    }
-}
-
-impl std::error::Error for PathError {}
 
 impl std::error::Error for TargetError {}
 
@@ -98,8 +62,8 @@ impl Target {
                     Target::Standard => PathBuf::from("-"),
                     Target::File(path) => path.clone(),
                 };
-                let error = io::Error::other(PathError::Clash);
-                return Err(TargetError { path, error });
+                let reason = "two outputs have this destination".to_owned();
+                return Err(TargetError { path, reason });
             }
             target.probe()?;
             seen.push(place(target));
@@ -128,26 +92,41 @@ impl Target {
             return Ok(());
         };
         check_path(path)
-            .and_then(|()| action(path))
-            .map_err(|error| TargetError {
+            .and_then(|()| action(path).map_err(reason))
+            .map_err(|reason| TargetError {
                 path: path.clone(),
-                error,
+                reason,
             })
     }
 }
 
 /// Rejects a read-only file, and a path at which none can be created.
-fn check_path(path: &Path) -> io::Result<()> {
+fn check_path(path: &Path) -> Result<(), String> {
     let directory = atomic_file::directory_of(path);
     if path.is_file() {
-        OpenOptions::new().append(true).open(path)?;
-    } else if !path.try_exists()? {
-        path.file_name().ok_or(io::ErrorKind::InvalidFilename)?;
+        OpenOptions::new().append(true).open(path).map_err(reason)?;
+    } else if !path.try_exists().map_err(reason)? {
+        if path.file_name().is_none() {
+            return Err(io::ErrorKind::InvalidFilename.to_string());
+        }
         if !directory.exists() {
-            return Err(io::Error::other(PathError::NoDirectory(directory.into())));
+            let directory = directory.display().to_string();
+            return Err(format!(
+                "there is no directory `{}`\n  make it first: mkdir -p {}",
+                harmless(&directory),
+                harmless(&for_a_shell(&directory))
+            ));
         }
     }
     Ok(())
+}
+
+/// Leaves out the name of the temporary file, which `tempfile` adds.
+fn reason(error: io::Error) -> String {
+    match error.get_ref() {
+        Some(_) => error.kind().to_string(),
+        None => error.to_string(),
+    }
 }
 
 #[cfg(test)]

@@ -1,20 +1,19 @@
 //! `fencepost test`: runs a real lock client or an application under schedules of faults.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::Args;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use fencepost_harness::{Options, Report};
+use fencepost_harness_report::{self as real_code, Case};
+use fencepost_report::formats::files::place;
+use fencepost_report::sanitise::Sanitised;
 
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, invocation, write};
-use fencepost_harness_report::{self as real_code, Case};
-use fencepost_report::formats::files::place;
-use fencepost_report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
@@ -117,8 +116,7 @@ fn application_file(text: &str) -> Result<PathBuf, &'static str> {
 impl Test {
     pub(super) fn run(&self) -> CliResult {
         self.check_files()?;
-        let (began, stop) = (Instant::now(), Arc::default());
-        ctrl_c::register(Arc::clone(&stop), Some(STOPPING));
+        let (began, stop) = (Instant::now(), ctrl_c::register(Some(STOPPING)));
         let options = match &self.application {
             Some(file) => self.options.with_application(file),
             None => Ok(self.options.clone()),
@@ -131,24 +129,15 @@ impl Test {
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;
         let without_timeout = invocation::without_option("--timeout");
+        let text = |color| real_code::text(&report, &without_timeout, color, self.verbose);
+        let suite = || real_code::suite(self.subject(), &Case::all(&report), began.elapsed());
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
-                Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
-                    real_code::text(&report, &without_timeout, color, self.verbose)
-                }),
+                Format::Human => Sanitised::painted(!to_file && wants_color(), text),
                 Format::Html => Sanitised::plain(&real_code::html::of_test(&report)),
-                Format::Markdown => as_markdown(&real_code::text(
-                    &report,
-                    &without_timeout,
-                    false,
-                    self.verbose,
-                )),
+                Format::Markdown => as_markdown(&text(false)),
                 Format::Json => Sanitised::json(&report.json()),
-                Format::Junit => junit_xml(&real_code::suite(
-                    self.subject(),
-                    &Case::all(&report),
-                    began.elapsed(),
-                ))?,
+                Format::Junit => junit_xml(&[suite()])?,
                 Format::Github => Sanitised::annotations(&self.annotations(&Case::all(&report))),
             }))
         })?;
@@ -175,8 +164,8 @@ impl Test {
         let saved: Vec<_> = self.save_expect.iter().chain(&self.history).collect();
         for file in &saved {
             if self.worker_files().any(|it| place(it) == place(file)) {
-                return Err(CliError::InvalidInput(format!(
-                    "error: {} is part of the {}; write to another file",
+                return Err(CliError::invalid(format!(
+                    "{} is part of the {}; write to another file",
                     write::shown(file),
                     self.application
                         .as_ref()

@@ -4,9 +4,10 @@ use std::time::{Duration, Instant};
 
 use fencepost_harness::Update;
 use fencepost_language::document::wording::counted;
-use indicatif::{HumanDuration, ProgressBar, ProgressStyle};
+use indicatif::{HumanDuration, ProgressBar};
 
 use super::output::{emit_stderr, stderr_is_terminal};
+use super::progress::style;
 
 const LOG_INTERVAL: Duration = Duration::from_secs(15);
 /// A test that takes longer gets the advice to fork.
@@ -25,14 +26,10 @@ pub(super) struct Progress {
 
 impl Progress {
     pub(super) fn new(could_fork: bool) -> Progress {
-        let bar = ProgressBar::new(1);
         let template = "{bar:20} {msg} (Ctrl-C reports the findings so far)";
-        if let Ok(style) = ProgressStyle::with_template(template) {
-            bar.set_style(style);
-        }
         let now = Instant::now();
         Progress {
-            bar,
+            bar: ProgressBar::new(1).with_style(style(template)),
             last_logged: now,
             began: now,
             search_began: now,

@@ -4,18 +4,16 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-
-use super::CliError;
-use super::output::{emit, emit_stderr};
-use super::write;
-use crate::atomic_file::directory_of;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{files, schedules};
 use fencepost_report::sanitise::Sanitised;
 use fencepost_report::{Invocation, TraceFormat};
 
-const STANDARD_OUTPUT: &str = "-";
+use super::output::{emit, emit_stderr};
+use super::sweep_target::Target;
+use super::{CliError, write};
+use crate::atomic_file::directory_of;
 
 #[derive(Args)]
 #[command(next_help_heading = "Counterexample output")]
@@ -111,17 +109,12 @@ pub(super) struct Destinations {
     itf_dialect: ItfDialect,
 }
 
-enum Target {
-    StandardOutput,
-    File(PathBuf),
-}
-
 impl TraceArgs {
     pub(super) fn destinations(&self) -> Result<Destinations, CliError> {
         let trace = match (self.trace_out.as_deref(), self.format()) {
             (None, None) => None,
-            (None | Some(STANDARD_OUTPUT), Some(format)) => Some((format, Target::StandardOutput)),
-            (Some(file), Some(format)) => Some((format, Target::File(file.into()))),
+            (None, Some(format)) => Some((format, Target::Standard)),
+            (Some(file), Some(format)) => Some((format, Target::named(file))),
             (Some(file), None) => return Err(unknown_format(file)),
         };
         let report = self.report.clone();
@@ -161,7 +154,7 @@ impl Destinations {
     }
 
     pub(super) fn take_standard_output(&self) -> bool {
-        matches!(self.trace, Some((_, Target::StandardOutput)))
+        matches!(self.trace, Some((_, Target::Standard)))
     }
 
     pub(super) fn write(
@@ -172,35 +165,27 @@ impl Destinations {
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
             let directory = match target {
-                Target::StandardOutput => Path::new("."),
+                Target::Standard => Path::new("."),
                 Target::File(file) => directory_of(file),
             };
             let drawn = match *format {
                 Format::Trace(format) => {
-                    files::in_form(format, checks, invocation).map_err(internal_error)?
+                    files::in_form(format, checks, invocation).map_err(CliError::internal)?
                 }
-                Format::Schedule => schedules::files(checks, directory).map_err(internal_error)?,
+                Format::Schedule => {
+                    schedules::files(checks, directory).map_err(CliError::internal)?
+                }
             };
-            let drawn = self.itf_dialect.apply(drawn).map_err(internal_error)?;
+            let drawn = self.itf_dialect.apply(drawn).map_err(CliError::internal)?;
             match target {
-                Target::StandardOutput => print(*format, &drawn)?,
-                Target::File(file) => {
-                    let is_one =
-                        matches!(checks, [check] if check.plan().named_properties().len() == 1);
-                    write_files(
-                        *format,
-                        file,
-                        is_one || *format == Format::HTML,
-                        drawn,
-                        checks,
-                    )?;
-                }
+                Target::Standard => print(*format, &drawn)?,
+                Target::File(file) => write_files(*format, file, drawn, checks)?,
             }
         }
         if let Some(directory) = &self.report {
             let files =
-                files::everything(checks, conclusion, invocation).map_err(internal_error)?;
-            let files = self.itf_dialect.apply(files).map_err(internal_error)?;
+                files::everything(checks, conclusion, invocation).map_err(CliError::internal)?;
+            let files = self.itf_dialect.apply(files).map_err(CliError::internal)?;
             write::into_directory(directory, &files)?;
         }
         Ok(())
@@ -219,8 +204,8 @@ fn print(format: Format, drawn: &[files::File]) -> Result<(), CliError> {
             }
             _ => emit(&one.content),
         },
-        several => Err(CliError::InvalidInput(format!(
-            "error: `--trace-format {}` writes one counterexample to standard output, and there are \
+        several => Err(CliError::invalid(format!(
+            "`--trace-format {}` writes one counterexample to standard output, and there are \
              {}: {}\n  choose a --variant and a --property, or write to files with --trace-out FILE",
             format.name(),
             several.len(),
@@ -232,7 +217,6 @@ fn print(format: Format, drawn: &[files::File]) -> Result<(), CliError> {
 fn write_files(
     format: Format,
     file: &Path,
-    exact_name: bool,
     drawn: Vec<files::File>,
     checks: &[CheckResult],
 ) -> Result<(), CliError> {
@@ -242,6 +226,8 @@ fn write_files(
             write::shown(file)
         ));
     }
+    let exact_name = format == Format::HTML
+        || matches!(checks, [check] if check.plan().named_properties().len() == 1);
     let stems = stems(format, &drawn);
     let name = |stem: &String| match exact_name {
         true => file.to_path_buf(),
@@ -253,8 +239,8 @@ fn write_files(
         .map(|it| files::place(Path::new(&it.plan().origin)))
         .collect();
     if let Some(name) = names.iter().find(|it| models.contains(&files::place(it))) {
-        return Err(CliError::InvalidInput(format!(
-            "error: --trace-out would overwrite {}, a model that is checked; give it another name",
+        return Err(CliError::invalid(format!(
+            "--trace-out would overwrite {}, a model that is checked; give it another name",
             name.display()
         )));
     }
@@ -280,13 +266,9 @@ fn with_suffix(format: Format, file: &Path, stem: &str) -> PathBuf {
 
 fn unknown_format(file: &str) -> CliError {
     let known = Format::all().map(|format| format!("{} for {}", format.extension(), format.name()));
-    CliError::InvalidInput(format!(
-        "error: cannot infer the counterexample format from {file:?}\n  \
+    CliError::invalid(format!(
+        "cannot infer the counterexample format from {file:?}\n  \
          use --trace-format, or one of these extensions: {}",
         known.collect::<Vec<_>>().join(", ")
     ))
-}
-
-fn internal_error(error: impl std::fmt::Display) -> CliError {
-    CliError::Internal(format!("error: {error}"))
 }

@@ -11,6 +11,7 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant, SystemTime};
 use std::{fs, thread};
 
+use fencepost_check::Conclusion;
 use fencepost_language::collections::IntoTree;
 use fencepost_language::document::read;
 use fencepost_loader::Override;
@@ -20,7 +21,6 @@ use super::errors::spec_errors;
 use super::output::emit_stderr;
 use super::{CliError, CliResult, ctrl_c};
 use crate::resolve::paths;
-use fencepost_check::Conclusion;
 
 /// How long the files must stay the same before a save counts as complete.
 const SETTLE_TIME: Duration = Duration::from_millis(100);
@@ -40,10 +40,9 @@ pub(super) fn repeat(
         for model in models {
             crate::resolve(model).map_err(spec_errors)?;
         }
-        return Err(CliError::InvalidInput(
-            "error: --watch needs a model file or directory\n\nA built-in model or a pipe cannot be edited; \
-             `fencepost new my-lock` writes a file."
-                .to_string(),
+        return Err(CliError::invalid(
+            "--watch needs a model file or directory\n\nA built-in model or a pipe cannot be edited; \
+             `fencepost new my-lock` writes a file.",
         ));
     }
     let mut code = Conclusion::Unknown.exit_code();
@@ -101,8 +100,7 @@ pub(super) struct Watch {
 impl Watch {
     /// Starts watching the MODEL arguments, and handling Ctrl-C.
     pub(super) fn start(models: &[String], is_recursive: bool, overrides: Vec<Override>) -> Watch {
-        let quit = Arc::default();
-        ctrl_c::register(Arc::clone(&quit), None);
+        let quit = ctrl_c::register(None);
         let base = std::env::current_dir().unwrap_or_default();
         let inputs = Inputs {
             models: models.iter().map(|it| base.join(it)).collect(),

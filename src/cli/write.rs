@@ -1,14 +1,13 @@
 //! Checks and writes the output files of a command, and words the errors.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
+use fencepost_report::formats::files::{File, REPORT};
 use fencepost_trace::escape::printable;
 
 use super::CliError;
 use crate::atomic_file::{self, directory_of};
-use fencepost_report::formats::files::{File, REPORT};
 
 /// Creates the directory of the file, and checks as far as possible that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
@@ -98,5 +97,5 @@ pub(super) fn shown(path: &Path) -> String {
 }
 
 fn write_error(path: &Path, why: &str) -> CliError {
-    CliError::InvalidInput(format!("error: cannot write {}: {why}", shown(path)))
+    CliError::invalid(format!("cannot write {}: {why}", shown(path)))
 }

@@ -46,7 +46,8 @@ pub mod formats {
 }
 
 pub mod html {
-    pub use fencepost_report::html::{page, render};
+    pub use fencepost_report::html::render;
+    pub use fencepost_report::released::page;
 
     pub mod findings {
         pub use fencepost_harness_report::html::of_test;

@@ -4,8 +4,8 @@ mod glossary;
 mod topics;
 
 use fencepost_language::document::wording::{listed, nearest, quoted};
-
 use fencepost_report::wrapped;
+
 use topics::{COMMANDS, Kind, Topic};
 
 const INDENT: &str = "         ";

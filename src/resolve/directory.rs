@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{counted, for_a_shell};
+use fencepost_language::document::wording::{counted, for_a_shell, joined};
 use fencepost_trace::escape::printable;
 
 use super::file_kind::FileKind;
@@ -137,12 +137,10 @@ impl Skipped {
             ),
         ];
         let filled = notes.into_iter().filter(|(_, items, _)| !items.is_empty());
-        let joined = |items: Vec<String>| match items.split_last() {
-            Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
-            _ => items.concat(),
-        };
         filled
-            .map(|(before, items, after)| format!("skipped {before}{}{after}", joined(items)))
+            .map(|(before, items, after)| {
+                format!("skipped {before}{}{after}", joined(items, "and"))
+            })
             .collect()
     }
 }

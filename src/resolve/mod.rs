@@ -7,14 +7,15 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use fencepost_catalogue as catalogue;
+use fencepost_check::LoadError;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 
 use directory::Listing;
+
 pub(crate) use directory::Skipped;
-use fencepost_catalogue as catalogue;
-use fencepost_check::LoadError;
 
 /// Loads a model file, a directory's models in name order, or a built-in model. Paths take precedence.
 ///

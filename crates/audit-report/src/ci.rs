@@ -4,11 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use fencepost_audit::{Error, Place, PropertyResult};
-
-use super::{Audit, answer, findings};
 use fencepost_check::Conclusion;
 use fencepost_report::block::Block;
 use fencepost_report::formats::test_suite::{Case, Outcome, Suite};
+
+use crate::{Audit, answer, findings};
 
 /// One case for each property that was asked.
 #[must_use]

@@ -4,10 +4,10 @@ use fencepost_audit::{
     FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration,
 };
 use fencepost_language::document::{self, wording::counted};
+use fencepost_report::wrapped;
 use fencepost_trace::escape::printable;
 
-use super::Audit;
-use fencepost_report::wrapped;
+use crate::Audit;
 
 pub(super) fn duration(nanos: Nanos) -> String {
     match nanos {

@@ -5,7 +5,7 @@ use fencepost_language::collections::IntoTree;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use super::Audit;
+use crate::Audit;
 
 /// Increases when a field is removed or changes meaning.
 const FORMAT: u32 = 1;

@@ -14,7 +14,6 @@ use fencepost_audit::{
     Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
     Term, Unit, Verdict,
 };
-
 use fencepost_check::Conclusion;
 
 /// The file name that stands for standard input.

@@ -3,11 +3,11 @@
 use fencepost_audit::{Nanos, Term};
 use fencepost_language::collections::OrderBy;
 use fencepost_language::document::wording::counted;
+use fencepost_report::ruled;
 use fencepost_trace::escape::printable;
 
-use super::Audit;
-use super::findings::{rounded, time};
-use fencepost_report::ruled;
+use crate::Audit;
+use crate::findings::{rounded, time};
 
 /// Without `--verbose`, the report has this many locks, and the last rows of each.
 const MOST_LOCKS: usize = 3;

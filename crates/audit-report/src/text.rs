@@ -1,12 +1,12 @@
 //! The text report of an audit.
 
 use fencepost_audit::{NearMiss, NearMissKind, Property, PropertyResult, Verdict};
-use fencepost_trace::escape::printable;
-
-use super::findings::{self, counts, duration, place, with_spaced_units};
-use super::{Audit, answer, terms};
 use fencepost_check::Conclusion;
 use fencepost_report::{Paint, ruled, wrapped};
+use fencepost_trace::escape::printable;
+
+use crate::findings::{self, counts, duration, place, with_spaced_units};
+use crate::{Audit, answer, terms};
 
 /// The verdicts, the findings, and the closing block.
 #[must_use]

@@ -5,22 +5,18 @@
 
 use std::sync::Arc;
 
-use fencepost_search::views;
-use fencepost_search::{Limit, Undecided, Verdict, missing_background};
+use fencepost_search::{Limit, Undecided, Verdict, missing_background, views};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckSet, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
-use super::clients::{AbstractionFailure, ClientFamily, ClientScope};
-use super::evidence::Evidence;
-use super::place::place;
-use super::plan::CheckPlan;
-use super::result::{Answer, AnyClients, CheckResult, PropertyResult};
-use super::search::{Method, Query};
-use super::status::Status;
-use crate::result::CheckResultExt;
-use crate::search::QueryExt;
-use crate::search::SearchExt;
+use crate::clients::{AbstractionFailure, ClientFamily, ClientScope};
+use crate::evidence::Evidence;
+use crate::place::place;
+use crate::plan::CheckPlan;
+use crate::result::{Answer, AnyClients, CheckResult, CheckResultExt, PropertyResult};
+use crate::search::{Method, Query, QueryExt, SearchExt};
+use crate::status::Status;
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;

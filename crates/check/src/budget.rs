@@ -10,11 +10,10 @@ use std::time::{Duration, Instant};
 
 use fencepost_search::{Limit, Limits, Stop};
 
-use super::plan::CheckPlan;
-use super::result::{Answer, CheckResult};
-use super::search::{Query, Search};
-use super::{any_clients, pace};
-use crate::search::SearchExt;
+use crate::plan::CheckPlan;
+use crate::result::{Answer, CheckResult};
+use crate::search::{Query, Search, SearchExt};
+use crate::{any_clients, pace};
 
 /// What is left of the limits of a command.
 #[derive(Debug)]

@@ -3,10 +3,10 @@
 use fencepost_language::document::wording::quoted;
 use fencepost_loader::{ModelFile, SpecError};
 
-use super::fix::DESCRIPTIONS;
-use super::{CheckPlan, CheckResult, Request, RequestError, SearchError, Session};
+use crate::fix::DESCRIPTIONS;
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
+use crate::{CheckPlan, CheckResult, Request, RequestError, SearchError, Session};
 
 impl CheckPlan {
     /// The same options with another variant. Fails if no schedule of this plan could be replayed there.

@@ -3,7 +3,7 @@
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 
-use super::CheckResult;
+use crate::CheckResult;
 use crate::result::CheckResultExt;
 
 impl CheckResult {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_semantics::property::PropertyId;
 
-use super::plan::CheckPlan;
+use crate::plan::CheckPlan;
 
 /// The rows, or why no fault was tried.
 pub(crate) type FaultTable = Result<Vec<FaultRow>, String>;

@@ -50,14 +50,11 @@ pub use place::place;
 pub use plan::CheckPlan;
 pub use plan_error::{LoadError, PlanError, RequestError, rendered};
 pub use request::Request;
-pub use result::harm_first;
-pub use result::{Answer, CheckResult, PropertyResult};
-pub use runtime_error::RuntimeError;
-pub use search::is_progress;
-pub use search::{Query, Search};
+pub use result::{Answer, CheckResult, PropertyResult, harm_first};
+pub use runtime_error::{RuntimeError, describe_path};
+pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};
-pub use status::Waiver;
-pub use status::{Conclusion, Status};
+pub use status::{Conclusion, Status, Waiver};
 pub use try_faults::try_faults;
 pub use warnings::Warning;
 

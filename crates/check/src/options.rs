@@ -7,8 +7,7 @@ use fencepost_semantics::property::PropertyId;
 
 use crate::fix::WantedFixes;
 use crate::named_properties;
-use crate::plan::CheckPlan;
-use crate::plan::CheckPlanExt;
+use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::plan_error::RequestError;
 use crate::request::Request;
 

@@ -11,12 +11,11 @@ use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 
-use super::older_files::lockstep;
-use super::plan::CheckPlan;
-use super::result::{CheckResult, PropertyResult};
-use super::search::{Method, Search};
-use super::status::Status;
-use crate::result::CheckResultExt;
+use crate::older_files::lockstep;
+use crate::plan::CheckPlan;
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::search::{Method, Search};
+use crate::status::Status;
 
 /// The plan of the second check, unless it has nothing to decide.
 pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {

@@ -9,9 +9,8 @@ use fencepost_loader::{Expected, ExpectedVerdict, Model, ModelFile, Settings, Sp
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
-use super::clients::ClientFamily;
-use super::search::{Method, Query};
-use crate::search::QueryExt;
+use crate::clients::ClientFamily;
+use crate::search::{Method, Query, QueryExt};
 
 /// What to check in one variant with its overrides.
 #[derive(Clone, Debug)]

@@ -7,10 +7,10 @@ use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Expectation, Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
 
-use super::clients::ClientFamily;
-use super::plan::{CheckPlan, Criterion};
-use super::plan_error::RequestError;
-use super::search::Method;
+use crate::clients::ClientFamily;
+use crate::plan::{CheckPlan, Criterion};
+use crate::plan_error::RequestError;
+use crate::search::Method;
 
 /// What to check in one model file.
 #[derive(Debug)]

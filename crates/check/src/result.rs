@@ -11,17 +11,14 @@ use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
-use super::clients::ClientScope;
-use super::evidence::Evidence;
-use super::fault_table::FaultTable;
-use super::fix::Advice;
-use super::plan::CheckPlan;
-use super::runtime_error::RuntimeError;
-use super::search::{Query, Search};
-use super::status::Waiver;
-use super::status::{Conclusion, Status};
-use crate::search::SearchExt;
-use crate::status::StatusExt;
+use crate::clients::ClientScope;
+use crate::evidence::Evidence;
+use crate::fault_table::FaultTable;
+use crate::fix::Advice;
+use crate::plan::CheckPlan;
+use crate::runtime_error::RuntimeError;
+use crate::search::{Query, Search, SearchExt};
+use crate::status::{Conclusion, Status, StatusExt, Waiver};
 
 /// The result of one query; a model error ends only the check that it belongs to.
 pub type Answer = Result<Search, RuntimeError>;

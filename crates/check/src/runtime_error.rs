@@ -28,7 +28,8 @@ impl RuntimeError {
         let (error, path) = match replay(&product, &failure.choices) {
             End::Failed(event, error) => {
                 let trace = Trace::of_choices(&product, &failure.choices, None);
-                let (mut path, last) = (describe(&trace), describe_failing_event(model, &event));
+                let (mut path, last) =
+                    (describe_path(&trace), describe_failing_event(model, &event));
                 path.push(match model.program.timing {
                     Some(_) => format!(
                         "at {}, {last}",
@@ -42,7 +43,7 @@ impl RuntimeError {
                 let choices = [&failure.choices[..], &stopped.choices].concat();
                 let loop_from = failure.choices.len() + stopped.loop_from;
                 let trace = Trace::of_choices(&product, &choices, Some(loop_from));
-                let mut path = describe(&trace);
+                let mut path = describe_path(&trace);
                 path.push(
                     match trace
                         .episodes()
@@ -58,7 +59,7 @@ impl RuntimeError {
             }
             End::Unexplained => (
                 SpecError::new(&*failure.message),
-                describe(&Trace::of_choices(&product, &failure.choices, None)),
+                describe_path(&Trace::of_choices(&product, &failure.choices, None)),
             ),
         };
         Some(RuntimeError { error, path })
@@ -106,7 +107,7 @@ fn replay(product: &Product, choices: &[Choice]) -> End {
         .map_or(End::Unexplained, End::Stopped)
 }
 
-fn describe(trace: &Trace) -> Vec<String> {
+pub fn describe_path(trace: &Trace) -> Vec<String> {
     trace
         .episodes()
         .into_iter()

@@ -15,7 +15,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 
-use super::clients::ClientFamily;
+use crate::clients::ClientFamily;
 
 /// Properties that can be searched together: built-in ones, or a single other one.
 #[derive(Clone, Debug)]

@@ -1,8 +1,7 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
-use super::result::{CheckResult, PropertyResult};
-use super::status::Status;
-use crate::result::CheckResultExt;
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::status::Status;
 
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]

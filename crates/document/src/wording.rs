@@ -59,7 +59,8 @@ pub fn listed<S: AsRef<str>>(words: impl IntoIterator<Item = S>, conjunction: &s
     joined(all, conjunction)
 }
 
-fn joined(mut words: Vec<String>, conjunction: &str) -> String {
+/// "a", "a and b" or "a, b and c", without quotes.
+pub fn joined(mut words: Vec<String>, conjunction: &str) -> String {
     match words.pop() {
         None => String::new(),
         Some(only) if words.is_empty() => only,

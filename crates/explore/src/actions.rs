@@ -10,8 +10,8 @@ use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
-use super::content::Content;
-use super::position::{Action, Position};
+use crate::content::Content;
+use crate::position::{Action, Position};
 
 impl Content {
     pub(super) fn start(&self) -> Position {

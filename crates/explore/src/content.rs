@@ -7,9 +7,14 @@ use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
 use fencepost_loader::Source;
+use fencepost_report::address::fragment;
+use fencepost_report::explanation::explain_row;
+use fencepost_report::html::overview;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
@@ -20,12 +25,7 @@ use fencepost_trace::escape::json_in_html;
 use fencepost_trace::rounding::Rounding;
 use serde::Serialize;
 
-use super::position::{Action, Observed, Position};
-use fencepost_check::compare::Comparison;
-use fencepost_check::{CheckResult, PropertyResult, Search};
-use fencepost_report::address::fragment;
-use fencepost_report::explanation::explain_row;
-use fencepost_report::html::overview;
+use crate::position::{Action, Observed, Position};
 
 /// The most states of a check whose model counts as small.
 const SMALL: usize = 20_000;

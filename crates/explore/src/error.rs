@@ -3,7 +3,7 @@
 use std::fmt;
 use std::io::{self, ErrorKind};
 
-use super::Address;
+use crate::Address;
 
 /// A failure to listen on an address. Its message suggests a fix.
 #[derive(Debug)]

@@ -3,7 +3,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_check::compare::Comparison;
+use fencepost_check::harm_first;
 use fencepost_document::collections::OrderBy;
+use fencepost_report::html::figure::Steps;
+use fencepost_report::html::panels::Panels;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
@@ -12,12 +16,8 @@ use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::View;
 use serde::Serialize;
 
-use super::content::Content;
-use super::position::{Action, Position};
-use fencepost_check::compare::Comparison;
-use fencepost_check::harm_first;
-use fencepost_report::html::figure::Steps;
-use fencepost_report::html::panels::Panels;
+use crate::content::Content;
+use crate::position::{Action, Position};
 
 /// Two drawings of this width stay legible beside stateright's lists.
 const WIDTH: f64 = 600.0;

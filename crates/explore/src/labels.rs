@@ -3,8 +3,8 @@
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::{Trace, time};
 
-use super::content::Content;
-use super::position::Action;
+use crate::content::Content;
+use crate::position::Action;
 
 /// An action that has been tried at the end of a path.
 pub(super) struct Tried {

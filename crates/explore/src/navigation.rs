@@ -3,21 +3,15 @@
 //! A path is a list of indices into each state's actions. Every request replays it from the
 //! initial state to recover real token values, which the search normalises away.
 
-use std::sync::Arc;
-
+use fencepost_report::address::fragment;
 use fencepost_search::Counterexample;
 use fencepost_semantics::choice::{Choice, listed};
 use serde::Serialize;
 
-use super::content::Content;
-use super::explained::Violation;
-use super::labels::Tried;
-use super::path_view::{PathView, Step};
-use fencepost_report::address::fragment;
-
-pub(super) struct Navigator {
-    pub content: Arc<Content>,
-}
+use crate::content::Content;
+use crate::explained::Violation;
+use crate::labels::Tried;
+use crate::path_view::{PathView, Step};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Response {
@@ -42,30 +36,27 @@ struct Move {
     step: Step,
 }
 
-impl Navigator {
+impl Content {
     /// Returns `None` if a choice is out of range or its step fails.
     pub(super) fn view(&self, choices: &[Choice]) -> Option<Response> {
-        let content = &*self.content;
-        let (mut path, mut positions) = (Vec::new(), vec![content.start()]);
+        let (mut path, mut positions) = (Vec::new(), vec![self.start()]);
         for choice in choices {
             let at = positions.last()?;
-            let delay = || content.product.event(&at.node, *choice).map(Into::into);
-            let action = listed(&content.actions(at), *choice)
-                .cloned()
-                .or_else(delay)?;
-            positions.push(content.take(at, &action)?);
+            let delay = || self.product.event(&at.node, *choice).map(Into::into);
+            let action = listed(&self.actions(at), *choice).cloned().or_else(delay)?;
+            positions.push(self.take(at, &action)?);
             path.push(action);
         }
         let at = positions.last()?;
-        let actions = content.actions(at);
-        let tried = actions.iter().zip(content.choices(&path, &actions));
+        let actions = self.actions(at);
+        let tried = actions.iter().zip(self.choices(&path, &actions));
         let moves = (0..).zip(tried).filter_map(|(choice, (action, tried))| {
-            let (target, Tried { trace, label }) = (content.take(at, action)?, tried?);
+            let (target, Tried { trace, label }) = (self.take(at, action)?, tried?);
             let steps = &trace.steps[trace.steps.len() - action.events.len()..];
-            let step = Step::new(content, label, steps, &target);
+            let step = Step::new(self, label, steps, &target);
             Some(Move { choice, step })
         });
-        let explained = content.explain(choices, &path, at)?;
+        let explained = self.explain(choices, &path, at)?;
         let address = fragment(&Counterexample {
             choices: choices.to_vec(),
             loop_from: None,
@@ -74,7 +65,7 @@ impl Navigator {
         let link = |taken| format!("{address}?at={taken}{}", repeats.as_deref().unwrap_or(""));
         let panels = explained.panels(&link);
         Some(Response {
-            account: PathView::of(content, &path, &positions, panels.trace, panels.diagram),
+            account: PathView::of(self, &path, &positions, panels.trace, panels.diagram),
             moves: moves.collect(),
             figure: panels.figure().html(),
             code: panels.code(),

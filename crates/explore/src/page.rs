@@ -1,8 +1,9 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
-use super::content::Content;
-use super::http;
 use fencepost_report::html::panels;
+
+use crate::content::Content;
+use crate::http;
 
 const INDEX: &str = include_str!("page/index.htm");
 const STYLE: [&str; 3] = [

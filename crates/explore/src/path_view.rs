@@ -8,8 +8,8 @@ use fencepost_trace::svg::Diagram;
 use fencepost_trace::{StateDescription, Trace, describe_node, time};
 use serde::Serialize;
 
-use super::content::Content;
-use super::position::{Action, Position};
+use crate::content::Content;
+use crate::position::{Action, Position};
 
 #[derive(Debug, Serialize)]
 pub(super) struct PathView {

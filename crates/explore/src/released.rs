@@ -4,17 +4,17 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use fencepost_check::released::search::{Outcome, Verdict};
+use fencepost_check::released::{Run, check_of};
 use fencepost_loader::Model;
 use fencepost_search::Counterexample;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertyInfo};
 
-use super::content::{Content, Item};
-use super::routes::Routes;
-use super::serve::Server;
-use super::stateright::Stateright;
-use fencepost_check::released::search::{Outcome, Verdict};
-use fencepost_check::released::{Run, check_of};
+use crate::content::{Content, Item};
+use crate::routes::Routes;
+use crate::serve::Server;
+use crate::stateright::Stateright;
 
 /// The search results shown on the start page.
 #[derive(Clone, Debug)]

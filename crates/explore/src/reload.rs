@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use serde::Serialize;
 
-use super::Stateright;
+use crate::Stateright;
 
 /// The model that [`Server::serve_reloadable`](super::Server::serve_reloadable) shows. Clones share it.
 #[derive(Clone, Debug)]

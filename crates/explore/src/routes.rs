@@ -2,18 +2,17 @@
 
 use std::sync::Arc;
 
+use fencepost_report::address::{PATH_OF, STATERIGHT_UI};
+use fencepost_semantics::choice::Choice;
 use hyper::{Method, StatusCode, header};
 use serde::Serialize;
 
-use super::content::Content;
-use super::host::AllowedHosts;
-use super::http::{self, Request, Response};
-use super::navigation::Navigator;
-use super::page;
-use super::reload::{Reloadable, Status};
-use super::stateright::Stateright;
-use fencepost_report::address::{PATH_OF, STATERIGHT_UI};
-use fencepost_semantics::choice::Choice;
+use crate::content::Content;
+use crate::host::AllowedHosts;
+use crate::http::{self, Request, Response};
+use crate::page;
+use crate::reload::{Reloadable, Status};
+use crate::stateright::Stateright;
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
 const RELOAD_STATUS: &str = "/.reload";
@@ -104,8 +103,7 @@ impl Routes {
 
     fn path_view(&self, path: &str) -> Option<(&'static str, String)> {
         let choices = choices(path.strip_prefix(page::PATH_ROUTE)?)?;
-        let content = Arc::clone(&self.content);
-        json(&Navigator { content }.view(&choices)?)
+        json(&self.content.view(&choices)?)
     }
 }
 

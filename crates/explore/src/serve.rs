@@ -5,9 +5,9 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::host::{Address, AllowedHosts};
-use super::routes::Routes;
-use super::{Reloadable, ServeError, Stateright, http};
+use crate::host::{Address, AllowedHosts};
+use crate::routes::Routes;
+use crate::{Reloadable, ServeError, Stateright, http};
 
 /// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]

@@ -4,9 +4,8 @@ pub mod html;
 
 use std::time::Duration;
 
-use fencepost_harness::{Diagnosis, Report, Status};
-
 use fencepost_check::Conclusion;
+use fencepost_harness::{Diagnosis, Report, Status};
 use fencepost_report::block::Block;
 use fencepost_report::colour::Paint;
 use fencepost_report::formats::annotation::{Annotation, Severity};

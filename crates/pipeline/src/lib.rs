@@ -11,6 +11,7 @@ use fencepost_check::{
     try_faults,
 };
 use fencepost_loader::ModelFile;
+
 pub use reports::Reports;
 
 /// Why there are no reports.

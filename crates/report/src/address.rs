@@ -3,9 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use fencepost_check::prelude::*;
-use fencepost_search::Counterexample;
-
 use fencepost_check::{CheckResult, PropertyResult};
+use fencepost_search::Counterexample;
 
 /// Below either page, this and a property's name redirect to its counterexample.
 pub const PATH_OF: &str = "path/";

@@ -1,9 +1,8 @@
 //! Advice for violations that do not fail a check: why the fencing rule allows them, and what to try.
 
+use fencepost_check::{PropertyResult, Status};
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
-
-use fencepost_check::{PropertyResult, Status};
 
 const OVERLAPPING_BELIEFS: &str = "This is a note, not a failure: it is unavoidable when leases expire and clients pause. \
      The other properties show whether it harms the resource.";

@@ -1,5 +1,6 @@
 //! Names the line at which a model lacks `want`, `under` or `indefinitely`.
 
+use fencepost_check::PropertyResult;
 use fencepost_check::prelude::*;
 use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
 use fencepost_loader::Model;
@@ -11,9 +12,8 @@ use fencepost_semantics::property::{CheckId, Property};
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
-use super::evidence::{annotation, statement, witness};
-use super::threads;
-use fencepost_check::PropertyResult;
+use crate::evidence::{annotation, statement, witness};
+use crate::threads;
 
 const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
 

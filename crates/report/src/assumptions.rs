@@ -3,6 +3,7 @@
 use std::fmt;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, faults};
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::pace::can_step_again;
@@ -11,8 +12,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
-use super::{faults, semantic_rules};
-use fencepost_check::{CheckResult, PropertyResult};
+use crate::semantic_rules;
 
 /// What a verdict assumes. `docs/reference/json.md` describes the fields.
 #[derive(Serialize)]
@@ -106,22 +106,12 @@ pub(super) fn in_brief(check: &CheckResult) -> String {
 
 impl fmt::Display for Assumptions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "{}{}; {}; {}",
-            counted(self.clients, "client"),
-            if self.clients_vary {
-                " unless a verdict says otherwise"
-            } else {
-                ""
-            },
-            self.pace,
-            self.message_delays
-        )?;
-        if let Some(time) = &self.time {
-            write!(f, "; {time}")?;
+        f.write_str(&counted(self.clients, "client"))?;
+        if self.clients_vary {
+            f.write_str(" unless a verdict says otherwise")?;
         }
-        for rule in &self.rules {
+        write!(f, "; {}; {}", self.pace, self.message_delays)?;
+        for rule in self.time.iter().chain(&self.rules) {
             write!(f, "; {rule}")?;
         }
         if !self.atomic_steps.is_empty() {
@@ -212,28 +202,25 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
     if program.network.delay(service).is_some() {
         return String::new();
     }
-    let mut lines = (0..)
-        .take(program.threads.len())
-        .flat_map(|it| program.lines_of(it));
-    let sends_read = lines.any(|line| matches!(line, Instruction::Send(call) if call.service == service && program.send_is_read(call)));
+    let threads = || (0..).take(program.threads.len());
+    let calls_of = |thread| {
+        program.lines_of(thread).filter_map(|line| match line {
+            Instruction::Call(call) if call.service == service => Some(call),
+            _ => None,
+        })
+    };
+    let calls = || threads().flat_map(calls_of);
+    let sends_read = threads().flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Send(call) if call.service == service && program.send_is_read(call)));
     let mut losses = program.adversary.losses.iter();
     let spares_one = program.services[usize::from(service)].servers > 1
         && losses.any(|it| {
             it.service == service && it.what != LossKind::Nothing && it.budget != Some(0)
         });
-    let cancels = (0..).take(program.threads.len()).any(|thread| {
-        let waits = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits);
-        program.lines_of(thread).any(waits) && program.can_be_stopped(thread)
-    });
-    let has_timeout = |can_fire: bool| {
-        let mut lines = (0..)
-            .take(program.threads.len())
-            .flat_map(|it| program.lines_of(it));
-        lines.any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some() && program.can_time_out(call) == can_fire))
-    };
-    let ends_early = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| {
-        matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits && program.can_reach_several_servers(call))
-    });
+    let waits = |call| program.callee(call).waits;
+    let cancels = threads().any(|it| calls_of(it).any(waits) && program.can_be_stopped(it));
+    let has_timeout =
+        |can_fire| calls().any(|it| it.within.is_some() && program.can_time_out(it) == can_fire);
+    let ends_early = calls().any(|it| waits(it) && program.can_reach_several_servers(it));
     let rules = [
         (
             ends_early,
@@ -255,10 +242,7 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         ),
         (cancels, " and `stop` cancels a waiting call"),
     ];
-    rules
-        .into_iter()
-        .filter_map(|(applies, rule)| applies.then_some(rule))
-        .collect()
+    semantic_rules::applying(rules).concat()
 }
 
 #[cfg(test)]

@@ -1,12 +1,12 @@
 //! The closing block of `check`, `margin`, `test` and `audit`, as text, as a JUnit outcome and as a GitHub annotation.
 
+use fencepost_check::Conclusion;
 use fencepost_trace::escape::printable;
 
-use super::colour::Paint;
-use super::formats::annotation::{Annotation, Severity};
-use super::formats::test_suite::{Outcome, Problem};
-use super::options::{WIDTH, wrapped};
-use fencepost_check::Conclusion;
+use crate::colour::Paint;
+use crate::formats::annotation::{Annotation, Severity};
+use crate::formats::test_suite::{Outcome, Problem};
+use crate::options::{WIDTH, wrapped};
 
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";

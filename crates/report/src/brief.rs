@@ -1,11 +1,12 @@
 //! A check inside the report of `margin`, which has its own closing block.
 
-use super::assumptions::{self, Assumptions};
-use super::finding::{self, Detail};
-use super::formats::text;
-use super::options::{ReportOptions, wrapped};
 use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
+
+use crate::assumptions::{self, Assumptions};
+use crate::finding::{self, Detail};
+use crate::formats::text;
+use crate::options::{ReportOptions, wrapped};
 
 /// The main assumptions and all bounds.
 pub fn scope(check: &CheckResult) -> String {

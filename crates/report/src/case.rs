@@ -1,13 +1,12 @@
 //! A replayed counterexample with its check and property: the input of every trace format.
 
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, timeline};
 
-use super::command::Invocation;
-use super::explanation::explain_row;
-use crate::command::InvocationExt;
-use fencepost_check::{CheckResult, PropertyResult};
+use crate::command::{Invocation, InvocationExt};
+use crate::explanation::explain_row;
 
 /// A counterexample, or the example of a note or goal.
 #[derive(Debug)]

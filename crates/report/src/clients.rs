@@ -1,10 +1,9 @@
 //! Says for which numbers of clients a verdict holds, in a check that asks for any number.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_trace::escape::printable;
-
-use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
 
 const ANY: &str = "any number of clients";
 

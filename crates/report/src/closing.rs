@@ -1,15 +1,14 @@
 //! Fills the closing block for one configuration, and for one property in a CI report.
 
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Stop, Verdict};
 use indexmap::IndexMap;
 
-use super::block::Block;
-use super::command::Invocation;
-use super::{assumptions, explanation, finding, fix, harm, pace, semantic_rules, verdict, warning};
-use crate::command::InvocationExt;
-use fencepost_check::compare::Comparison;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use crate::block::Block;
+use crate::command::{Invocation, InvocationExt};
+use crate::{assumptions, explanation, finding, fix, harm, pace, semantic_rules, verdict, warning};
 
 /// Where the block of a configuration is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -187,10 +186,7 @@ fn result(check: &CheckResult) -> String {
         return warning::denied(std::slice::from_ref(check));
     }
     if check.conclusion() != Conclusion::Holds {
-        let deciding = check
-            .rows_by_weight()
-            .filter(|it| it.status.conclusion() == check.conclusion());
-        return Vec::from_iter(deciding.map(PropertyResult::name)).join(", ");
+        return verdict::deciding(check);
     }
     let undecided = check
         .rows()
@@ -227,10 +223,8 @@ pub(super) fn covered(check: &CheckResult) -> String {
         return format!("Model error: {}", error.error.title());
     }
     let bounds = check.bounds();
-    let is_first_complete = check
-        .searches()
-        .iter()
-        .all(|it| it.found().limit().is_none());
+    let findings = || check.searches().iter().map(|it| it.found());
+    let is_first_complete = findings().all(|it| it.limit().is_none());
     let second = check.with_fast_steps().filter(|_| is_first_complete);
     if let Some(limit) = second.and_then(|it| it.cut_off()) {
         return format!(
@@ -243,17 +237,11 @@ pub(super) fn covered(check: &CheckResult) -> String {
             error.error.title()
         );
     }
+    let within = String::from_iter(bounds.iter().map(|bound| format!("; bound: {bound}")));
     match check.cut_off() {
-        Some(limit)
-            if check
-                .searches()
-                .iter()
-                .any(|it| !it.found().finished.is_empty() && it.found().limit().is_some()) =>
-        {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+        Some(limit) if findings().any(|it| !it.finished.is_empty() && it.limit().is_some()) => {
             format!(
-                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{}",
-                within.collect::<String>()
+                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{within}"
             )
         }
         Some(limit) => format!(
@@ -267,23 +255,10 @@ pub(super) fn covered(check: &CheckResult) -> String {
             .rows()
             .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
         {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
-            format!(
-                "The search finished, but cannot decide the properties marked unknown{}",
-                within.collect::<String>()
-            )
+            format!("The search finished, but cannot decide the properties marked unknown{within}")
         }
-
-        None if check
-            .searches()
-            .iter()
-            .all(|it| it.found().stop == Stop::Answered) =>
-        {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
-            format!(
-                "The search stopped when every property had its answer{}",
-                within.collect::<String>()
-            )
+        None if findings().all(|it| it.stop == Stop::Answered) => {
+            format!("The search stopped when every property had its answer{within}")
         }
         None if bounds.is_empty() => {
             "Every schedule was explored; the verdicts hold for executions of any length"

@@ -1,7 +1,6 @@
 //! ANSI styles for text reports. Colour never carries information on its own.
 
 use anstyle::{AnsiColor, Style};
-
 use fencepost_check::Conclusion;
 
 #[derive(Clone, Copy, Debug)]

@@ -1,12 +1,11 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
+use fencepost_check::arguments::override_arguments;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, Query};
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::for_a_shell;
 use fencepost_semantics::property::PropertyId;
-
-use fencepost_check::arguments::override_arguments;
-use fencepost_check::{CheckPlan, Query};
 
 /// The program name and Explorer address to use in suggested commands.
 #[derive(Clone, Debug)]

@@ -1,11 +1,10 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, place};
 use fencepost_language::program::{CodeId, Pc};
 use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
-
-use fencepost_check::{CheckResult, place};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let last = check.with_fast_steps().unwrap_or(check);

@@ -2,11 +2,12 @@
 
 use fencepost_language::program::{CodeId, LockId, Pc, Program};
 use fencepost_loader::Model;
+use fencepost_loader::origin::line_number;
 use fencepost_oracle::Witness;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
 
-use super::coverage::source_line;
+use crate::coverage::source_line;
 
 pub(super) fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
     let events = trace.steps.iter().map(|it| it.event.clone());
@@ -23,4 +24,11 @@ pub(super) fn annotation(word: &str, program: &Program, lock: LockId) -> String 
 pub(super) fn statement(model: &Model, code: CodeId, pc: Pc) -> String {
     let (place, text) = source_line(model, code, pc);
     format!("`{text}` ({place})")
+}
+
+/// The line of an instruction in the model's file.
+pub(super) fn line_of(model: &Model, code: CodeId, pc: Pc) -> String {
+    let code = &model.program.codes[usize::from(code)];
+    let source = &model.sources[usize::from(code.source)];
+    line_number(source, &code.spans[usize::from(pc)])
 }

@@ -1,5 +1,6 @@
 //! A trace's explanation, with the source location of a user property's condition or of a missing annotation.
 
+use fencepost_check::PropertyResult;
 use fencepost_loader::Model;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
@@ -7,10 +8,9 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::explanation::Explanation;
 use fencepost_trace::timeline::View;
 
-use super::annotations::advice;
-use super::options::wrapped;
-use super::pace;
-use fencepost_check::PropertyResult;
+use crate::annotations::advice;
+use crate::options::wrapped;
+use crate::pace;
 
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
     let view = View {

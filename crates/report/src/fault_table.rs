@@ -3,13 +3,13 @@
 use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, FaultOutcome, FaultRow};
 use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 use serde::Serialize;
 
-use super::command::Invocation;
-use super::options::{ReportOptions, wrapped};
-use fencepost_check::{CheckResult, FaultOutcome, FaultRow};
+use crate::command::Invocation;
+use crate::options::{ReportOptions, wrapped};
 
 pub(super) const TITLES: [&str; 4] = ["Fault", "Result", "Details", "Command"];
 

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
-
-use fencepost_check::{CheckResult, PropertyResult};
 
 const MAX_NAME_LENGTH: usize = 40;
 

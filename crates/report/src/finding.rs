@@ -1,18 +1,16 @@
 //! The counterexample section of the text report: cause, timeline and commands to reproduce it.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
 use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
 use fencepost_trace::{Trace, timeline};
 
-use super::advice;
-use super::case::{Replayed, view};
-use super::colour::Paint;
-use super::options::{ReportOptions, WIDTH, ruled, wrapped};
-use crate::address;
+use crate::case::{Replayed, view};
 use crate::command::InvocationExt;
 use crate::explanation::{around, excerpt, notes};
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
+use crate::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::{address, advice};
 
 /// The timeline and its notes, for a CI report.
 pub(super) fn evidence(row: &PropertyResult) -> Option<String> {
@@ -186,9 +184,7 @@ pub(super) fn title(row: &PropertyResult, trace: &Trace) -> String {
 }
 
 fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let heading = ruled(title);
     match row.status {
         Status::Finding | Status::Note => paint.note(&heading),

@@ -1,13 +1,14 @@
 //! Words the advice of a check: its checked fix, or else the commands that may lead to one.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
+use fencepost_language::document::wording::joined;
 use fencepost_loader::{Change, Fencing};
 use fencepost_semantics::property::PropertyId;
 
-use super::block::Block;
-use super::command::Invocation;
-use super::property_table::brief_violation;
-use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
+use crate::block::Block;
+use crate::command::Invocation;
+use crate::property_table::brief_violation;
 
 /// Adds the advice about all violations of the check, or about one.
 pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
@@ -39,10 +40,7 @@ pub(super) fn commands(
         return commands;
     }
     if let Some(candidate) = &advice.unchecked {
-        let named = match check.plan().asked_by_name {
-            true => &check.plan().properties[..],
-            false => &[],
-        };
+        let named = check.plan().named_properties();
         let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
         let named = Vec::from_iter(named.iter().copied().filter(applies));
         commands.push(invocation.command("check", &candidate.plan, &named));
@@ -63,7 +61,10 @@ pub(super) fn in_brief(check: &CheckResult) -> Option<String> {
 fn action(candidate: &Candidate) -> String {
     if candidate.options.is_empty() {
         let keys = candidate.changes.iter().map(|it| it.key.clone());
-        return format!("Take {} from another variant", and(keys));
+        return format!(
+            "Take {} from another variant",
+            joined(keys.collect(), "and")
+        );
     }
     let phrase = |Change { key, value }: &Change| {
         let value = value.as_deref().unwrap_or_default().trim_matches('"');
@@ -148,19 +149,11 @@ fn price(fix: &CheckedFix, explains: bool) -> String {
         }
     }
     if !violated.is_empty() {
-        losses.insert(0, format!("it violates {}", and(violated.into_iter())));
+        losses.insert(0, format!("it violates {}", joined(violated, "and")));
     }
     losses.join("; ")
 }
 
 fn names(properties: &[PropertyId]) -> String {
-    and(properties.iter().map(ToString::to_string))
-}
-
-/// "a, b and c".
-fn and(items: impl Iterator<Item = String>) -> String {
-    match &Vec::from_iter(items)[..] {
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        all => all.concat(),
-    }
+    joined(properties.iter().map(ToString::to_string).collect(), "and")
 }

@@ -1,11 +1,10 @@
 //! What the verdicts of a check say about the protected data.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 use fencepost_semantics::property::{Property, PropertyId};
-
-use fencepost_check::{CheckResult, PropertyResult};
 
 /// What each violation does to the data, the worst first.
 const HARMS: [(Property, &str); 4] = [

@@ -47,7 +47,5 @@ pub use advice::advice;
 pub use case::Replayed;
 pub use colour::Paint;
 pub use command::{Invocation, InvocationExt};
-use fencepost_check::faults;
-pub use options::{ReportOptions, WIDTH};
-pub use options::{ruled, wrapped};
+pub use options::{ReportOptions, WIDTH, ruled, wrapped};
 pub use trace_format::TraceFormat;

@@ -1,6 +1,6 @@
 //! Options and layout helpers for text reports: width, wrapping and headings.
 
-use super::{Invocation, Paint};
+use crate::{Invocation, Paint};
 
 /// The width of text reports, in columns.
 pub const WIDTH: usize = 100;

@@ -1,13 +1,12 @@
 //! What reports say about the pace of clients: what the proofs assume, and which verdicts differ from those in lockstep.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Waiver};
 use fencepost_language::document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_search::Verdict;
 use indexmap::IndexSet;
-
-use fencepost_check::{CheckResult, PropertyResult, Waiver};
 
 /// For the commands that make no search with faster steps.
 pub const ASSUMES_LOCKSTEP: &str =

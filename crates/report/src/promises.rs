@@ -7,8 +7,8 @@ use fencepost_semantics::interpreter::Observation;
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
-use super::coverage::source_line;
-use super::evidence::statement;
+use crate::coverage::source_line;
+use crate::evidence::statement;
 
 /// Has no full stop.
 pub(super) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {

@@ -1,15 +1,14 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
 use fencepost_language::program::Program;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
-
 use indexmap::IndexMap;
 
-use super::{Paint, WIDTH, annotations, clients, wrapped};
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
+use crate::{Paint, WIDTH, annotations, clients, wrapped};
 
 const NOT_ASKED: &str = "not asked";
 

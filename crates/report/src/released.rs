@@ -2,20 +2,17 @@
 
 use std::path::Path;
 
-use fencepost_check::released::JobExt;
-use fencepost_check::released::RunExt;
+use fencepost_check::Conclusion;
+use fencepost_check::released::{Job, JobExt, Row, Run, RunExt, checks_of};
 use fencepost_search::Counterexample;
 use fencepost_semantics::property::{Property, carrier};
 use fencepost_trace::{Metadata, Trace};
 
-use super::case::metadata;
-use super::command::Invocation;
-use super::explanation::explain;
-use super::formats;
-use super::trace_format::TraceFormat as Form;
-use crate::command::InvocationExt;
-use fencepost_check::Conclusion;
-use fencepost_check::released::{Job, Row, Run, checks_of};
+use crate::case::metadata;
+use crate::command::{Invocation, InvocationExt};
+use crate::explanation::explain;
+use crate::formats;
+use crate::trace_format::TraceFormat as Form;
 
 /// The path of [`sanitise`](super::sanitise) in release 0.1.
 pub mod door {
@@ -70,17 +67,11 @@ pub mod human {
     #[must_use]
     pub fn next_run(run: &Run, before: Option<&Run>, options: &ReportOptions) -> String {
         let same_model = before.is_some_and(|before| before.job.origin == run.job.origin);
-        let gap = if before.is_some() && !same_model {
-            "\n"
-        } else {
-            ""
-        };
-        let heading = if same_model {
-            String::new()
-        } else {
-            model_heading(run, options)
-        };
-        format!("{gap}{heading}{}", self::run(run, options))
+        if same_model {
+            return self::run(run, options);
+        }
+        let gap = if before.is_some() { "\n" } else { "" };
+        gap.to_owned() + &model_heading(run, options) + &self::run(run, options)
     }
 
     /// The heading above a model's variants. Empty unless expectations are checked.
@@ -251,4 +242,12 @@ impl<'a> Case<'a> {
     pub fn about(&self, invocation: &Invocation) -> Metadata {
         metadata(&self.run.result(self.row), &self.trace, invocation)
     }
+}
+
+/// Renders the HTML report.
+///
+/// # Errors
+/// If JSON serialisation fails.
+pub fn page(runs: &[Run], invocation: &Invocation) -> serde_json::Result<String> {
+    crate::html::render(&checks_of(runs), invocation)
 }

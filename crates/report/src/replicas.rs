@@ -6,7 +6,7 @@ use fencepost_oracle::{Action, Witness};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_trace::Trace;
 
-use super::evidence::statement;
+use crate::evidence::statement;
 
 /// Has no full stop.
 pub(super) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {

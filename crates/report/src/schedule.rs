@@ -4,18 +4,15 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use fencepost_language::document::{Override, SpecError};
-use fencepost_schedule::ExecutionExt;
-use fencepost_schedule::ScheduleFileExt;
+use fencepost_schedule::{Execution, ExecutionExt, ScheduleFile, ScheduleFileExt};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{time, timeline};
 
-use super::Invocation;
-use super::advice::advice;
-use super::colour::Paint;
-use super::formats::text::verdict_columns;
-use super::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::Invocation;
+use crate::advice::advice;
 use crate::explanation::explain;
-use fencepost_schedule::{Execution, ScheduleFile};
+use crate::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::property_table::verdict_columns;
 
 /// The `check` command for the configuration in which the schedule ran.
 ///
@@ -96,19 +93,11 @@ pub fn json(
         for property in run.asked.iter() {
             let (info, is_found) = (run.info(property), run.violations().contains(property));
             let negation = if is_found { "" } else { "not " };
-            let explanation = is_found.then(|| {
-                explain(
-                    &run.model,
-                    &file.model.origin,
-                    &run.trace,
-                    run.check(property),
-                )
-            });
             properties.push(serde_json::json!({
                 "name": info.name(),
                 "verdict": format!("{negation}{}", info.word("violated")),
                 "fails": run.deciding_violations().contains(property),
-                "explanation": explanation,
+                "explanation": is_found.then(|| explanation(run, &file.model.origin, property)),
             }));
         }
     }
@@ -142,9 +131,7 @@ fn heading(
     execution: &Execution,
     options: &ReportOptions,
 ) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let mut text = format!("{}\n", paint.strong(&format!("{name}, a written schedule")));
     for line in [&file.summary, &file.source].into_iter().flatten() {
         let _ = writeln!(text, "{}", wrapped(line, "", "  "));
@@ -184,9 +171,7 @@ fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
 }
 
 fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let info = execution.info(property);
     let Some(tick) = execution.violated_at(property).first().copied() else {
         let word = if info.is_goal() {
@@ -234,9 +219,7 @@ fn story(
     properties: &[Property],
     options: &ReportOptions,
 ) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
+    let paint = options.paint();
     let deciding = execution.deciding_violations();
     let decides = properties
         .iter()
@@ -251,20 +234,17 @@ fn story(
     } else {
         paint.note(&title)
     };
-    let first = properties.first().copied();
-    let story = first.map_or(String::new(), |first| {
-        explain(
-            &execution.model,
-            file,
-            &execution.trace,
-            execution.check(first),
-        )
-    });
-    let advice = first
-        .and_then(|first| advice(first, execution.model.fencing()?))
+    let story = explanation(execution, file, properties[0]);
+    let fencing = execution.model.fencing();
+    let advice = fencing
+        .and_then(|it| advice(properties[0], it))
         .filter(|_| !decides)
         .map_or(String::new(), |advice| {
             format!("\n{}\n", wrapped(advice, "", ""))
         });
     format!("\n{title}\n\n{}\n{advice}", wrapped(&story, "", ""))
+}
+
+fn explanation(run: &Execution, file: &str, property: Property) -> String {
+    explain(&run.model, file, &run.trace, run.check(property))
 }

@@ -1,9 +1,8 @@
 //! Lists each search of a check with its reason, states and time, for `--verbose`.
 
 use fencepost_check::prelude::*;
-use fencepost_language::document::wording::{counted, grouped};
-
 use fencepost_check::{CheckResult, Search};
+use fencepost_language::document::wording::{counted, grouped};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let mut lines = Vec::new();

@@ -5,9 +5,10 @@ use fencepost_language::program::{
     ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
 };
 use fencepost_loader::Model;
-use fencepost_loader::origin::line_number;
 use fencepost_semantics::property::Property;
 use indexmap::{IndexMap, IndexSet};
+
+use crate::evidence::line_of;
 
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
 pub(super) fn rules(model: &Model) -> Vec<String> {
@@ -92,11 +93,7 @@ fn marks(model: &Model) -> IndexSet<String> {
             )
             .join(" or ")
         };
-        let code = &program.codes[usize::from(*code)];
-        let line = line_number(
-            &model.sources[usize::from(code.source)],
-            &code.spans[usize::from(*pc)],
-        );
+        let line = line_of(model, *code, *pc);
         lines
             .entry(Vec::from_iter(named.map(name)).join(" and "))
             .or_default()
@@ -114,9 +111,7 @@ fn marks(model: &Model) -> IndexSet<String> {
 
 fn unassigned_locals(model: &Model) -> IndexSet<String> {
     let reads = model.program.unassigned_reads().into_iter().map(|read| {
-        let code = &model.program.codes[usize::from(read.code)];
-        let source = &model.sources[usize::from(code.source)];
-        let line = line_number(source, &code.spans[usize::from(read.pc)]);
+        let line = line_of(model, read.code, read.pc);
         let value = match &read.local.ty {
             Type::Choice { words, .. } => format!("`{}`", words[0]),
             _ => "the lowest value that any line assigns".to_string(),
@@ -164,7 +159,7 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
 }
 
 fn has_continued_write(program: &Program) -> bool {
-    (0..).take(program.threads.len()).any(|thread| {
+    threads(program).any(|thread| {
         let mut values = (0..).take(program.data.len());
         values.any(|data| !continued_writes(program, thread, data).is_empty())
     })
@@ -214,8 +209,7 @@ pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
     for id in of_threads.chain(of_handlers).collect::<IndexSet<_>>() {
         let code = &program.codes[usize::from(id)];
         for pc in program.atomic_time_tests(id) {
-            let source = &model.sources[usize::from(code.source)];
-            let line = line_number(source, &code.spans[usize::from(pc)]);
+            let line = line_of(model, id, pc);
             let label = (0..pc)
                 .rev()
                 .filter(|it| code.lines[usize::from(*it)] == Instruction::Step)
@@ -226,7 +220,7 @@ pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
     steps.into_iter().collect()
 }
 
-fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
+pub(super) fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
     phrases
         .into_iter()
         .filter_map(|(applies, phrase)| applies.then_some(phrase))

@@ -6,8 +6,8 @@ use std::fmt::Write as _;
 use fencepost_semantics::property::PropertyId;
 use textwrap::core::display_width;
 
-use super::verdict::VERDICTS;
-use super::{WIDTH, wrapped};
+use crate::verdict::VERDICTS;
+use crate::{WIDTH, wrapped};
 
 /// A longer variant name gets a line of its own.
 const MAX_NAME_WIDTH: usize = 32;

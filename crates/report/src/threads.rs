@@ -1,6 +1,7 @@
 //! What to write if a thread is at work without the lock, or does not say whether it works under it.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{PropertyResult, place};
 use fencepost_language::program::{CodeId, Instruction};
 use fencepost_loader::Model;
 use fencepost_loader::threads::Declaration;
@@ -9,8 +10,7 @@ use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 
-use super::evidence::annotation;
-use fencepost_check::{PropertyResult, place};
+use crate::evidence::annotation;
 
 const HANDLER: &str = "A handler can run after the lock is released or lost. Let it test that before its `under`, or keep \
                        the lock until it has run. If it does no work under the lock, remove its `under`";

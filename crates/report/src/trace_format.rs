@@ -2,9 +2,9 @@
 
 use fencepost_trace::{itf, json, mermaid, svg, timeline};
 
-use super::case::metadata;
-use super::{Invocation, Replayed, explanation, finding};
+use crate::case::metadata;
 use crate::command::InvocationExt;
+use crate::{Invocation, Replayed, explanation, finding};
 
 /// An output format for counterexamples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

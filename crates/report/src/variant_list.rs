@@ -1,17 +1,16 @@
 //! The variants of a model in words: what each does to the data, and under which conditions the others do no harm.
 
+use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
-use indexmap::IndexMap;
 
-use super::colour::Paint;
-use super::options::wrapped;
-use super::symbol_table::{margin, row_heading};
-use super::variant_table::name;
-use super::verdict::names_by;
-use super::{assumptions, clients, harm};
-use fencepost_check::CheckResult;
+use crate::colour::Paint;
+use crate::options::wrapped;
+use crate::symbol_table::{margin, row_heading};
+use crate::variant_table::{grouped, name};
+use crate::verdict::names_by;
+use crate::{assumptions, clients, harm};
 
 pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     table(variants, paint) + &conditions(variants)
@@ -61,28 +60,7 @@ fn other_verdicts(variant: &CheckResult) -> String {
 }
 
 fn conditions(variants: &[&CheckResult]) -> String {
-    let mut groups = IndexMap::<String, Vec<String>>::new();
-    for variant in variants {
-        if harm::found(variant).next().is_none() && variant.rows().any(|it| it.verdict.is_proof()) {
-            let mut phrases = vec![assumptions::in_brief(variant)];
-            phrases.extend(super::pace::assumed(variant));
-            phrases.extend(variant.bounds());
-            phrases.extend(super::work_assumptions::of(&variant.plan().model));
-            phrases.extend(
-                variant
-                    .any_clients()
-                    .iter()
-                    .flat_map(|it| it.views.assumptions.clone()),
-            );
-            phrases.extend(names_by(variant, |row| {
-                Some(format!("for {}", clients::scope(row)?))
-            }));
-            groups
-                .entry(phrases.join("; "))
-                .or_default()
-                .push(name(variant));
-        }
-    }
+    let groups = grouped(variants, assumed);
     if groups.is_empty() {
         return String::new();
     }
@@ -97,4 +75,22 @@ fn conditions(variants: &[&CheckResult]) -> String {
         "\nWhere no corrupt data was found, the proofs assume:\n{}",
         lines.collect::<String>()
     )
+}
+
+/// What the proofs of a variant assume, unless it corrupts data or has no proof.
+fn assumed(variant: &CheckResult) -> Option<String> {
+    if harm::found(variant).next().is_some() || !variant.rows().any(|it| it.verdict.is_proof()) {
+        return None;
+    }
+    let mut phrases = vec![assumptions::in_brief(variant)];
+    phrases.extend(super::pace::assumed(variant));
+    phrases.extend(variant.bounds());
+    phrases.extend(super::work_assumptions::of(&variant.plan().model));
+    if let Some(any) = variant.any_clients() {
+        phrases.extend_from_slice(&any.views.assumptions);
+    }
+    phrases.extend(names_by(variant, |row| {
+        Some(format!("for {}", clients::scope(row)?))
+    }));
+    Some(phrases.join("; "))
 }

@@ -3,16 +3,16 @@
 use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Status};
 use fencepost_language::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
-use super::assumptions::Assumptions;
-use super::symbol_table::{self, legend, margin, row_heading, symbol};
-use super::verdict::{names_by, qualified};
-use super::{Paint, clients, wrapped};
-use fencepost_check::{CheckResult, Status};
+use crate::assumptions::Assumptions;
+use crate::symbol_table::{self, legend, margin, row_heading, symbol};
+use crate::verdict::{names_by, qualified};
+use crate::{Paint, clients, wrapped};
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');
@@ -97,20 +97,16 @@ fn qualifications(variants: &[&CheckResult]) -> String {
     let is_common = |item: &&Qualification| shared.contains(item);
     let common = format!("Assumptions: {}.", joined(shared.iter().copied()));
     let mut text = wrapped(&common, "", "  ") + "\n";
-    let mut groups = IndexMap::<String, Vec<String>>::new();
-    for (variant, items) in variants.iter().zip(&all) {
-        let own = joined(items.iter().filter(|it| !is_common(it)));
-        for note in [own]
-            .into_iter()
-            .chain(names_by(variant, qualified))
-            .chain(names_by(variant, |row| {
-                Some(format!("for {}", clients::scope(row)?))
-            }))
-            .filter(|it| !it.is_empty())
-        {
-            groups.entry(note).or_default().push(name(variant));
-        }
-    }
+    let groups = grouped(variants, |variant| {
+        let own = joined(
+            qualifications_of(variant)
+                .iter()
+                .filter(|it| !is_common(it)),
+        );
+        let scopes = names_by(variant, |row| Some(format!("for {}", clients::scope(row)?)));
+        let notes = [vec![own], names_by(variant, qualified), scopes].concat();
+        notes.into_iter().filter(|it| !it.is_empty())
+    });
     if !groups.is_empty() {
         text += "In addition, by variant:\n";
     }
@@ -149,4 +145,18 @@ fn joined<'a>(items: impl Iterator<Item = &'a Qualification>) -> String {
         None => items.join("; "),
     });
     printable(&lists.collect::<Vec<_>>().join("; "))
+}
+
+/// The names of the variants under each of their labels, in order of first appearance.
+pub(super) fn grouped<L: IntoIterator<Item = String>>(
+    variants: &[&CheckResult],
+    labels: impl Fn(&CheckResult) -> L,
+) -> IndexMap<String, Vec<String>> {
+    let mut groups = IndexMap::<_, Vec<_>>::new();
+    for variant in variants {
+        for label in labels(variant) {
+            groups.entry(label).or_default().push(name(variant));
+        }
+    }
+    groups
 }

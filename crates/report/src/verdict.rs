@@ -1,11 +1,11 @@
 //! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
-use super::{annotations, clients, warning};
-use fencepost_check::{CheckResult, PropertyResult, Status};
+use crate::{annotations, clients, warning};
 
 /// Every verdict, in report order, with its symbol in the table of variants.
 pub(super) const VERDICTS: [(&str, char); 7] = [
@@ -83,4 +83,11 @@ pub(super) fn names_by<L: Into<String>>(
         .iter()
         .map(|(label, names)| format!("{label}: {}", names.join(", ")))
         .collect()
+}
+
+/// The names of the properties that cause the conclusion.
+pub(super) fn deciding(check: &CheckResult) -> String {
+    let rows = check.rows_by_weight();
+    let deciding = rows.filter(|it| it.status.conclusion() == check.conclusion());
+    Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
 }

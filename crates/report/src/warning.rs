@@ -1,6 +1,7 @@
 //! Words and locates the warnings of a check.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
 use fencepost_language::document::wording::counted;
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
@@ -8,10 +9,9 @@ use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
-use super::formats::annotation::is_option;
-use super::options::{ReportOptions, wrapped};
-use super::{annotations, pace, threads};
-use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
+use crate::formats::annotation::is_option;
+use crate::options::{ReportOptions, wrapped};
+use crate::{annotations, pace, threads};
 
 #[easy_ext::ext(WarningText)]
 pub(crate) impl<'a> Warning<'a> {
@@ -213,4 +213,9 @@ fn pin_format(plan: &CheckPlan) -> &'static str {
     } else {
         ""
     }
+}
+
+/// A warning about the code, unwrapped.
+pub fn line(warning: &fencepost_loader::Warning) -> String {
+    printable(&format!("warning: {}", Warning::Code(warning).located()))
 }

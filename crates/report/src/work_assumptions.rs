@@ -4,9 +4,10 @@ use fencepost_language::analysis::work::workers;
 use fencepost_language::program::work::{Change, Unclear};
 use fencepost_language::program::{ClientKind, CodeId, Instruction, LockId, Program};
 use fencepost_loader::Model;
-use fencepost_loader::origin::line_number;
 use fencepost_loader::threads::Declaration;
 use indexmap::IndexSet;
+
+use crate::evidence::line_of;
 
 /// One phrase for each assumption that applies.
 pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
@@ -64,9 +65,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
             let lock = &program.locks[usize::from(lock)].name;
             return format!("the thread `{}` does no work under `{lock}`", thread.name);
         }
-        let code = &program.codes[usize::from(code)];
-        let source = &model.sources[usize::from(code.source)];
-        let line = line_number(source, &code.spans[usize::from(pc)]);
+        let line = line_of(model, code, pc);
         format!("the `under` at line {line} begins no work")
     })
 }

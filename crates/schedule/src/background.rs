@@ -6,9 +6,9 @@ use fencepost_language::collections::OrderBy;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::event_wordings;
 
-use super::executor::Executor;
-use super::obstacle::{Obstacle, Reason, SchedulePart};
-use super::plan::ScheduledEvent;
+use crate::executor::Executor;
+use crate::obstacle::{Obstacle, Reason, SchedulePart};
+use crate::plan::ScheduledEvent;
 
 impl Executor<'_> {
     pub(super) fn begin_tick(&mut self) {

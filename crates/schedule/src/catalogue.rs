@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use fencepost_catalogue::{self as models, SCHEDULES};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
-use super::ScheduleFile;
-use fencepost_catalogue::{self as models, SCHEDULES};
+use crate::ScheduleFile;
 
 /// The name and source text of every built-in schedule, in reading order.
 #[must_use]

@@ -8,10 +8,9 @@ use fencepost_language::program::{ClientId, Program};
 use fencepost_loader::{Arrival, Model};
 use fencepost_trace::time::{instant, interval, short};
 
-use super::keys;
-use super::locations::ClientLocations;
-use super::plan::{ClientSchedule, FreeRunning, Pause};
-use super::{step, time};
+use crate::locations::ClientLocations;
+use crate::plan::{ClientSchedule, FreeRunning, Pause};
+use crate::{keys, step, time};
 
 pub(super) struct ParsedClient {
     pub client: ClientId,
@@ -47,13 +46,7 @@ pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<Pa
 
 pub(super) fn named(field: &Field<'_>, model: &Model) -> Result<ClientId, SpecError> {
     let name = field.text()?;
-    let names = || {
-        model
-            .program
-            .clients
-            .iter()
-            .map(|client| client.name.as_str())
-    };
+    let names = || model.client_ids().map(|client| model.client_name(client));
     let found = model
         .client_ids()
         .find(|client| model.client_name(*client) == name);

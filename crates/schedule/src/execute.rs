@@ -5,9 +5,9 @@ use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Product, ThreadStatus};
 use fencepost_semantics::property::PropertySet;
 
-use super::executor::Executor;
-use super::obstacle::{Obstacle, Reason, SchedulePart};
-use super::plan::{ClientSchedule, Intent, Plan};
+use crate::executor::Executor;
+use crate::obstacle::{Obstacle, Reason, SchedulePart};
+use crate::plan::{ClientSchedule, Intent, Plan};
 
 /// Exceeds the longest lease, latest arrival and longest pause that can be specified, combined.
 const MAX_TICKS: u64 = 50_000;
@@ -96,10 +96,11 @@ impl Executor<'_> {
             self.status(client),
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done
         );
-        if !self.is_up(client) {
-            return self.is_down(client);
-        }
         match self.intent(client) {
+            Intent::Take(position) if !self.is_up(client) => {
+                Err(self.obstacle(client, SchedulePart::Step(position), Reason::IsDown))
+            }
+            _ if !self.is_up(client) => Ok(()),
             Intent::Absent => self.absent(client),
             Intent::Paused(position) => self.keep_paused(client, SchedulePart::Pause(position)),
             Intent::Gap if is_away => Ok(()),
@@ -187,12 +188,7 @@ impl Executor<'_> {
 
     fn act(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
         // The first enabled alternative reaches every server.
-        let own = self.thread_of(client);
-        let act = self
-            .enabled()
-            .into_iter()
-            .find(|event| matches!(event, Event::Act { thread, .. } if *thread == own));
-        match act {
+        match self.acts_of(client).into_iter().next() {
             Some(act) => {
                 self.fire(act);
                 Ok(())
@@ -204,11 +200,7 @@ impl Executor<'_> {
     }
 
     pub(super) fn continue_after_reply(&mut self, client: ClientId) {
-        let own = self.thread_of(client);
-        let mut enabled = self.enabled().into_iter();
-        let act =
-            enabled.find(|event| matches!(event, Event::Act { thread, .. } if *thread == own));
-        if let Some(act) = act {
+        if let Some(act) = self.acts_of(client).into_iter().next() {
             self.fire(act);
         }
     }
@@ -233,15 +225,6 @@ impl Executor<'_> {
         match self.status(client) {
             ThreadStatus::Next(_) => own.left,
             ThreadStatus::Away | ThreadStatus::Coming(_) | ThreadStatus::Done => 0,
-        }
-    }
-
-    fn is_down(&self, client: ClientId) -> Result<(), Obstacle> {
-        match self.intent(client) {
-            Intent::Take(position) => {
-                Err(self.obstacle(client, SchedulePart::Step(position), Reason::IsDown))
-            }
-            _ => Ok(()),
         }
     }
 
@@ -280,30 +263,19 @@ impl Executor<'_> {
         if next == step {
             return Ok(());
         }
-        if step.contains(' ') {
-            return self.description_mismatch(client, position, step, next);
-        }
-        Err(self.obstacle(
-            client,
-            SchedulePart::Step(position),
-            Reason::NotNext { step, next },
-        ))
-    }
-
-    /// Reports a step description that matches no enabled step. If none is enabled, `act` reports that.
-    fn description_mismatch(
-        &self,
-        client: ClientId,
-        position: usize,
-        what: String,
-        next: String,
-    ) -> Result<(), Obstacle> {
-        let others = self.next_step_descriptions(client);
-        if others.is_empty() {
-            return Ok(());
-        }
-        let others = others.into_boxed_slice();
-        let reason = Reason::DescriptionMismatch { what, next, others };
+        let reason = if step.contains(' ') {
+            let others = self.next_step_descriptions(client).into_boxed_slice();
+            if others.is_empty() {
+                return Ok(()); // `act` reports that no step is enabled.
+            }
+            Reason::DescriptionMismatch {
+                what: step,
+                next,
+                others,
+            }
+        } else {
+            Reason::NotNext { step, next }
+        };
         Err(self.obstacle(client, SchedulePart::Step(position), reason))
     }
 

@@ -10,7 +10,7 @@ use fencepost_semantics::property::{
 };
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
-use super::{Obstacle, Plan, execute};
+use crate::{Obstacle, Plan, execute};
 
 /// One monitored execution of a model.
 #[derive(Clone, Debug)]

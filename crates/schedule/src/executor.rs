@@ -4,8 +4,8 @@ use fencepost_language::program::{ClientId, Machine, PauseTarget, Sender, Thread
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState, ThreadStatus};
 
-use super::obstacle::{Obstacle, Reason, SchedulePart};
-use super::plan::{Intent, Plan};
+use crate::obstacle::{Obstacle, Reason, SchedulePart};
+use crate::plan::{Intent, Plan};
 
 pub(super) struct Executor<'a> {
     pub(super) model: &'a Model,
@@ -85,8 +85,7 @@ impl Executor<'_> {
 
     pub(super) fn label_after_arrival(&self, client: ClientId) -> String {
         let program = &self.model.program;
-        let code = program.threads[usize::from(self.thread_of(client))].code;
-        let mut yield_points = program.codes[usize::from(code)].rests.iter();
+        let mut yield_points = program.thread_code(self.thread_of(client)).rests.iter();
         yield_points
             .find_map(|it| it.label.clone())
             .unwrap_or_default()
@@ -191,12 +190,8 @@ impl Executor<'_> {
             tick: self.tick,
             spot,
             reason,
-            last: self.last_step(client),
+            last: Obstacle::last_step(self.model, &self.events, client),
             is_timed: self.model.program.timing.is_some(),
         }
-    }
-
-    fn last_step(&self, client: ClientId) -> Option<String> {
-        Obstacle::last_step(self.model, &self.events, client)
     }
 }

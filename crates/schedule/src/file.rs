@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use fencepost_language::document::client::tables;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::text::SourceText;
@@ -13,11 +14,11 @@ use fencepost_language::program::{ClientId, Program};
 use fencepost_loader::{Arrival, Model, ModelFile};
 use fencepost_trace::time::{instant, short};
 
-use super::client::{self, ParsedClient};
-use super::locations::{ClientLocations, Locations};
-use super::path::EventPath;
-use super::plan::{ClientSchedule, Plan};
-use super::{Execution, events, keys, model, time};
+use crate::client::{self, ParsedClient};
+use crate::locations::{ClientLocations, Locations};
+use crate::path::EventPath;
+use crate::plan::{ClientSchedule, Plan, ScheduledEvent};
+use crate::{Execution, keys, model, time};
 
 /// A schedule that has been read and checked against its model.
 #[derive(Clone, Debug)]
@@ -174,12 +175,7 @@ impl ScheduleFile {
             .map(|field| time::read(&field, 1, &model.program));
         let mut plan = Plan {
             order: order(fields.optional("first").as_ref(), model, &mut errors),
-            courses: model
-                .program
-                .clients
-                .iter()
-                .map(|_| ClientSchedule::Away)
-                .collect(),
+            courses: vec![ClientSchedule::Away; model.program.clients.len()],
             happens: Vec::new(),
             until: errors.take(until.transpose()).flatten(),
         };
@@ -190,8 +186,14 @@ impl ScheduleFile {
             happens: Vec::new(),
         };
         if let Some(field) = fields.optional("happens") {
-            let written = events::read_all(&field, &model.program, &mut errors);
-            (plan.happens, locations.happens) = written.into_iter().unzip();
+            let nodes = errors.take(field.list("events, as in `[\"3 store crashes\"]`"));
+            for node in nodes.unwrap_or_default() {
+                let entry = time::entry(node, "an event", "3 store crashes", &model.program);
+                if let Some((tick, what)) = errors.take(entry) {
+                    plan.happens.push(ScheduledEvent { tick, what });
+                    locations.happens.push(node.place.clone());
+                }
+            }
         }
         let written = errors.take(fields.required("client"));
         let written = written.map(|field| clients(&field, model, &mut errors));
@@ -219,9 +221,7 @@ fn fields<'a>(document: &'a Node, errors: &mut Errors) -> Option<Fields<'a>> {
 }
 
 fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<ParsedClient> {
-    let Some(nodes) = errors.take(fencepost_language::document::client::tables(
-        field, "client",
-    )) else {
+    let Some(nodes) = errors.take(tables(field, "client")) else {
         return Vec::new();
     };
     if nodes.is_empty() {

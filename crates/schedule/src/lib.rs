@@ -10,7 +10,6 @@ mod background;
 pub mod catalogue;
 mod client;
 pub mod deadlines;
-mod events;
 mod execute;
 mod execution;
 mod executor;

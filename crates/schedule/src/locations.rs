@@ -5,7 +5,7 @@ use fencepost_language::document::text::Location;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 
-use super::obstacle::{Obstacle, SchedulePart};
+use crate::obstacle::{Obstacle, SchedulePart};
 
 #[derive(Clone, Debug)]
 pub(super) struct Locations {

@@ -2,12 +2,11 @@
 
 use std::path::Path;
 
+use fencepost_catalogue as catalogue;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_loader::ModelFile;
-
-use fencepost_catalogue as catalogue;
 
 pub(super) fn read(
     field: &Field<'_>,

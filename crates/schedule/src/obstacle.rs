@@ -115,21 +115,20 @@ impl Obstacle {
     #[must_use]
     pub fn title(&self, model: &Model) -> String {
         let name = model.client_name(self.client);
-        let now = time::instant(&model.program, self.tick);
+        let instant = |time| time::instant(&model.program, time);
+        let now = instant(self.tick);
+        let cannot_act = |why: &str| format!("{name} cannot act at {now}: {why}");
+        let cannot_pause = |why: &str| format!("{name} cannot be paused at {now}: {why}");
         match &self.reason {
-            Reason::NotNext { step, next } => format!(
-                "{name} cannot `{}` at {now}: its next step is `{}`",
-                step, next
-            ),
+            Reason::NotNext { step, next } => {
+                format!("{name} cannot `{step}` at {now}: its next step is `{next}`")
+            }
             Reason::DescriptionMismatch { what, next, .. } => format!(
                 "at {now} it cannot happen that {name} {}: its next step is `{next}`",
                 quoted(what)
             ),
             Reason::ArrivesLater(at) => {
-                format!(
-                    "{name} cannot act at {now}: in this model it arrives at {}",
-                    time::instant(&model.program, *at)
-                )
+                cannot_act(&format!("in this model it arrives at {}", instant(*at)))
             }
             Reason::HasArrived => {
                 format!("{name} has to act at {now}: in this model it has arrived by then")
@@ -137,37 +136,22 @@ impl Obstacle {
             Reason::BeginsAgain => {
                 format!("{name} has to act at {now}: in this model it begins another round at once")
             }
-            Reason::RoundsAreOver => {
-                format!("{name} cannot act at {now}: it has finished all its rounds")
-            }
-            Reason::PausedBeforeArrival => {
-                format!("{name} cannot be paused at {now}: it has not asked for the lock yet")
-            }
+            Reason::RoundsAreOver => cannot_act("it has finished all its rounds"),
+            Reason::PausedBeforeArrival => cannot_pause("it has not asked for the lock yet"),
             Reason::PausedAfterEnd => {
                 format!("{name} has finished by {now}, before this pause begins")
             }
-            Reason::NotPausable => {
-                format!("{name} cannot be paused at {now}: in this model it never is")
-            }
-            Reason::NoPausesLeft => {
-                format!("{name} cannot be paused at {now}: this model allows no more pauses")
-            }
+            Reason::NotPausable => cannot_pause("in this model it never is"),
+            Reason::NoPausesLeft => cannot_pause("this model allows no more pauses"),
             Reason::TooLong => {
                 format!(
                     "{name} cannot be paused at {now} any longer: {}",
                     limit(model)
                 )
             }
-            Reason::Waits => {
-                format!("{name} cannot act at {now}: it waits for an answer")
-            }
-            Reason::WaitsUntil(at) => {
-                format!(
-                    "{name} cannot act at {now}: it waits until {}",
-                    time::instant(&model.program, *at)
-                )
-            }
-            Reason::IsDown => format!("{name} cannot act at {now}: it has crashed"),
+            Reason::Waits => cannot_act("it waits for an answer"),
+            Reason::WaitsUntil(at) => cannot_act(&format!("it waits until {}", instant(*at))),
+            Reason::IsDown => cannot_act("it has crashed"),
             Reason::NotEnabled { what, .. } => {
                 format!("at {now} it cannot happen that {}", quoted(what))
             }

@@ -15,8 +15,8 @@ use fencepost_semantics::property::PropertySet;
 use fencepost_trace::event_wordings;
 use fencepost_trace::time::{instant, title};
 
-use super::background::without_outcome;
-use super::{Execution, time};
+use crate::background::without_outcome;
+use crate::{Execution, time};
 
 /// The entry that only advances the time.
 pub(super) const TIME_PASSES: &str = "time passes";

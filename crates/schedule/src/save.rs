@@ -3,15 +3,14 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use fencepost_language::document::Override;
-use fencepost_language::document::duration;
 use fencepost_language::document::node::Value;
+use fencepost_language::document::{Override, duration};
 use fencepost_language::pace::has_fast_steps;
+use fencepost_loader::Model;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, describe_event};
 
-use super::path::{ROUND_REPEATS, TIME_PASSES, Walk};
-use fencepost_loader::Model;
+use crate::path::{ROUND_REPEATS, TIME_PASSES, Walk};
 
 /// The schedule of a trace of a configuration. `name` is the value of the key `model`.
 ///

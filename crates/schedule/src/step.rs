@@ -7,8 +7,8 @@ use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::{ClientId, Program};
 use fencepost_trace::time::{short, title};
 
-use super::plan::ScheduledStep;
-use super::time;
+use crate::plan::ScheduledStep;
+use crate::time;
 
 pub(super) fn read_all(
     field: &Field<'_>,
@@ -58,20 +58,14 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
 }
 
 fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<String, SpecError> {
-    let labels = labels(program, client);
+    let has_label = |client| labels(program, client).iter().any(|label| label == name);
+    let mut clients = (0..).take(program.clients.len());
     // Labels have no spaces, so text with one is a description, which execution validates.
-    if labels.iter().any(|label| label == name) || name.contains(' ') {
+    // Execution also reports a known label that this client lacks, with its tick.
+    if name.contains(' ') || SHORT_FORM_STEPS.contains(&name) || clients.any(has_label) {
         return Ok(name.to_string());
     }
-    let all: Vec<_> = (0..)
-        .take(program.clients.len())
-        .flat_map(|client| self::labels(program, client))
-        .chain(SHORT_FORM_STEPS.iter().map(ToString::to_string))
-        .collect();
-    if all.iter().any(|label| label == name) {
-        // A known label that this client lacks: execution reports it with its tick.
-        return Ok(name.to_string());
-    }
+    let labels = labels(program, client);
     let known = if labels
         .iter()
         .all(|label| SHORT_FORM_STEPS.contains(&label.as_str()))
@@ -99,9 +93,8 @@ const SHORT_FORM_STEPS: [&str; 7] = [
 /// The labels of a client's first thread, in the order of its text.
 fn labels(program: &Program, client: ClientId) -> Vec<String> {
     let thread = program.clients[usize::from(client)].threads.start;
-    let code = program.threads[usize::from(thread)].code;
     let mut labels = Vec::new();
-    for point in &program.codes[usize::from(code)].rests {
+    for point in &program.thread_code(thread).rests {
         if let Some(label) = &point.label
             && !labels.contains(label)
         {

@@ -7,10 +7,10 @@ use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, EventKind, ThreadStatus, TimeEvent};
 
-use super::deadlines::{awaits_due_timer, due_sites};
-use super::executor::Executor;
-use super::obstacle::{Obstacle, Reason, SchedulePart};
-use super::plan::{ClientSchedule, Intent};
+use crate::deadlines::{awaits_due_timer, due_sites};
+use crate::executor::Executor;
+use crate::obstacle::{Obstacle, Reason, SchedulePart};
+use crate::plan::{ClientSchedule, Intent};
 
 const MAX_STEPS: usize = 100_000;
 

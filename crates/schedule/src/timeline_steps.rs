@@ -4,8 +4,8 @@ use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::step_wordings;
 
-use super::executor::Executor;
-use super::plan::{ClientSchedule, matches_description};
+use crate::executor::Executor;
+use crate::plan::{ClientSchedule, matches_description};
 
 impl Executor<'_> {
     /// Returns `None` if the step is given by label, or nothing matches.

@@ -1,8 +1,9 @@
 //! The sentences of the text report that say why a configuration fails and what to change.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::document::duration;
-use fencepost_language::document::wording::listed;
+use fencepost_language::document::wording::{joined, listed};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexSet;
 
@@ -13,7 +14,6 @@ use super::remedy::{Attempt, Remedies};
 use super::tolerate::Tolerance;
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure};
-use fencepost_check::{CheckResult, PropertyResult};
 
 #[derive(Default)]
 pub(super) struct Advice {
@@ -126,14 +126,6 @@ pub(super) fn harm(property: PropertyId) -> String {
     }
 }
 
-/// "a, b and c".
-fn enumeration(parts: &[String]) -> String {
-    match parts {
-        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
-        _ => parts.concat(),
-    }
-}
-
 fn faults(margin: &Margin, cause: &Cause) -> String {
     let key = &margin.plan.tunable;
     let place = match key.key == PAUSE_KEY && cause.value == 0 {
@@ -146,7 +138,7 @@ fn faults(margin: &Margin, cause: &Cause) -> String {
     );
     match faults.is_empty() {
         true => format!("{place}, {harm}, and it takes no fault at all."),
-        false => format!("{place}, {harm} through {}.", enumeration(&faults)),
+        false => format!("{place}, {harm} through {}.", joined(faults, "and")),
     }
 }
 
@@ -169,8 +161,8 @@ fn reason(margin: &Margin, reason: &Reason) -> Vec<String> {
         );
         values += &format!(", with {key} rounded down to a multiple of {unit}");
     }
-    if let Some((name, parts)) = &simplified.allowance {
-        values += &format!(". The {name} covers {}", enumeration(parts));
+    if let Some((name, parts)) = simplified.allowance {
+        values += &format!(". The {name} covers {}", joined(parts, "and"));
     }
     vec![
         format!(
@@ -241,7 +233,7 @@ fn any_pause(margin: &Margin) -> Option<String> {
 fn change(attempt: &Attempt) -> String {
     match &attempt.variant {
         Some(name) => format!("--variant {name}"),
-        None => enumeration(&attempt.settings),
+        None => joined(attempt.settings.clone(), "and"),
     }
 }
 

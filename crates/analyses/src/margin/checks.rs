@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{Hints, PauseRange, Sketch};
 
 use super::bisect::{Checker, Range};
 use super::extension::{Extension, extensible, is_pause_length};
 use super::plan::Plan;
 use super::verdict::{Probe, Verdict};
-use fencepost_check::{CheckPlan, CheckResult};
 
 /// Checks one configuration.
 type Searcher<'a, E> = dyn FnMut(CheckPlan) -> Result<Option<CheckResult>, E> + 'a;

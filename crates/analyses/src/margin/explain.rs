@@ -1,19 +1,18 @@
 //! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
 
+use fencepost_check::fix::{Searcher, Trials};
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, is_progress};
 use fencepost_loader::{Model, Tunable};
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use super::effort;
 use super::faults::Fault;
 use super::inequality::{Inequality, Reason, Threshold};
 use super::remedy::{Goal, Remedies};
 use super::schedule::Schedule;
 use super::verdict::{Probe, Verdict};
-use super::{Margin, Plan, first_failure};
-use fencepost_check::fix::{Searcher, Trials};
-use fencepost_check::{CheckResult, is_progress};
+use super::{Margin, Plan, effort, first_failure};
 
 /// Why no checked value of the key is safe.
 #[derive(Debug)]
@@ -42,7 +41,7 @@ impl<'a> Margin<'a> {
 
     /// Where the schedule ends as the margin's key moves towards safety.
     fn own_threshold(&self, schedule: &Schedule) -> Option<Threshold> {
-        let (value, _) = self.shown()?;
+        let value = self.shown()?;
         let safe = self
             .values(Probe::Passed)
             .min_by_key(|it| it.abs_diff(value));
@@ -127,7 +126,7 @@ impl<'a> Margin<'a> {
         wants_remedies: bool,
         search: &mut Searcher<E>,
     ) -> Result<Option<Cause>, E> {
-        let (Some((value, _)), Some(row), None) =
+        let (Some(value), Some(row), None) =
             (self.shown(), first_failure(check), self.unexplained_check())
         else {
             return Ok(None);

@@ -1,10 +1,10 @@
 //! The extension of a proof to longer pauses, which saves checking them.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{LongestPause, pause_length};
 
 use super::verdict::Probe;
-use fencepost_check::{CheckPlan, CheckResult};
 
 /// What a safe check has found out about longer pauses.
 pub(super) struct Extension {

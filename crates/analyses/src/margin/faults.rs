@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use fencepost_check::CheckResult;
+use fencepost_check::fix::Trials;
 use fencepost_check::prelude::*;
 use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
@@ -10,8 +12,6 @@ use indexmap::IndexSet;
 use super::plan::{Plan, with_setting};
 use super::schedule::sketch_of;
 use super::verdict::Probe;
-use fencepost_check::CheckResult;
-use fencepost_check::fix::Trials;
 
 /// The values of a fault that is off.
 const OFF: [&str; 3] = ["none", "0", "false"];

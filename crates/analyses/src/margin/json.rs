@@ -1,14 +1,14 @@
 //! The JSON report of `margin`, specified in `docs/reference/margin.md`.
 
+use fencepost_check::CheckResult;
 use fencepost_loader::Override;
+use fencepost_report::{self as report, Invocation};
 use serde_json::{Value, json};
 
 use super::inequality::{Reason, Term};
 use super::remedy::Remedies;
 use super::verdict::Verdict;
 use super::{Margin, Plan};
-use fencepost_check::CheckResult;
-use fencepost_report::{self as report, Invocation};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 const FORMAT: u32 = 1;
@@ -31,8 +31,11 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
         json!({ "value": value, "verdict": margin.verdict(value).word(), "vacuous": margin.is_vacuous(value) })
     });
     let view = |check| view(check, invocation);
-    let edge = match margin.shown() {
-        Some((value, [check])) => json!({ "value": value, "check": view(check)? }),
+    let edge = match margin
+        .shown()
+        .and_then(|it| margin.checks.get_key_value(&it))
+    {
+        Some((value, check)) => json!({ "value": value, "check": view(check)? }),
         _ => Value::Null,
     };
     let as_configured = match margin.configured_check() {
@@ -108,30 +111,24 @@ fn remedies(
             .is_proved()
             .then(|| view(&it.check, invocation))
             .transpose()?;
-        let verdict = Verdict::of(&it.check).word();
+        let mut entry = json!({
+            "set": it.settings,
+            "not_configurable": plan.not_configurable(it),
+            "verdict": Verdict::of(&it.check).word(),
+            "check": check,
+        });
         let Some((value, threshold)) = &it.duration else {
-            alternatives.push(json!({
-                "variant": it.variant,
-                "set": it.settings,
-                "not_configurable": plan.not_configurable(it),
-                "verdict": verdict,
-                "check": check,
-            }));
+            entry["variant"] = json!(it.variant);
+            alternatives.push(entry);
             continue;
         };
-        let list = if it.is_proved() {
-            &mut suggestions
-        } else {
-            &mut rejected
-        };
-        list.push(json!({
-            "key": threshold.key,
-            "value": value,
-            "set": it.settings[0],
-            "not_configurable": plan.not_configurable(it),
-            "verdict": verdict,
-            "check": check,
-        }));
+        entry["key"] = json!(threshold.key);
+        entry["value"] = json!(value);
+        entry["set"] = json!(it.settings[0]);
+        match it.is_proved() {
+            true => suggestions.push(entry),
+            false => rejected.push(entry),
+        }
     }
     let forbidden = remedies.forbidden.iter();
     let forbidden =

@@ -25,25 +25,25 @@ mod verdict;
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
 use fencepost_language::document::wording::counted;
 use fencepost_loader::{BrokenLimit, broken_limits};
+use fencepost_report::warning;
 use fencepost_search::Limit;
 use indexmap::IndexSet;
 
 use bisect::Bisection;
-pub use bisect::Range;
 use checks::Checks;
 use explain::Cause;
-pub use explain::MarginExt;
-use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
-use fencepost_report::warning;
 use inequality::Reason;
-pub use json::json;
-pub use plan::{Plan, Target};
-pub use text::text;
-pub use text::text_in_detail;
 use tolerate::Tolerance;
 use verdict::{Probe, Verdict};
+
+pub use bisect::Range;
+pub use explain::MarginExt;
+pub use json::json;
+pub use plan::{Plan, Target};
+pub use text::{text, text_in_detail};
 
 /// The result of a margin search.
 #[derive(Debug)]
@@ -220,7 +220,8 @@ impl Margin<'_> {
 
     /// The check that the text report shows.
     fn shown_check(&self) -> Option<&CheckResult> {
-        self.unexplained_check().or_else(|| self.shown()?.1.first())
+        self.unexplained_check()
+            .or_else(|| self.checks.get(&self.shown()?))
     }
 
     fn values(&self, probe: Probe) -> impl Iterator<Item = i64> {
@@ -247,9 +248,9 @@ impl Margin<'_> {
             .collect()
     }
 
-    /// The check to show in full: a model error, else the violation at the edge nearest to the start, else an
+    /// The value whose check is shown: a model error, else the violation at the edge nearest to the start, else an
     /// unknown, else the largest safe value.
-    fn shown(&self) -> Option<(i64, &[CheckResult])> {
+    fn shown(&self) -> Option<i64> {
         // A verdict that follows from monotonicity has no check to show.
         let is_direct = |value: &i64| {
             let check = self.checks.get(value);
@@ -260,8 +261,7 @@ impl Margin<'_> {
             values.min_by_key(|it| it.abs_diff(to))
         };
         let safe = nearest(Probe::Passed, self.range.start).unwrap_or(self.range.start);
-        let value = self
-            .checks
+        self.checks
             .iter()
             .find_map(|(value, check)| check.model_error().is_some().then_some(*value))
             .or_else(|| nearest(Probe::Violated, safe))
@@ -270,11 +270,7 @@ impl Margin<'_> {
                 self.values(Probe::Passed)
                     .filter(|it| !self.extended.contains(it))
                     .max()
-            })?;
-        Some((
-            value,
-            self.checks.get(&value).map_or(&[], std::slice::from_ref),
-        ))
+            })
     }
 
     fn properties(&self) -> Vec<&'static str> {
@@ -332,26 +328,19 @@ impl Margin<'_> {
                 }
             }
         };
-        let configured = key
-            .configured
-            .map(|it| format!("configured {}", key.describe(it)));
-        let as_configured = self
-            .as_configured
-            .iter()
-            .map(|it| format!("{} as configured", Verdict::of(it).word()));
-        let phrases: Vec<_> = self
-            .has_model_error()
-            .then(|| "stopped by a model error".to_owned())
-            .into_iter()
-            .chain(as_configured)
-            .chain(self.intervals().into_iter().map(phrase))
-            .chain(configured)
-            .chain(
-                key.overridden_by
-                    .iter()
-                    .map(|it| format!("not varied: {it}")),
-            )
-            .collect();
+        let mut phrases = Vec::new();
+        if self.has_model_error() {
+            phrases.push("stopped by a model error".to_owned());
+        }
+        if let Some(check) = &self.as_configured {
+            phrases.push(format!("{} as configured", Verdict::of(check).word()));
+        }
+        phrases.extend(self.intervals().into_iter().map(phrase));
+        if let Some(value) = key.configured {
+            phrases.push(format!("configured {}", key.describe(value)));
+        }
+        let fixed = key.overridden_by.iter();
+        phrases.extend(fixed.map(|it| format!("not varied: {it}")));
         phrases.join("; ")
     }
 }

@@ -1,6 +1,7 @@
 //! Validates the arguments of `margin` and plans the check for each value.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, Request, RequestError, is_progress};
 use fencepost_language::document::duration;
 use fencepost_language::document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
@@ -8,7 +9,6 @@ use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
-use fencepost_check::{CheckPlan, Request, RequestError, is_progress};
 
 /// A value of the margin's key that should be safe, with its check.
 #[derive(Debug)]

@@ -1,8 +1,8 @@
 //! The released way to measure a margin, from jobs and runs.
 
+use fencepost_check::released::{Job, JobExt, Run, check_of};
+
 use super::{Margin, Plan, Range};
-use fencepost_check::released::JobExt;
-use fencepost_check::released::{Job, Run, check_of};
 
 impl<'a> Plan<'a> {
     /// [`Plan::bisect`], where `search` runs the jobs of one configuration.

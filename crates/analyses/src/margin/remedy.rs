@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use fencepost_check::fix::{Trials, promising_variants};
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_language::document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
 
@@ -11,8 +13,6 @@ use super::plan::with_setting;
 use super::schedule::{Schedule, sketch_of};
 use super::verdict::Verdict;
 use super::{Plan, first_failure};
-use fencepost_check::fix::{Trials, promising_variants};
-use fencepost_check::{CheckPlan, CheckResult};
 
 /// The round values in each direction that are tried to meet a limit. They span at least a factor of 10.
 const PARTNER_VALUES: usize = 100;

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
 use fencepost_language::collections::OrderBy;
 use fencepost_language::document::duration::MAX_DURATION;
@@ -19,7 +20,6 @@ use fencepost_search::{Constraint, Sketch};
 use super::cycle::{self, Cycle};
 use super::inequality::{Inequality, MILLISECOND, Reason, Term, Threshold};
 use super::{Plan, first_failure};
-use fencepost_check::CheckResult;
 
 /// A change of which thirds, percents and other common fractions are whole nanoseconds.
 const SMALL_CHANGE: i64 = 630_000;

@@ -1,10 +1,14 @@
 //! The text report of `margin`.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion, Status};
 use fencepost_language::document::wording::counted;
 use fencepost_language::pace::lockstep_hides_orders;
 use fencepost_loader::broken_limits;
-use fencepost_report::InvocationExt;
+use fencepost_report::block::{Block, MEASURED};
+use fencepost_report::{
+    InvocationExt, Paint, ReportOptions, brief, explanation, ruled, warning, wrapped,
+};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -13,9 +17,6 @@ use super::advice::{Advice, harm};
 use super::tolerate::Tolerance;
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure, limit_warning};
-use fencepost_check::{CheckResult, Conclusion, Status};
-use fencepost_report::block::{Block, MEASURED};
-use fencepost_report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
 
 /// Renders the result, how far it can be trusted, and the check at the edge.
 #[must_use]
@@ -93,7 +94,7 @@ fn other_warnings(margin: &Margin, in_full: Option<&CheckResult>) -> IndexSet<St
 /// The value of the shown check: "at 3 s".
 fn place(margin: &Margin) -> String {
     match (margin.unexplained_check(), margin.shown()) {
-        (None, Some((value, _))) => format!("at {}", margin.plan.tunable.describe(value)),
+        (None, Some(value)) => format!("at {}", margin.plan.tunable.describe(value)),
         _ => "as configured".to_owned(),
     }
 }
@@ -202,7 +203,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         .all_checks()
         .chain(margin.data.iter().flat_map(|it| it.all_checks()))
         .filter(|it| Probe::of(it) == Probe::Passed);
-    let searches = proofs.flat_map(|it| it.searches());
+    let searches = proofs.flat_map(CheckResult::searches);
     let bounds: IndexSet<_> = searches.flat_map(|it| it.found().all_bounds(&[])).collect();
     if !bounds.is_empty() {
         let bounds = printable(&Vec::from_iter(bounds).join("; "));

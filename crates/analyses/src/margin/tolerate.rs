@@ -1,14 +1,13 @@
 //! `--tolerate`: settings that make one value of the key safe.
 
+use fencepost_check::fix::Trials;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::Hints;
 
-use super::effort;
 use super::inequality::Reason;
 use super::remedy::{Goal, Remedies};
-use super::{Margin, Target};
-use fencepost_check::fix::Trials;
-use fencepost_check::{CheckPlan, CheckResult};
+use super::{Margin, Target, effort};
 
 /// The answer to a [`Target`].
 #[derive(Debug)]

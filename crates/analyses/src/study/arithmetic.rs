@@ -1,13 +1,13 @@
 //! Study guide 6.2: a tick-by-tick table of the baseline run, and the arithmetic behind its lease intervals.
 
 use fencepost_language::program::ClientId;
+use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::{Trace, describe_event};
 
 use super::StudyError;
 use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table};
-use fencepost_schedule::Execution;
 
 pub(super) fn render() -> Result<String, StudyError> {
     let execution = Experiment::guide()?.run()?;
@@ -59,7 +59,7 @@ fn events(trace: &Trace, tick: u64) -> Vec<String> {
     described.collect()
 }
 
-fn holder(execution: &Execution, tick: u64) -> String {
+pub(super) fn holder(execution: &Execution, tick: u64) -> String {
     let holders = execution.trace.holders_at(0, tick);
     let names = holders
         .iter()

@@ -1,12 +1,12 @@
 //! Study guide 6.1: the baseline run, in which a paused client overwrites a newer holder's write.
 
+use fencepost_report::ReportOptions;
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
 
 use super::StudyError;
 use super::experiment::Experiment;
 use super::table::{paragraph, timeline_of};
-use fencepost_report::ReportOptions;
 
 pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
     let execution = Experiment::guide()?.run()?;

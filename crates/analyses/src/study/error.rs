@@ -4,9 +4,8 @@ use std::fmt;
 
 use fencepost_language::document::SpecError;
 use fencepost_loader::first;
-use fencepost_search::{Failure, Limit};
-
 use fencepost_schedule::Obstacle;
+use fencepost_search::{Failure, Limit};
 
 /// Why a section could not be computed.
 #[derive(Clone, Debug, PartialEq, Eq)]

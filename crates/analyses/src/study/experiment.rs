@@ -5,10 +5,10 @@ use std::sync::LazyLock;
 use fencepost_language::document::{Override, SpecError};
 use fencepost_language::program::ClientId;
 use fencepost_loader::{Model, first};
+use fencepost_schedule::{ClientSchedule, Execution, Pause, Plan, ScheduleFile, catalogue};
 use fencepost_semantics::property::{Level, Property};
 
 use super::StudyError;
-use fencepost_schedule::{ClientSchedule, Execution, Pause, Plan, ScheduleFile, catalogue};
 
 /// The client that is paused.
 pub const A: ClientId = 0;

@@ -1,12 +1,12 @@
 //! Study guide 6.3: compares the baseline run with and without fencing, event by event.
 
+use fencepost_report::ReportOptions;
+use fencepost_schedule::Execution;
 use fencepost_trace::describe_event;
 
 use super::StudyError;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, timeline_of};
-use fencepost_report::ReportOptions;
-use fencepost_schedule::Execution;
 
 #[must_use]
 pub(super) fn log(execution: &Execution) -> Vec<String> {

@@ -9,12 +9,12 @@
 
 use fencepost_check::prelude::*;
 use fencepost_loader::Fencing;
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{B, Experiment};
 use super::search::{Query, SearchOptions};
-use fencepost_schedule::Execution;
 
 /// The lengths of a lease, in ticks: one for each row.
 pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];

@@ -2,6 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_loader::Fencing;
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
 
@@ -10,7 +11,6 @@ use super::experiment::{A, B, Experiment};
 use super::grid::{self, Cell, Outcome, PAUSES, TTLS, count};
 use super::search::SearchOptions;
 use super::table::{or_none, paragraph, table, write_of, yes};
-use fencepost_schedule::Execution;
 
 /// The guide's lease lengths, plus those around the threshold.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
@@ -43,7 +43,7 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError>
     Ok(parts.join("\n"))
 }
 
-fn run(ttl: u16) -> Result<Execution, StudyError> {
+pub(super) fn run(ttl: u16) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.ttl", ttl).run()
 }
 
@@ -101,22 +101,9 @@ fn symbol(outcome: Outcome) -> char {
     }
 }
 
-fn agreeing(
-    cells: &[Cell],
-    formula: impl Fn(&Cell) -> bool,
-    says: impl Fn(Outcome) -> bool,
-) -> usize {
-    let agrees = |cell: &&Cell| formula(cell) == says(cell.outcome);
-    cells.iter().filter(agrees).count()
-}
-
 fn formula(written: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
-    let agreeing = agreeing(
-        written,
-        |cell| grid::is_corrupt(cell.ttl, cell.pause, comes),
-        |outcome| outcome == Outcome::StaleOverwrite,
-    );
+    let agreeing = agreeing(written, comes, grid::is_corrupt, is_stale);
     let lost = count(written, Outcome::LostUpdate);
     Ok(paragraph(&format!(
         "Each cell is one written run, A first within a tick. pause > max({comes}, ttl) tells where a \
@@ -129,16 +116,8 @@ fn formula(written: &[Cell]) -> Result<String, StudyError> {
 
 fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
     let comes = grid::b_comes()?;
-    let stale = agreeing(
-        searched,
-        |cell| grid::can_be_stale(cell.ttl, cell.pause, comes),
-        |outcome| outcome == Outcome::StaleOverwrite,
-    );
-    let lost = agreeing(
-        searched,
-        |cell| grid::can_lose_update(cell.ttl, cell.pause, comes),
-        |outcome| outcome != Outcome::Clean,
-    );
+    let stale = agreeing(searched, comes, grid::can_be_stale, is_stale);
+    let lost = agreeing(searched, comes, grid::can_lose_update, is_harmed);
     Ok(paragraph(&format!(
         "A write can be stale if pause >= max({comes}, ttl), the boundary itself included ({stale} of {all} \
          cells agree). An update can be lost one tick earlier, if pause >= max({comes}, ttl) - 1 ({lost} of \
@@ -151,9 +130,7 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
     let named: Vec<_> = written
         .iter()
         .zip(searched)
-        .filter(|(guide, found)| {
-            guide.outcome != Outcome::StaleOverwrite && found.outcome != Outcome::Clean
-        })
+        .filter(|(guide, found)| !is_stale(guide) && is_harmed(found))
         .map(|(_, found)| {
             let what = match found.outcome {
                 Outcome::StaleOverwrite => "a stale overwrite",
@@ -226,4 +203,23 @@ fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, S
         cell.pause,
         explanation::explain(&trace, Property::LostUpdate)
     )))
+}
+
+/// The number of cells in which `formula` predicts `is_found`.
+fn agreeing(
+    cells: &[Cell],
+    b_comes: u64,
+    formula: fn(u16, u16, u64) -> bool,
+    is_found: fn(&Cell) -> bool,
+) -> usize {
+    let agrees = |cell: &&Cell| formula(cell.ttl, cell.pause, b_comes) == is_found(cell);
+    cells.iter().filter(agrees).count()
+}
+
+fn is_stale(cell: &Cell) -> bool {
+    cell.outcome == Outcome::StaleOverwrite
+}
+
+fn is_harmed(cell: &Cell) -> bool {
+    cell.outcome != Outcome::Clean
 }

@@ -1,12 +1,12 @@
 //! Study guide 5.1: lease expiry trades a stuck lock for stale writes.
 
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{A, B, Experiment};
 use super::search::{Query, SearchOptions};
 use super::table::{NONE, or_none, paragraph, table, yes};
-use fencepost_schedule::Execution;
 
 /// The tick at which a run that retries forever is stopped.
 const CUT: u64 = 100;
@@ -85,8 +85,7 @@ fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     for (leases, variant) in [("expire", "lease"), ("never expire", "unfenced")] {
         let query = Query::variant("no-expiry", variant);
         let mut row = vec![leases.to_string()];
-        let found = searches.verdicts(&query, &asked)?;
-        row.extend(found.into_iter().map(String::from));
+        row.extend(searches.verdicts(&query, &asked)?);
         rows.push(row);
     }
     let titles = ["leases", "stale-overwrite", "lost-update", "stuck-lock"];

@@ -1,6 +1,8 @@
 //! Study guide 9: computes the answers to its seven review questions.
 
 use fencepost_loader::Fencing;
+use fencepost_report::wrapped;
+use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Step, Trace};
@@ -9,9 +11,7 @@ use super::experiment::{A, B, Experiment};
 use super::grid::{self, PAUSES, TTLS};
 use super::search::{Query, SearchOptions};
 use super::table::{table, write_of};
-use super::{StudyError, recheck, servers};
-use fencepost_report::wrapped;
-use fencepost_schedule::Execution;
+use super::{StudyError, arithmetic, lease_lengths, recheck, servers, strict};
 
 pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let answers = [
@@ -45,16 +45,7 @@ fn answered(question: &str, answer: &str) -> String {
 fn holder() -> Result<String, StudyError> {
     let execution = Experiment::guide()?.run()?;
     let tick = execution.wrote_at(A).map_or(0, |(tick, _)| tick);
-    let holders = execution.trace.holders_at(0, tick);
-    let names: Vec<_> = holders
-        .iter()
-        .map(|client| execution.model.client_name(*client))
-        .collect();
-    let who = if names.is_empty() {
-        "nobody".to_string()
-    } else {
-        names.join(", ")
-    };
+    let who = arithmetic::holder(&execution, tick);
     let contacts = asks_after(&execution, tick);
     Ok(answered(
         "1. Who holds the lock when A's write corrupts the value?",
@@ -112,23 +103,17 @@ fn half_open() -> Result<String, StudyError> {
 
 fn touches(trace: &Trace) -> bool {
     trace.leases.iter().any(|lease| {
-        let begins_there = |other: &&fencepost_trace::LeaseInterval| {
-            (other.lock, other.server) == (lease.lock, lease.server)
-                && Some(other.start) == lease.end
-        };
-        trace.leases.iter().any(|other| begins_there(&other))
+        trace.leases.iter().any(|other| {
+            (other.lock, other.server, Some(other.start)) == (lease.lock, lease.server, lease.end)
+        })
     })
 }
 
 fn shorter_lease() -> Result<String, StudyError> {
-    let acquired = |ttl: u16| -> Result<Option<u64>, StudyError> {
-        let execution = Experiment::guide()?.with("lock.ttl", ttl).run()?;
-        Ok(execution.acquired_at(B))
-    };
     let comes = grid::b_comes()?;
     let mut last_without_effect = 0;
     for ttl in 1..=u16::try_from(2 * comes).unwrap_or(u16::MAX) {
-        if acquired(ttl)? == Some(comes) {
+        if lease_lengths::run(ttl)?.acquired_at(B) == Some(comes) {
             last_without_effect = ttl;
         }
     }
@@ -221,16 +206,13 @@ fn without_tokens(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
         ("compares versions", "cas", Fencing::Cas),
         ("holds the lock too", "owner", Fencing::Owner),
     ] {
-        let execution = Experiment::guide()?
-            .with("resource.fencing", rule.name())
-            .run()?;
+        let execution = strict::late_write(rule)?;
         let mut row = vec![
             store.to_string(),
             rule.name().to_string(),
             write_of(&execution, A),
         ];
-        let found = searches.verdicts(&Query::variant("study-guide", variant), &asked)?;
-        row.extend(found.into_iter().map(String::from));
+        row.extend(searches.verdicts(&Query::variant("study-guide", variant), &asked)?);
         rows.push(row);
     }
     let titles = [

@@ -1,5 +1,6 @@
 //! Study guide 7.2: rechecking the lock before a write fails if a pause follows the check.
 
+use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::{Observation, Response};
 use fencepost_semantics::property::Property;
 use fencepost_trace::Step;
@@ -8,7 +9,6 @@ use super::StudyError;
 use super::experiment::{A, Experiment};
 use super::search::{Query, SearchOptions};
 use super::table::{NONE, paragraph, table, write_of, yes};
-use fencepost_schedule::Execution;
 
 /// The guide's recheck ticks, plus the first tick after A's lease expires.
 const CHECKS: [u64; 5] = [2, 5, 9, 10, 16];
@@ -103,8 +103,7 @@ fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let mut rows = Vec::new();
     for (who, variant) in variants {
         let mut row = vec![who.to_string()];
-        let found = searches.verdicts(&Query::variant("recheck", variant), &asked)?;
-        row.extend(found.into_iter().map(String::from));
+        row.extend(searches.verdicts(&Query::variant("recheck", variant), &asked)?);
         rows.push(row);
     }
     Ok(table(&["who asks", "stale-overwrite", "lost-update"], rows))

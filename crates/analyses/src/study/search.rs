@@ -3,21 +3,21 @@
 use std::cell::Cell;
 use std::time::Instant;
 
+use fencepost_catalogue as catalogue;
 use fencepost_check::prelude::*;
+use fencepost_check::released::search::{Engine, adapted};
+use fencepost_check::{self as check, Search};
 use fencepost_language::document::Override;
-use fencepost_loader::{Model, first};
+use fencepost_loader::Model;
 use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
-use fencepost_catalogue as catalogue;
-use fencepost_check::released::search::{Engine, adapted};
-use fencepost_check::{self as check, Search};
 
 #[derive(Clone, Debug)]
 pub(super) struct Query {
     model: &'static str,
-    variant: Option<&'static str>,
+    variant: &'static str,
     overrides: Vec<Override>,
 }
 
@@ -25,7 +25,7 @@ impl Query {
     pub(super) fn variant(model: &'static str, variant: &'static str) -> Query {
         Query {
             model,
-            variant: Some(variant),
+            variant,
             overrides: Vec::new(),
         }
     }
@@ -39,7 +39,7 @@ impl Query {
     pub(super) fn model(&self) -> Result<Model, StudyError> {
         let missing = || StudyError::defect(format!("there is no model {}", self.model));
         let file = catalogue::get(self.model).ok_or_else(missing)?;
-        Ok(file.model(self.variant, &self.overrides).map_err(first)?)
+        Ok(file.model(Some(self.variant), &self.overrides)?)
     }
 }
 
@@ -91,9 +91,9 @@ impl<'a> SearchOptions<'a> {
         &self,
         query: &Query,
         asked: &[Property],
-    ) -> Result<Vec<&'static str>, StudyError> {
+    ) -> Result<Vec<String>, StudyError> {
         let search = self.search(query, asked)?;
-        let word = |property: &Property| search.verdict((*property).into()).word();
+        let word = |property: &Property| search.verdict((*property).into()).word().to_owned();
         Ok(asked.iter().map(word).collect())
     }
 }

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
+use fencepost_report::colour::Paint;
+use fencepost_report::{ReportOptions, ruled};
+
 use super::{
     SearchOptions, StudyError, arithmetic, corrupted, fenced, lease_lengths, no_expiry, questions,
     recheck, servers, strict, vanishing,
 };
-use fencepost_report::ReportOptions;
-use fencepost_report::colour::Paint;
-use fencepost_report::ruled;
 
 /// A section of the study guide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -1,11 +1,11 @@
 //! Study guide 6.4: repeats the baseline run with 1 to 51 lock servers.
 
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table, write_of, yes};
-use fencepost_schedule::Execution;
 
 /// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.
 pub(super) const COUNTS: [u8; 6] = [1, 2, 3, 5, 9, 51];

@@ -1,12 +1,12 @@
 //! Study guide 7.3: compares `<` and `<=` as the test that rejects a token.
 
 use fencepost_loader::Fencing;
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, table, yes};
-use fencepost_schedule::Execution;
 
 pub(super) fn late_write(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?

@@ -1,10 +1,9 @@
 //! Text tables, paragraphs and cell formatting shared by the study-guide sections.
 
 use fencepost_language::program::ClientId;
-use fencepost_trace::timeline;
-
 use fencepost_report::wrapped;
 use fencepost_schedule::Execution;
+use fencepost_trace::timeline;
 
 /// Numeric columns are right-aligned.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {

@@ -1,14 +1,14 @@
 //! Study guide 6.6: stale writes vanish with fencing, and are merely hidden without contention.
 
 use fencepost_loader::Fencing;
+use fencepost_report::ReportOptions;
+use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use super::experiment::Experiment;
 use super::grid::{self, Outcome, count};
 use super::table::{paragraph, timeline_of};
-use fencepost_report::ReportOptions;
-use fencepost_schedule::Execution;
 
 const LATE: u64 = 100;
 

@@ -51,10 +51,10 @@ impl Axis {
 
     fn read(argument: &str, numbers: &NumericKeys<'_>) -> Result<Axis, SpecError> {
         let text = SourceText::argument("AXIS", argument);
+        let parser = Parser { text: &text };
         let Some(equals) = argument.find('=') else {
-            return Err(Parser::of(&text).syntax_error(0..argument.len(), "there is no `=`"));
+            return Err(parser.syntax_error(0..argument.len(), "there is no `=`"));
         };
-        let parser = Parser::of(&text);
         let key_span = parser.trimmed(0..equals);
         let range_span = parser.trimmed(equals + 1..argument.len());
         let quantity = parser.quantity(key_span.clone(), numbers)?;
@@ -166,6 +166,8 @@ struct NumericKeys<'a> {
     /// `None` for short-form models, which all have the same keys.
     long: Option<&'a ModelFile>,
     keys: Vec<String>,
+    alias_note: &'static str,
+    short_names: &'static [&'static str],
 }
 
 impl<'a> NumericKeys<'a> {
@@ -173,6 +175,8 @@ impl<'a> NumericKeys<'a> {
         NumericKeys {
             long: None,
             keys: NUMERIC_KEYS.map(str::to_string).to_vec(),
+            alias_note: "aliases: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like",
+            short_names: &Quantity::SHORT,
         }
     }
 
@@ -185,6 +189,9 @@ impl<'a> NumericKeys<'a> {
         NumericKeys {
             long: Some(model),
             keys,
+            alias_note: "aliases: `drift`, `offset`, `pause` and `pauses`; faults have numeric keys too, such as \
+                         `network.delay`, `clock.offset` and `adversary.crash`",
+            short_names: &["pause", "pauses"],
         }
     }
 
@@ -194,30 +201,6 @@ impl<'a> NumericKeys<'a> {
             None => Quantity::named(word),
         }
     }
-
-    fn model_name(&self) -> String {
-        match self.long {
-            Some(model) => quoted(&model.name),
-            None => "a model".to_string(),
-        }
-    }
-
-    fn alias_note(&self) -> &'static str {
-        match self.long {
-            Some(_) => {
-                "aliases: `drift`, `offset`, `pause` and `pauses`; faults have numeric keys too, such as `network.delay`, \
-                 `clock.offset` and `adversary.crash`"
-            }
-            None => "aliases: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like",
-        }
-    }
-
-    fn short_names(&self) -> &'static [&'static str] {
-        match self.long {
-            Some(_) => &["pause", "pauses"],
-            None => &Quantity::SHORT,
-        }
-    }
 }
 
 struct Parser<'a> {
@@ -225,16 +208,12 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    fn of(text: &'a Arc<SourceText>) -> Parser<'a> {
-        Parser { text }
-    }
-
     fn words(&self, span: Range<usize>) -> &'a str {
         &self.text.content[span]
     }
 
-    fn place(&self, span: Range<usize>) -> Location {
-        Location::new(self.text, span)
+    fn error(&self, span: Range<usize>, title: &str, label: &str) -> SpecError {
+        SpecError::at(&Location::new(self.text, span), title, label)
     }
 
     fn trimmed(&self, span: Range<usize>) -> Range<usize> {
@@ -244,7 +223,7 @@ impl<'a> Parser<'a> {
     }
 
     fn syntax_error(&self, span: Range<usize>, label: &str) -> SpecError {
-        SpecError::at(&self.place(span), SYNTAX, label)
+        self.error(span, SYNTAX, label)
             .help(["for example ttl=1..40, or lock.servers=1..51..2"])
     }
 
@@ -261,21 +240,13 @@ impl<'a> Parser<'a> {
         }
         numbers.quantity(word).ok_or_else(|| {
             let keys = numbers.keys.iter().map(String::as_str);
-            SpecError::at(
-                &self.place(span),
-                format!(
-                    "{} is not a numeric key of {}",
-                    quoted(word),
-                    numbers.model_name()
-                ),
-                "an axis needs a key that takes a number",
-            )
-            .note(format!("those keys are {}", listed(keys.clone(), "and")))
-            .note(numbers.alias_note())
-            .help(did_you_mean(
-                word,
-                keys.chain(numbers.short_names().iter().copied()),
-            ))
+            let model = numbers.long.map_or("a model".into(), |it| quoted(&it.name));
+            let title = format!("{} is not a numeric key of {model}", quoted(word));
+            let known = keys.clone().chain(numbers.short_names.iter().copied());
+            self.error(span, &title, "an axis needs a key that takes a number")
+                .note(format!("those keys are {}", listed(keys, "and")))
+                .note(numbers.alias_note)
+                .help(did_you_mean(word, known))
         })
     }
 
@@ -289,8 +260,8 @@ impl<'a> Parser<'a> {
             .map(|part| self.measured(dimension, part))
             .collect::<Result<_, _>>()?;
         Unit::common(dimension, &values).map(Some).ok_or_else(|| {
-            SpecError::at(
-                &self.place(span),
+            self.error(
+                span,
                 "this axis is too fine",
                 "its values must be at most 65,535 of one unit",
             )
@@ -301,7 +272,7 @@ impl<'a> Parser<'a> {
     fn measured(&self, dimension: Dimension, span: Range<usize>) -> Result<i64, SpecError> {
         dimension
             .parse(self.words(span.clone()))
-            .map_err(|cause| SpecError::at(&self.place(span), cause, ""))
+            .map_err(|cause| self.error(span, &cause, ""))
     }
 
     fn values(
@@ -321,11 +292,7 @@ impl<'a> Parser<'a> {
             [from, to] => (end(from)?, end(to)?, 1),
             [from, to, step] if unit.is_some() => match end(step)? {
                 0 => {
-                    return Err(SpecError::at(
-                        &self.place(step.clone()),
-                        "a step must be positive",
-                        "",
-                    ));
+                    return Err(self.error(step.clone(), "a step must be positive", ""));
                 }
                 step => (end(from)?, end(to)?, step),
             },
@@ -337,7 +304,7 @@ impl<'a> Parser<'a> {
         if from > to {
             let [from, to] = [0, 1].map(|at| self.words(parts[at].clone()));
             let title = format!("this range of {} is empty", quoted(&quantity.key));
-            let error = SpecError::at(&self.place(span), title, "empty range");
+            let error = self.error(span, &title, "empty range");
             return Err(error.help([format!("the smaller number comes first: {to}..{from}")]));
         }
         Ok(((from..=to).step_by(usize::from(step)).collect(), step))
@@ -359,7 +326,7 @@ impl<'a> Parser<'a> {
         if *allowed == (0..=0) {
             let title = format!("the values of {} need a unit", quoted(&quantity.key));
             let help = "for example drift=0%..2%..0.5%, or adversary.pauses.gap=0s..1m..10s";
-            return Err(SpecError::at(&self.place(span), title, "").help([help]));
+            return Err(self.error(span, &title, "").help([help]));
         }
         number
             .filter(|number| allowed.contains(number))
@@ -371,7 +338,7 @@ impl<'a> Parser<'a> {
                     allowed.end(),
                     quoted(self.words(span.clone()))
                 );
-                SpecError::at(&self.place(span), title, "")
+                self.error(span, &title, "")
             })
     }
 
@@ -382,7 +349,7 @@ impl<'a> Parser<'a> {
                 "a step is a whole number from 1, not {}",
                 quoted(self.words(span.clone()))
             );
-            SpecError::at(&self.place(span), title, "invalid step")
+            self.error(span, &title, "invalid step")
         })
     }
 }

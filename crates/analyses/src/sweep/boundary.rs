@@ -280,21 +280,11 @@ fn extreme(profile: &Profile, extreme: Extreme) -> Option<String> {
     let max_shift = as_max.constraints.iter().map(|d| d.high - d.at).min()?;
     let shift = as_max.shift(max, max_shift)?;
     let min = as_max.min(shift).min(max);
-    let (low, high) = match extreme {
-        Extreme::Max => (min, max),
-        Extreme::Min => (-max, -min),
-    };
-    let shift = if extreme == Extreme::Max {
-        shift
-    } else {
-        -shift
+    let (name, low, high, shift) = match extreme {
+        Extreme::Max => ("max", min, max, shift),
+        Extreme::Min => ("min", -max, -min, -shift),
     };
     let number = profile.violating_end(low, high);
-    let name = if extreme == Extreme::Max {
-        "max"
-    } else {
-        "min"
-    };
     let other = shifted(profile.other.as_deref(), shift)?;
     (number.abs() < INFINITY).then(|| format!("{name}({number}, {other})"))
 }
@@ -321,29 +311,11 @@ impl MaxConstraints {
 
     /// The feasible shift nearest zero when the constant is `max`.
     fn shift(&self, max: i64, max_shift: i64) -> Option<i64> {
-        let meets = |shift: i64| {
-            self.constraints
-                .iter()
-                .all(|d| max.max(d.at + shift) >= d.low)
-        };
+        // The shifted term must meet each lower bound that `max` does not.
+        let unmet = self.constraints.iter().filter(|d| max < d.low);
         let nearest = max_shift.min(0);
-        if meets(nearest) {
-            return Some(nearest);
-        }
-        if max_shift <= 0 || max_shift >= INFINITY || !meets(max_shift) {
-            return None;
-        }
-        // Feasibility is monotonic in the shift, so bisect.
-        let (mut too_small, mut enough) = (nearest, max_shift);
-        while enough - too_small > 1 {
-            let middle = too_small + (enough - too_small) / 2;
-            if meets(middle) {
-                enough = middle;
-            } else {
-                too_small = middle;
-            }
-        }
-        Some(enough)
+        let shift = unmet.map(|d| d.low - d.at).fold(nearest, i64::max);
+        (shift == nearest || shift <= max_shift && max_shift < INFINITY).then_some(shift)
     }
 
     /// The smallest constant that meets the constraints which the shifted axis misses.

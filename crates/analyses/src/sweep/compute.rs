@@ -10,14 +10,14 @@ use std::thread;
 use std::time::Instant;
 
 use fencepost_check::prelude::*;
+use fencepost_check::released::search::{Engine, adapted};
+use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, Status};
 use fencepost_loader::Model;
+use fencepost_report::warning;
 use fencepost_search::{Failure, Limit, Limits, Verdict};
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
 use super::plan::Plan;
-use fencepost_check::released::search::{Engine, adapted};
-use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, Status};
-use fencepost_report::warning;
 
 /// The engine, limits and progress callback of a sweep.
 pub struct SweepOptions<'a> {

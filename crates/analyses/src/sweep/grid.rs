@@ -1,6 +1,6 @@
 //! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
-use fencepost_language::document::wording::grouped;
+use fencepost_language::document::wording::{counted, grouped};
 use fencepost_language::pace::lockstep_hides_orders;
 use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;
@@ -373,9 +373,8 @@ impl Grid {
     /// The legend text with the number of cells.
     #[must_use]
     pub fn legend_entry(&self, kind: Kind) -> String {
-        let count = self.count(kind);
-        let cells = if count == 1 { "cell" } else { "cells" };
-        format!("{} ({} {cells})", self.meaning(kind), grouped(count))
+        let cells = counted(grouped(self.count(kind)), "cell");
+        format!("{} ({cells})", self.meaning(kind))
     }
 
     fn names(&self) -> String {

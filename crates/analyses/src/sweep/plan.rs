@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
 use fencepost_language::document::{Override, Quantity, SpecError};
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::Limits;
@@ -10,7 +11,6 @@ use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 use indexmap::IndexSet;
 
 use super::Axis;
-use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
 
 /// The maximum number of cells in a sweep.
 pub const MOST_CELLS: usize = 100_000;

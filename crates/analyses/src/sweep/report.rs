@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use fencepost_check::Conclusion;
 use fencepost_language::document::wording::{counted, grouped};
+use fencepost_report::{Paint, WIDTH, wrapped};
 
 use super::{Comparison, Grid, sentences};
-use fencepost_check::Conclusion;
-use fencepost_report::{Paint, WIDTH, wrapped};
 
 /// The result of a sweep, with an optional formula comparison.
 #[derive(Clone, Debug)]
@@ -61,7 +61,7 @@ pub fn report(result: &SweepReport, color: bool) -> String {
 
 fn search_summary(grid: &Grid) -> String {
     let states: usize = grid.cells().iter().map(|cell| cell.states).sum();
-    let cells = grid.cells().len();
+    let cells = sentences::cells(grid.cells().len());
     let missing = grid.cells().iter().filter(|cell| cell.states == 0).count();
     let limit = grid.cut_off();
     let by = match limit {
@@ -70,20 +70,15 @@ fn search_summary(grid: &Grid) -> String {
         None => String::new(),
     };
     let what = if grid.is_complete() {
-        format!(
-            "Every schedule of every cell was explored: {}",
-            sentences::cells(cells)
-        )
+        format!("Every schedule of every cell was explored: {cells}")
     } else if missing > 0 {
         format!(
-            "STOPPED{by} before {} of {}: their verdicts are unknown",
-            grouped(missing),
-            sentences::cells(cells)
+            "STOPPED{by} before {} of {cells}: their verdicts are unknown",
+            grouped(missing)
         )
     } else {
         format!(
-            "CUT OFF{by} in some of {}: properties without a counterexample are unknown there",
-            sentences::cells(cells)
+            "CUT OFF{by} in some of {cells}: properties without a counterexample are unknown there"
         )
     };
     format!("{what}, {}.", counted(grouped(states), "state"))

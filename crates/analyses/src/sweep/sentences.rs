@@ -2,6 +2,7 @@
 
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
+use fencepost_report::{advice, pace, warning};
 use fencepost_semantics::property::Property;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -9,7 +10,6 @@ use indexmap::IndexSet;
 use super::boundary::{Region, Shape};
 use super::series::{self, Series};
 use super::{Comparison, Grid, Kind};
-use fencepost_report::{advice, pace, warning};
 
 pub(super) fn about(grid: &Grid) -> Vec<String> {
     let mut paragraphs = verdicts(grid);
@@ -81,41 +81,28 @@ fn others(grid: &Grid) -> Option<String> {
 }
 
 /// Where the grid needs more than its verdicts to agree with `check`.
-fn qualifications(grid: &Grid) -> impl Iterator<Item = String> {
-    let tolerated = grid
-        .tolerated
-        .iter()
-        .map(|id| format!("{id} is tolerated under this fencing rule: it does not fail `check`."));
-    let left_out = grid
-        .left_out
-        .iter()
-        .map(|id| format!("Not swept: {}.", warning::older_rule(*id)));
-    let warnings = grid
-        .warnings
-        .iter()
-        .map(|(message, count)| printable(&format!("warning: in {}, {message}", cells(*count))));
-    let of_code = grid.code_warnings.iter();
-    let of_code = of_code.map(|it| {
-        printable(&format!(
-            "warning: {}:{}: {}",
-            it.origin, it.line, it.message
-        ))
-    });
-    let rounded = (grid.rounded > 0).then(|| {
-        format!(
-            "{} a value is rounded; `check --set` shows how.",
-            in_cells(grid.rounded)
-        )
-    });
-    tolerated
-        .chain(left_out)
-        .chain(warnings)
-        .chain(of_code)
-        .chain(rounded)
-        .chain(
-            grid.assumes_lockstep
-                .then(|| pace::ASSUMES_LOCKSTEP.to_owned()),
-        )
+fn qualifications(grid: &Grid) -> Vec<String> {
+    let mut all = Vec::new();
+    for id in &grid.tolerated {
+        all.push(format!(
+            "{id} is tolerated under this fencing rule: it does not fail `check`."
+        ));
+    }
+    for id in &grid.left_out {
+        all.push(format!("Not swept: {}.", warning::older_rule(*id)));
+    }
+    for (message, count) in &grid.warnings {
+        let cells = cells(*count);
+        all.push(printable(&format!("warning: in {cells}, {message}")));
+    }
+    all.extend(grid.code_warnings.iter().map(warning::line));
+    if grid.rounded > 0 {
+        all.push(in_cells(grid.rounded) + " a value is rounded; `check --set` shows how.");
+    }
+    if grid.assumes_lockstep {
+        all.push(pace::ASSUMES_LOCKSTEP.to_owned());
+    }
+    all
 }
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use super::ticks;
-use super::{Grid, Kind};
 use fencepost_report::Paint;
+
+use super::{Grid, Kind, ticks};
 
 fn sign(kind: Kind) -> char {
     match kind {

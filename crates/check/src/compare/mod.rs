@@ -54,11 +54,8 @@ impl Comparison {
 
     /// Likewise, for a caller that does not have the trace of the row's counterexample.
     pub fn of_row(check: &CheckResult, row: &PropertyResult) -> Option<Comparison> {
-        Some(Comparison::with(
-            Other::of(check, row)?,
-            row.id,
-            &row.trace()?,
-        ))
+        let other = Other::of(check, row)?;
+        Some(Comparison::with(other, row.id, &row.trace()?))
     }
 
     /// The schedule in a configuration that no search has checked. It has no `options` and no `verdict`.

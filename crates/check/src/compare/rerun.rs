@@ -4,6 +4,7 @@ use std::cell::Cell;
 
 use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{Instruction, Program, ThreadId};
+use fencepost_schedule::deadlines::{awaits_due_timer, due_sites};
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{
@@ -14,7 +15,6 @@ use fencepost_trace::{Frame, Step, Trace};
 use super::actor::Actor;
 use super::facts::{self, Fact};
 use super::narration::narration;
-use fencepost_schedule::deadlines::{awaits_due_timer, due_sites};
 
 /// The steps that a replay may try.
 const MAX_TRIES: usize = 30_000;

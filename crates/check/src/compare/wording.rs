@@ -3,6 +3,7 @@
 //! The text is part of a sentence. It names a new refusal if there is one, and otherwise quotes the steps that differ
 //! or says why the original step cannot happen.
 
+use fencepost_schedule::without_outcome;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, EventKind, Response, TimeEvent};
 use fencepost_trace::Trace;
@@ -13,7 +14,6 @@ use super::actor::{Actor, thread_name};
 use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, FactOutcome, Topic};
 use super::narration::narration;
-use fencepost_schedule::without_outcome;
 
 pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) -> String {
     let at = difference.original;

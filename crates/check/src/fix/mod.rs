@@ -16,15 +16,14 @@ use fencepost_loader::{Model, Tunable};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 
-use super::result::{CheckResult, PropertyResult};
-use super::session::Session;
-use super::status::Waiver;
-use super::status::{Conclusion, Status};
 use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
-pub use advice::{Advice, Assessment, Candidate, CheckedFix};
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::session::Session;
+use crate::status::{Conclusion, Status, Waiver};
 use assessor::{Assessor, weight};
 use candidates::Configuration;
+
+pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub(crate) use candidates::DESCRIPTIONS;
 pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};

@@ -13,9 +13,7 @@ use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo,
 use crate::plan::{CheckPlan, Criterion};
 use crate::plan_error::{PlanError, RequestError};
 use crate::request::Request;
-use crate::search::Method;
-use crate::search::Query;
-use crate::search::QueryExt;
+use crate::search::{Method, Query, QueryExt};
 
 /// One search of a model configuration: for its built-in properties, or for one [selected](Job::selected) property.
 ///

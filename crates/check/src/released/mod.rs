@@ -13,5 +13,4 @@ pub mod search;
 
 pub use job::{Job, JobExt, PassCriterion, one_world, plan};
 pub use remedy::{Remedy, VariantVerdicts};
-pub use run::{Configuration, Row, Run, RunExt};
-pub use run::{check_of, checks_of};
+pub use run::{Configuration, Row, Run, RunExt, check_of, checks_of};

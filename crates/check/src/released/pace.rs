@@ -8,8 +8,7 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_trace::Trace;
 
 use crate::result::CheckResultExt;
-use crate::search::Local;
-use crate::search::QueryExt;
+use crate::search::{Local, QueryExt};
 use crate::{CheckResult, Query, pace};
 
 /// If faster steps give a further counterexample, updates the check of one search, and returns the program without

@@ -3,8 +3,7 @@
 use fencepost_search::Task;
 use fencepost_semantics::property::{Property, PropertyId, carrier};
 
-use crate::search::Query;
-use crate::search::QueryExt;
+use crate::search::{Query, QueryExt};
 
 impl Query {
     /// The name of a property in the released types.

@@ -7,17 +7,13 @@ use fencepost_search::{self as inner, Counterexample, Failure, Limits, Undecided
 use fencepost_semantics::property::{Property, PropertyInfo};
 use fencepost_trace::Trace;
 
-use super::job::Job;
+use super::job::{Job, JobExt};
+use super::search::{Engine, Outcome, Verdict, adapted, in_one_program};
 use crate::evidence::Evidence;
-use crate::released::job::JobExt;
-use crate::released::search::{Engine, Outcome, Verdict, adapted, in_one_program};
-use crate::result::CheckResultExt;
-use crate::result::{CheckResult, PropertyResult};
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::runtime_error::RuntimeError;
-use crate::search::SearchExt;
-use crate::search::{Local, Search};
-use crate::status::Waiver;
-use crate::status::{Conclusion, Status};
+use crate::search::{Local, Search, SearchExt};
+use crate::status::{Conclusion, Status, Waiver};
 
 /// The result of checking one [`Job`].
 #[derive(Debug)]

@@ -12,16 +12,13 @@ use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use super::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
-use super::fix::Assessment;
-use super::plan::CheckPlan;
-use super::request::Request;
-use super::result::{CheckResult, PropertyResult};
-use super::search::Query;
-use super::search::is_progress;
-use super::session::Session;
-use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
+use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
+use crate::fix::Assessment;
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::request::Request;
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::search::{Query, is_progress};
+use crate::session::Session;
 use kinds::{Fault, Kind};
 
 /// Each search gets this many times the states of the check itself, within the limits below. With a limit of the user's,

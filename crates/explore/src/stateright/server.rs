@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{io, thread};
 
+use fencepost_check::CheckResult;
 use fencepost_search::Counterexample;
 use hyper::{Method, StatusCode};
 use stateright::Model as _;
@@ -15,7 +16,6 @@ use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
 use crate::content::Content;
 use crate::http::{self, Response};
-use fencepost_check::CheckResult;
 
 /// A running instance of stateright's Explorer, for [`Server::serve_with`](crate::Server::serve_with).
 #[derive(Clone, Debug)]

@@ -2,14 +2,14 @@
 
 use std::fmt::Write as _;
 
+use fencepost_report::address::fragment;
+use fencepost_report::html::panels;
+use fencepost_report::html::parts::prose;
 use fencepost_search::Counterexample;
 use fencepost_semantics::choice::Choice;
 
 use super::state::State;
 use crate::explained::Violation;
-use fencepost_report::address::fragment;
-use fencepost_report::html::panels;
-use fencepost_report::html::parts::prose;
 
 /// stateright's page has no other place for a style sheet than the panel.
 const STYLE: [&str; 2] = [panels::STYLE, include_str!("view.css")];

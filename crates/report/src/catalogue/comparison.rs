@@ -3,13 +3,12 @@
 
 use std::fmt::Write as _;
 
+use fencepost_catalogue::COMPARISON;
 use fencepost_language::document::wording::for_a_shell;
 use fencepost_loader::ModelFile;
 use serde::Deserialize;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
-
-use fencepost_catalogue::COMPARISON;
 
 const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \

@@ -9,14 +9,14 @@ mod replayed;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
 use serde::Serialize;
 
-pub use self::page::{markdown, pages};
-use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
+use crate::formats::json::FORMAT;
+use crate::options::wrapped;
+use crate::verdict::VERDICTS;
 
-use super::formats::json::FORMAT;
-use super::options::wrapped;
-use super::verdict::VERDICTS;
+pub use self::page::{markdown, pages};
 
 /// Columns that the names of variants take, with what stands before and after them.
 const NAMES: usize = 26;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_check::fix::{Fix, Verdicts};
+use fencepost_check::harm_first;
 use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexMap;
 
 use super::cell::item;
-use fencepost_check::fix::{Fix, Verdicts};
-use fencepost_check::harm_first;
 
 /// The properties in the summary, the most harmful first.
 const PROPERTIES: [Property; 4] = [

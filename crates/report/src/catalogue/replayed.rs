@@ -1,10 +1,9 @@
 //! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers, and those that the tests of
 //! `fencepost-harness` confirm on real libraries.
 
-use super::cell::wrapped;
+use fencepost_catalogue::{CONFIRMED, REPLAYED};
 
-use fencepost_catalogue::CONFIRMED;
-use fencepost_catalogue::REPLAYED;
+use super::cell::wrapped;
 
 /// One paragraph for each reproduced or confirmed counterexample of a model.
 pub(super) fn paragraphs(model: &str) -> String {

@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion};
+
 use super::json;
 use crate::file_names::stems;
 use crate::{Invocation, Replayed, TraceFormat, html, trace_format};
-use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion};
 
 /// File name of the HTML report.
 pub const PAGE: &str = "index.html";
@@ -47,21 +48,15 @@ pub fn everything(
     conclusion: Conclusion,
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
-    let mut files = vec![
-        File {
-            name: PAGE.to_string(),
-            content: html::page::render(checks, invocation)?,
-        },
-        File {
-            name: REPORT.to_string(),
-            content: json::report(checks, conclusion, invocation)?,
-        },
-    ];
-    for format in TraceFormat::ALL
-        .into_iter()
-        .filter(|format| *format != TraceFormat::Html)
-    {
-        files.extend(in_form(format, checks, invocation)?);
+    let mut files = in_form(TraceFormat::Html, checks, invocation)?;
+    files.push(File {
+        name: REPORT.to_string(),
+        content: json::report(checks, conclusion, invocation)?,
+    });
+    for format in TraceFormat::ALL {
+        if format != TraceFormat::Html {
+            files.extend(in_form(format, checks, invocation)?);
+        }
     }
     Ok(files)
 }

@@ -3,13 +3,14 @@
 use std::path::Path;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{
+    CheckPlan, CheckResult, Conclusion, LoadError, PropertyResult, Status, Warning,
+};
 use fencepost_trace::Trace;
 
 use super::annotation::{Annotation, Severity, is_option};
 use crate::warning::WarningText as _;
 use crate::{Invocation, closing, explanation, threads, warning};
-use fencepost_check::LoadError;
-use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status, Warning};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);

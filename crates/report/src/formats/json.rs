@@ -2,22 +2,22 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::{
+    CheckResult, CheckedFix, Conclusion, PropertyResult, RuntimeError, Status, Warning,
+};
+use fencepost_loader::Override;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
-use crate::address;
 use crate::assumptions::Assumptions;
 use crate::command::InvocationExt;
 use crate::fault_table::Table;
 use crate::warning::WarningText as _;
-use crate::{Invocation, Replayed, clients, coverage, warning};
-use fencepost_check::compare::Comparison;
-use fencepost_check::{
-    CheckResult, CheckedFix, Conclusion, PropertyResult, RuntimeError, Status, Warning,
-};
+use crate::{Invocation, Replayed, address, clients, coverage, warning};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -158,25 +158,20 @@ struct CounterexampleView<'a> {
 }
 
 fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
-    let statistics = check.statistics();
+    let (plan, statistics) = (check.plan(), check.statistics());
     RunView {
-        model: &check.plan().name,
-        origin: &check.plan().origin,
-        variant: check.plan().variant.as_deref(),
-        set: check
-            .plan()
-            .overrides
-            .iter()
-            .map(fencepost_language::document::Override::argument)
-            .collect(),
-        world: check.plan().model.line(),
+        model: &plan.name,
+        origin: &plan.origin,
+        variant: plan.variant.as_deref(),
+        set: plan.overrides.iter().map(Override::argument).collect(),
+        world: plan.model.line(),
         bounds: check.bounds(),
         assumptions: Assumptions::of_configuration(check),
-        judged_by: match check.plan().checks_expectations() {
+        judged_by: match plan.checks_expectations() {
             true => "expectations",
             false => "properties",
         },
-        time_unit: fencepost_trace::time::unit(&check.plan().model.program),
+        time_unit: fencepost_trace::time::unit(&plan.model.program),
         states: statistics.states,
         transitions: statistics.transitions,
         depth: statistics.depth,
@@ -187,7 +182,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         mistake: check.model_error().map(error_view),
         empty_check: check.empty_check(),
         never_taken: coverage::lines(check),
-        rounded: check.plan().model.rounded(),
+        rounded: plan.model.rounded(),
         warnings: check.warnings().map(warning_view).collect(),
         properties: check
             .rows()

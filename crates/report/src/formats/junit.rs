@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult, LoadError, PropertyResult, Status, rendered};
 use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
@@ -11,8 +12,6 @@ use quick_junit::SerializeError;
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::warning::WarningText as _;
 use crate::{Invocation, closing, finding, warning, wrapped};
-use fencepost_check::LoadError;
-use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
 
 /// Renders the report, with a trailing newline.
 ///
@@ -20,7 +19,7 @@ use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
 /// If XML serialisation fails.
 pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
     let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
-    let suites = models.map(|model| suite(suite_name(&model[0].plan(), checks), model, invocation));
+    let suites = models.map(|model| suite(suite_name(model[0].plan(), checks), model, invocation));
     xml(&suites.collect::<Vec<_>>())
 }
 
@@ -29,6 +28,10 @@ pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String,
 /// # Errors
 /// If XML serialisation fails.
 pub fn load_errors(failures: &[LoadError]) -> Result<String, SerializeError> {
+    xml(&load_suites(failures))
+}
+
+pub fn load_suites(failures: &[LoadError]) -> Vec<Suite> {
     let suite = |failure: &LoadError| {
         let first = failure.errors.first();
         let case = Case {
@@ -47,12 +50,12 @@ pub fn load_errors(failures: &[LoadError]) -> Result<String, SerializeError> {
             cases: vec![case],
         }
     };
-    xml(&failures.iter().map(suite).collect::<Vec<_>>())
+    failures.iter().map(suite).collect()
 }
 
 /// The model's name, and its path if another file has the same name.
 fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
-    let mut plans = all.iter().map(|it| it.plan());
+    let mut plans = all.iter().map(CheckResult::plan);
     match plans.any(|other| other.name == plan.name && other.origin != plan.origin) {
         true => format!("{} ({})", plan.name, without_extension(&plan.origin)),
         false => plan.name.clone(),

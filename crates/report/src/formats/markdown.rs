@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion};
 use fencepost_trace::escape::printable;
 use fencepost_trace::mermaid;
 
@@ -10,7 +11,6 @@ use super::text;
 use crate::fault_table::{TITLES, Table};
 use crate::warning::WarningText as _;
 use crate::{ReportOptions, closing, variant_table, verdict, warning};
-use fencepost_check::{CheckResult, Conclusion};
 
 /// The closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
@@ -46,7 +46,7 @@ pub fn code_block(text: &str) -> String {
 }
 
 fn verdicts(model: &[CheckResult]) -> String {
-    let plan = &model[0].plan();
+    let plan = model[0].plan();
     let mut table = format!(
         "\n### {}\n\n| Variant | Result | Verdicts |\n|---|---|---|\n",
         escaped(&format!("{} ({})", plan.name, plan.origin))

@@ -2,12 +2,13 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use super::files::{File, place};
-use crate::file_names::stems;
-use crate::{Replayed, finding};
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_schedule::save;
+
+use super::files::{File, place};
+use crate::file_names::stems;
+use crate::{Replayed, finding};
 
 /// The extension of a schedule file.
 pub const EXTENSION: &str = ".toml";

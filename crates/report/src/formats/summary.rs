@@ -1,15 +1,14 @@
 //! The closing block about several checks: the variants of a model, or several models.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver, harm_first};
 use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
-use indexmap::IndexMap;
 
 use crate::block::Block;
 use crate::command::InvocationExt;
 use crate::options::ReportOptions;
-use crate::{fix, harm, variant_table, warning};
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver, harm_first};
+use crate::{fix, harm, variant_table, verdict, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -142,18 +141,10 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
 
 /// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
 fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
-    let mut by_harm = IndexMap::<&str, Vec<String>>::new();
-    for variant in variants {
-        if let Some((_, words)) = harm::found(variant).next() {
-            by_harm
-                .entry(words)
-                .or_default()
-                .push(variant_table::name(variant));
-        }
-    }
-    let sentence = |(words, names): (&str, Vec<String>)| {
+    let by_harm = variant_table::grouped(variants, |it| Some(harm::found(it).next()?.1.to_owned()));
+    let sentence = |(words, names): (String, Vec<String>)| {
         let count = counted(names.len(), "variant");
-        let start = format!("{} can happen in {count}", fencepost_trace::capital(words));
+        let start = format!("{} can happen in {count}", fencepost_trace::capital(&words));
         match with_names {
             true => format!("{start}: {}.", names.join(", ")),
             false => start + ".",
@@ -184,9 +175,6 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
 /// Where a check that does not pass is, and which properties decide that.
 fn problem(check: &CheckResult) -> Option<String> {
     let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
-    let deciding = check
-        .rows_by_weight()
-        .filter(|it| it.status.conclusion() == conclusion);
     let what = match conclusion {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
@@ -194,12 +182,9 @@ fn problem(check: &CheckResult) -> Option<String> {
         _ if lacks_expect(check) => "it has no `expect`".to_owned(),
         Conclusion::Unknown => match check.cut_off() {
             Some(limit) => format!("unknown, cut off by {limit}"),
-            None => format!(
-                "unknown: {}",
-                Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
-            ),
+            None => format!("unknown: {}", verdict::deciding(check)),
         },
-        _ => Vec::from_iter(deciding.map(PropertyResult::name)).join(", "),
+        _ => verdict::deciding(check),
     };
     Some(format!("{}: {what}", check.plan().configuration_name()))
 }
@@ -210,16 +195,7 @@ fn lacks_expect(check: &CheckResult) -> bool {
 }
 
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {
-    let mut by_fix = IndexMap::<String, Vec<String>>::new();
-    for variant in variants {
-        if let Some(fix) = fix::in_brief(variant) {
-            by_fix
-                .entry(fix)
-                .or_default()
-                .push(variant_table::name(variant));
-        }
-    }
-    by_fix
+    variant_table::grouped(variants, fix::in_brief)
         .iter()
         .map(|(fix, names)| format!("{}: {fix}", names.join(", ")))
         .collect()

@@ -2,13 +2,10 @@
 
 use std::fmt::Write as _;
 
-pub use super::summary::summary;
-pub use super::summary::summary_in_detail;
-use crate::assumptions::Assumptions;
-pub(crate) use crate::closing::covered;
-use crate::finding::{Detail, findings};
-pub(crate) use crate::property_table::{meaning, verdict_columns};
 use fencepost_check::prelude::*;
+use fencepost_check::{
+    CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver, describe_path,
+};
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Model;
 use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
@@ -18,14 +15,18 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 use indexmap::IndexSet;
 
+use crate::assumptions::Assumptions;
+use crate::closing::covered;
 use crate::fault_table::Table;
+use crate::finding::{Detail, findings};
 use crate::options::{ReportOptions, wrapped};
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
     clients, closing, coverage, pace, property_table, searches, variant_list, variant_table,
     verdict, warning,
 };
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver};
+
+pub use super::summary::{summary, summary_in_detail};
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
@@ -87,7 +88,7 @@ pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) ->
 
 /// The result, the table, and details of the variants that need attention.
 fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -> String {
-    let plan = &variants[0].plan();
+    let plan = variants[0].plan();
     let severity = |it: &CheckResult| (it.conclusion(), !it.fails_by_warnings());
     let worst = variants.iter().max_by_key(|it| severity(it));
     let worst = worst.unwrap_or(&variants[0]);
@@ -218,8 +219,7 @@ fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOption
     let paint = options.paint();
     let heading = match check.plan().checks_expectations() {
         true => {
-            let variant = check.plan().variant.as_deref().unwrap_or("as written");
-            let variant = paint.strong(&printable(variant));
+            let variant = paint.strong(&variant_table::name(check));
             format!("  {variant}: {}", paint.bad("MODEL ERROR"))
         }
         false => paint.bad(&format!("{}: MODEL ERROR", title(check))),
@@ -243,22 +243,11 @@ fn title(check: &CheckResult) -> String {
     ))
 }
 
-fn path(failure: &Failure, model: &Model) -> Vec<String> {
-    let product = Product::new(&model.program, PropertySet::EMPTY);
-    let trace = Trace::of_choices(&product, &failure.choices, None);
-    trace
-        .episodes()
-        .into_iter()
-        .map(|it| trace.describe_with_time(it))
-        .collect()
-}
-
 fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
-    let (plan, conclusion) = (check.plan(), check.conclusion());
-    let variant = options
+    let variant = options.paint().strong(&variant_table::name(check));
+    let mark = options
         .paint()
-        .strong(&printable(plan.variant.as_deref().unwrap_or("as written")));
-    let mark = options.paint().by_result(conclusion, result_word(check));
+        .by_result(check.conclusion(), result_word(check));
     let mut text = format!("  {variant}: {mark} ({})\n", statistics(check));
     let mut lines = Vec::new();
     if detail == Detail::Verbose {
@@ -426,4 +415,9 @@ fn statistics(check: &CheckResult) -> String {
         counted(grouped(statistics.transitions), "transition"),
         statistics.time.as_secs_f64()
     )
+}
+
+fn path(failure: &Failure, model: &Model) -> Vec<String> {
+    let product = Product::new(&model.program, PropertySet::EMPTY);
+    describe_path(&Trace::of_choices(&product, &failure.choices, None))
 }

@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
+use fencepost_check::Conclusion;
 use fencepost_trace::escape::markup;
 
 use super::parts::prose;
 use crate::block::Block;
-use fencepost_check::Conclusion;
 
 pub(super) fn html(block: &Block) -> String {
     let class = match block.conclusion {

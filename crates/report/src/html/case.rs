@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use fencepost_check::Status;
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
@@ -15,10 +17,7 @@ use super::moves::marks;
 use super::panels::{Panels, Tab};
 use super::parts::{cell, prose, table};
 use crate::command::InvocationExt;
-use crate::formats::text as report_text;
-use crate::{Invocation, Replayed, advice, explanation, finding};
-use fencepost_check::Status;
-use fencepost_check::compare::Comparison;
+use crate::{Invocation, Replayed, advice, explanation, finding, property_table};
 
 /// With `is_in_block`, the closing block above it has its cause.
 pub(super) fn section(
@@ -62,7 +61,7 @@ fn heading(case: &Replayed<'_>) -> String {
 }
 
 fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> String {
-    let meaning = report_text::meaning(case.row);
+    let meaning = property_table::meaning(case.row);
     let advice = advice::of_finding(case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", prose(advice)));
     let beyond =

@@ -10,8 +10,6 @@ pub mod overview;
 pub mod page;
 pub mod panels;
 pub mod parts;
-mod released;
 mod verdicts;
 
 pub use page::render;
-pub use released::page;

@@ -1,6 +1,8 @@
 //! What a page opens with: the closing block, and the verdicts of one configuration or a table of several.
 
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
 
 use super::parts::{cell, table};
@@ -8,8 +10,6 @@ use super::{block, verdicts};
 use crate::file_names::Stems;
 use crate::formats::{summary, text};
 use crate::{Invocation, ReportOptions, closing};
-use fencepost_check::compare::Comparison;
-use fencepost_check::{CheckResult, PropertyResult};
 
 /// The closing block of these checks. `comparison` is that of the counterexample which it explains.
 pub(super) fn closing(

@@ -3,6 +3,8 @@
 //! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
+use fencepost_check::CheckResult;
+use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_trace::escape::{json_in_html, markup};
 
@@ -10,8 +12,6 @@ use super::moves::Moves;
 use super::{case, overview, panels, verdicts};
 use crate::file_names::stems;
 use crate::{Invocation, Replayed, finding};
-use fencepost_check::CheckResult;
-use fencepost_check::compare::Comparison;
 
 const TEMPLATE: &str = include_str!("page.html");
 const STYLE: [&str; 3] = [
@@ -74,26 +74,15 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
 
 /// The glossary entries for the kinds of time that occur.
 fn time_glossary(checks: &[CheckResult]) -> String {
-    let entries = [
-        (
-            false,
-            "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>",
-        ),
-        (
-            true,
-            "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>",
-        ),
-    ];
-    let occurs = |is_timed| {
-        checks
-            .iter()
-            .any(|check| check.plan().model.program.timing.is_some() == is_timed)
-    };
-    entries
-        .iter()
-        .filter(|it| occurs(it.0))
-        .map(|it| it.1)
-        .collect()
+    let is_timed = |check: &CheckResult| check.plan().model.program.timing.is_some();
+    let mut html = String::new();
+    if !checks.iter().all(is_timed) {
+        html += "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>";
+    }
+    if checks.iter().any(is_timed) {
+        html += "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>";
+    }
+    html
 }
 
 fn title(checks: &[CheckResult]) -> String {

@@ -4,6 +4,7 @@
 
 use std::fmt::Write as _;
 
+use fencepost_check::compare::Comparison;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, PropertyInfo};
 use fencepost_trace::Trace;
@@ -14,7 +15,6 @@ use fencepost_trace::svg::Diagram;
 use super::code;
 use super::figure::{Figure, Steps};
 use super::parts::prose;
-use fencepost_check::compare::Comparison;
 
 /// The colours and fonts of all pages.
 pub const BASE_STYLE: &str = include_str!("base.css");

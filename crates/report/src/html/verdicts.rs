@@ -1,6 +1,7 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
 
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_trace::escape::markup;
 
 use super::parts::{cell, table};
@@ -9,8 +10,7 @@ use crate::fault_table::{TITLES, Table};
 use crate::file_names::Stems;
 use crate::formats::text;
 use crate::warning::WarningText as _;
-use crate::{Invocation, coverage};
-use fencepost_check::{CheckResult, PropertyResult, Status};
+use crate::{Invocation, closing, coverage, property_table};
 
 /// Takes the anchor of each row's counterexample from `ids`.
 pub(super) fn section(
@@ -52,7 +52,7 @@ pub(super) fn of_check(
     format!(
         "{}<p class=\"hint\">{}. Assumptions: {}.</p>{}{}",
         table("", &["Property", "Verdict", "Meaning"], &rows),
-        markup(&text::covered(check)),
+        markup(&closing::covered(check)),
         markup(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
         remarks(check),
@@ -113,7 +113,7 @@ fn line(row: &PropertyResult, link: Option<String>) -> String {
 
 fn in_words(row: &PropertyResult) -> String {
     let scope = crate::clients::scope(row).map(|it| format!("for {it}: "));
-    let meaning = scope.unwrap_or_default() + &text::meaning(row);
+    let meaning = scope.unwrap_or_default() + &property_table::meaning(row);
     match row.status {
         _ if row.is_warning() => format!("{meaning} (see the warning below)"),
         Status::Unexpected(expected) => {

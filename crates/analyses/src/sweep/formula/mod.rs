@@ -15,7 +15,7 @@ use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
 use error::error_at;
-use tree::BoolExpr;
+use tree::Expr;
 
 const MAX_LENGTH: usize = 1000;
 
@@ -23,7 +23,8 @@ const MAX_LENGTH: usize = 1000;
 #[derive(Clone, Debug)]
 pub struct Formula {
     text: Arc<SourceText>,
-    boolean: BoolExpr,
+    tree: Expr,
+    axes: resolve::Positions,
 }
 
 impl Formula {
@@ -43,8 +44,8 @@ impl Formula {
             ));
         }
         let tree = parse::parse(&text)?;
-        let boolean = resolve::boolean(&text, axes, &tree)?;
-        Ok(Formula { text, boolean })
+        let axes = resolve::condition(&text, axes, &tree)?;
+        Ok(Formula { text, tree, axes })
     }
 
     /// Evaluates the formula, given one value per axis.
@@ -52,7 +53,8 @@ impl Formula {
     /// # Errors
     /// On division by zero or 64-bit overflow.
     pub fn holds(&self, values: &[u16]) -> Result<bool, SpecError> {
-        evaluate::boolean(&self.boolean, values).map_err(|eval_error| {
+        let value = evaluate::value(&self.tree, &self.axes, values);
+        value.map(|it| it != 0).map_err(|eval_error| {
             let title = format!("{} in this cell: {values:?}", eval_error.what);
             error_at(&self.text, eval_error.span, &title, "here")
         })
@@ -225,17 +227,13 @@ mod tests {
         }
 
         #[test]
-        fn printing_and_parsing_round_trip(
+        fn not_inverts_any_formula(
             text in any_formula(), pause in 0..50_u16, ttl in 0..50_u16,
         ) {
-            prop_assume!(text.len() <= MAX_LENGTH);
-            let formula = Formula::parse(&text, &axes()).unwrap();
-            let written = formula.boolean.to_string();
-            prop_assume!(written.len() <= MAX_LENGTH); // It has more parentheses than the text.
-            let again = Formula::parse(&written, &axes()).unwrap();
-            prop_assert_eq!(again.boolean.to_string(), written);
-            let values = [pause, ttl];
-            prop_assert_eq!(formula.holds(&values).ok(), again.holds(&values).ok());
+            let negated = format!("not ({text})");
+            prop_assume!(negated.len() <= MAX_LENGTH);
+            let value = |text| Formula::parse(text, &axes()).unwrap().holds(&[pause, ttl]).ok();
+            prop_assert_eq!(value(&negated), value(&text).map(|it| !it));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Recursive-descent parser for sweep formulas, built on `winnow`.
 
+use std::cmp::Ordering;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -149,14 +150,15 @@ fn comparison(input: &mut Input<'_>) -> Result<Expr, Error> {
 }
 
 fn comparison_sign(input: &mut Input<'_>) -> Result<Comparison, Error> {
+    let operator = |text, comparison: Comparison| sign(text).value(comparison);
     alt((
-        sign("<=").value(Comparison::AtMost),
-        sign(">=").value(Comparison::AtLeast),
-        sign("!=").value(Comparison::NotEqual),
-        sign("==").value(Comparison::Equal),
-        sign("<").value(Comparison::Less),
-        sign(">").value(Comparison::Greater),
-        sign("=").value(Comparison::Equal),
+        operator("<=", Ordering::is_le),
+        operator(">=", Ordering::is_ge),
+        operator("!=", Ordering::is_ne),
+        operator("==", Ordering::is_eq),
+        operator("<", Ordering::is_lt),
+        operator(">", Ordering::is_gt),
+        operator("=", Ordering::is_eq),
     ))
     .parse_next(input)
 }
@@ -233,15 +235,13 @@ fn extreme(input: &mut Input<'_>) -> Result<Expr, Error> {
         keyword("max").map(|(_, span)| (Extreme::Max, span)),
     ));
     let (extreme, span) = word.parse_next(input)?;
-    let open = cut_err(sign("("))
+    cut_err(sign("("))
         .context(expected("`(`"))
-        .parse_next(input);
-    open?;
+        .parse_next(input)?;
     let operands: Vec<Expr> = cut_err(separated(1.., sum, sign(","))).parse_next(input)?;
-    let close = cut_err(sign(")"))
+    let (_, close) = cut_err(sign(")"))
         .context(expected("`,` or `)`"))
-        .parse_next(input);
-    let (_, close) = close?;
+        .parse_next(input)?;
     Ok(Expr {
         span: span.start..close.end,
         what: ExprKind::Extreme(extreme, operands),

@@ -1,5 +1,6 @@
 //! Name resolution and type checking of sweep formulas.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
@@ -7,14 +8,20 @@ use fencepost_language::document::{SourceText, SpecError};
 
 use super::Axis;
 use super::error::error_at;
-use super::tree::{BoolExpr, Expr, ExprKind, IntExpr, IntExprKind};
+use super::tree::{Expr, ExprKind};
 
-pub(super) fn boolean(
+/// For each name in a formula, the position of its axis.
+pub(super) type Positions = BTreeMap<String, usize>;
+
+/// Checks that `expr` is a condition on these axes.
+pub(super) fn condition(
     text: &Arc<SourceText>,
     axes: &[Axis],
     expr: &Expr,
-) -> Result<BoolExpr, SpecError> {
-    Resolver { text, axes }.boolean(expr)
+) -> Result<Positions, SpecError> {
+    let mut positions = Positions::new();
+    Resolver { text, axes }.boolean(expr, &mut positions)?;
+    Ok(positions)
 }
 
 struct Resolver<'a> {
@@ -23,57 +30,48 @@ struct Resolver<'a> {
 }
 
 impl Resolver<'_> {
-    fn boolean(&self, expr: &Expr) -> Result<BoolExpr, SpecError> {
-        let boxed = |expr: &Expr| self.boolean(expr).map(Box::new);
-        Ok(match &expr.what {
-            ExprKind::Comparison(left, comparison, right) => {
-                BoolExpr::Comparison(self.integer(left)?, *comparison, self.integer(right)?)
+    fn boolean(&self, expr: &Expr, found: &mut Positions) -> Result<(), SpecError> {
+        match &expr.what {
+            ExprKind::Comparison(left, _, right) => {
+                self.integer(left, found)?;
+                self.integer(right, found)
             }
-            ExprKind::Not(inner) => BoolExpr::Not(boxed(inner)?),
-            ExprKind::And(left, right) => BoolExpr::And(boxed(left)?, boxed(right)?),
-            ExprKind::Or(left, right) => BoolExpr::Or(boxed(left)?, boxed(right)?),
-            ExprKind::Literal(_)
-            | ExprKind::Name(_)
-            | ExprKind::Negative(_)
-            | ExprKind::Arithmetic(..)
-            | ExprKind::Extreme(..) => {
+            ExprKind::Not(inner) => self.boolean(inner, found),
+            ExprKind::And(left, right) | ExprKind::Or(left, right) => {
+                self.boolean(left, found)?;
+                self.boolean(right, found)
+            }
+            _ => {
                 let title = "expected a condition, found a number";
                 let error = error_at(self.text, expr.span.clone(), title, "a number");
-                return Err(error.help(["compare it with something, as in `pause > 12`"]));
+                Err(error.help(["compare it with something, as in `pause > 12`"]))
             }
-        })
+        }
     }
 
-    fn integer(&self, expr: &Expr) -> Result<IntExpr, SpecError> {
-        let boxed = |expr: &Expr| self.integer(expr).map(Box::new);
-        let what = match &expr.what {
-            ExprKind::Literal(number) => IntExprKind::Literal(*number),
+    fn integer(&self, expr: &Expr, found: &mut Positions) -> Result<(), SpecError> {
+        match &expr.what {
+            ExprKind::Literal(_) => Ok(()),
             ExprKind::Name(name) => {
-                let position = self.axis(name, expr)?;
-                IntExprKind::Axis(position, self.axes[position].key().to_string())
+                found.insert(name.clone(), self.axis(name, expr)?);
+                Ok(())
             }
-            ExprKind::Negative(inner) => IntExprKind::Negative(boxed(inner)?),
-            ExprKind::Arithmetic(left, operation, right) => {
-                IntExprKind::Arithmetic(boxed(left)?, *operation, boxed(right)?)
+            ExprKind::Negative(inner) => self.integer(inner, found),
+            ExprKind::Arithmetic(left, _, right) => {
+                self.integer(left, found)?;
+                self.integer(right, found)
             }
-            ExprKind::Extreme(extreme, operands) => {
-                let operands = operands.iter().map(|expr| self.integer(expr));
-                IntExprKind::Extreme(*extreme, operands.collect::<Result<_, _>>()?)
-            }
+            ExprKind::Extreme(_, all) => all.iter().try_for_each(|it| self.integer(it, found)),
             ExprKind::Comparison(..) | ExprKind::Not(_) | ExprKind::And(..) | ExprKind::Or(..) => {
                 let title = "expected a number, found a condition";
-                return Err(error_at(
+                Err(error_at(
                     self.text,
                     expr.span.clone(),
                     title,
                     "true or false",
-                ));
+                ))
             }
-        };
-        Ok(IntExpr {
-            span: expr.span.clone(),
-            what,
-        })
+        }
     }
 
     fn axis(&self, name: &str, expr: &Expr) -> Result<usize, SpecError> {
@@ -81,15 +79,11 @@ impl Resolver<'_> {
         if let Some(position) = self.axes.iter().position(is_whole_name) {
             return Ok(position);
         }
-        let is_last_part = |axis: &&Axis| axis.key().rsplit('.').next() == Some(name);
+        let is_last_part = |at: &usize| self.axes[*at].key().rsplit('.').next() == Some(name);
         let short = || self.axes.iter().map(Axis::short);
-        match self.axes.iter().filter(is_last_part).count() {
-            1 => Ok(self
-                .axes
-                .iter()
-                .position(|axis| is_last_part(&axis))
-                .unwrap_or(0)),
-            0 => {
+        match Vec::from_iter((0..self.axes.len()).filter(is_last_part))[..] {
+            [position] => Ok(position),
+            [] => {
                 let title = format!("no axis is called {}", quoted(name));
                 let error = error_at(self.text, expr.span.clone(), &title, "unknown name");
                 let names = short().chain(self.axes.iter().map(Axis::key));

@@ -4,7 +4,7 @@ use plotters::backend::DrawingBackend;
 use plotters::element::{PathElement, Rectangle};
 use plotters::style::{Color, ShapeStyle};
 
-use super::layout::{Layout, Point, axis_name};
+use super::layout::{Layout, MARGIN, Point, axis_name, fixed_top, text_height};
 use super::markers::{Area, Drawn, marker};
 use super::paint::{self, Anchor, BODY, INK, PAPER, TEXT, TITLE, background, line, text_style};
 use crate::sweep::{Grid, Kind, ticks};
@@ -15,8 +15,8 @@ const MIN_MARKER_CELL: i32 = 9;
 pub(super) fn draw<B: DrawingBackend>(area: &Area<B>, grid: &Grid, layout: &Layout) -> Drawn<B> {
     area.fill(&PAPER)?;
     let picture = Picture { area, grid, layout };
-    picture.title()?;
-    picture.fixed()?;
+    picture.paragraph(&layout.title, TITLE, MARGIN)?;
+    picture.paragraph(&layout.fixed, BODY, fixed_top(layout.title.len()))?;
     picture.backgrounds()?;
     picture.grid_lines()?;
     picture.markers()?;
@@ -24,7 +24,7 @@ pub(super) fn draw<B: DrawingBackend>(area: &Area<B>, grid: &Grid, layout: &Layo
     picture.x_axis()?;
     picture.y_axis()?;
     picture.legend()?;
-    picture.caption()
+    picture.paragraph(&layout.caption, BODY, layout.caption_line(0))
 }
 
 struct Picture<'a, B: DrawingBackend> {
@@ -38,26 +38,20 @@ impl<B: DrawingBackend> Picture<'_, B> {
         self.area.draw_text(text, &text_style(size, anchor), at)
     }
 
+    fn paragraph(&self, lines: &[String], size: i32, top: i32) -> Drawn<B> {
+        for (number, text) in lines.iter().enumerate() {
+            let middle = top + text_height(number, size) + size / 2;
+            self.write(text, (MARGIN, middle), size, Anchor::Left)?;
+        }
+        Ok(())
+    }
+
     fn stroke(&self, points: Vec<Point>, style: ShapeStyle) -> Drawn<B> {
         self.area.draw(&PathElement::new(points, style))
     }
 
     fn kind(&self, column: usize, row: usize) -> Kind {
         self.grid.kind(column, row).unwrap_or(Kind::Unknown)
-    }
-
-    fn title(&self) -> Drawn<B> {
-        for (number, text) in self.layout.title.iter().enumerate() {
-            self.write(text, self.layout.title_line(number), TITLE, Anchor::Left)?;
-        }
-        Ok(())
-    }
-
-    fn fixed(&self) -> Drawn<B> {
-        for (number, text) in self.layout.fixed.iter().enumerate() {
-            self.write(text, self.layout.fixed_line(number), BODY, Anchor::Left)?;
-        }
-        Ok(())
     }
 
     /// Merges adjacent cells of one kind into a single rectangle.
@@ -183,13 +177,6 @@ impl<B: DrawingBackend> Picture<'_, B> {
             marker(self.area, *kind, (x + side / 2, y + side / 2), 5)?;
             let text = self.grid.legend_entry(*kind);
             self.write(&text, (x + side + 10, y + side / 2), BODY, Anchor::Left)?;
-        }
-        Ok(())
-    }
-
-    fn caption(&self) -> Drawn<B> {
-        for (number, text) in self.layout.caption.iter().enumerate() {
-            self.write(text, self.layout.caption_point(number), BODY, Anchor::Left)?;
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use crate::sweep::{Axis, Grid, Kind, sentences};
 pub(super) type Point = (i32, i32);
 
 const WIDTH: i32 = 800;
-const MARGIN: i32 = 20;
+pub(super) const MARGIN: i32 = 20;
 /// Space for the axis's tick labels and name.
 const LEFT: i32 = 92;
 /// Space for the axis's tick labels and name.
@@ -85,15 +85,6 @@ impl Layout {
         (self.plot.0 / self.columns).min(self.plot.1 / self.rows)
     }
 
-    pub(super) fn title_line(&self, line: usize) -> Point {
-        (MARGIN, MARGIN + text_height(line, TITLE) + TITLE / 2)
-    }
-
-    pub(super) fn fixed_line(&self, line: usize) -> Point {
-        let top = fixed_top(self.title.len());
-        (MARGIN, top + text_height(line, BODY) + BODY / 2)
-    }
-
     pub(super) fn x_label(&self) -> Point {
         (LEFT + self.plot.0 / 2, self.y(0) + 32)
     }
@@ -109,10 +100,6 @@ impl Layout {
     pub(super) fn caption_line(&self, line: usize) -> i32 {
         let legend = self.legend_line(self.legend.len()).1;
         legend + MARGIN / 2 + text_height(line, BODY)
-    }
-
-    pub(super) fn caption_point(&self, line: usize) -> Point {
-        (MARGIN, self.caption_line(line) + BODY / 2)
     }
 }
 
@@ -130,7 +117,7 @@ fn fixed(grid: &Grid) -> Option<String> {
     (!numbers.is_empty()).then(|| format!("The same in every cell: {}", numbers.join(", ")))
 }
 
-fn fixed_top(title: usize) -> i32 {
+pub(super) fn fixed_top(title: usize) -> i32 {
     MARGIN + text_height(title, TITLE)
 }
 
@@ -150,7 +137,7 @@ fn share(length: i32, parts: usize, all: i32) -> i32 {
     i32::try_from(pixels).unwrap_or(length)
 }
 
-fn text_height(lines: usize, size: i32) -> i32 {
+pub(super) fn text_height(lines: usize, size: i32) -> i32 {
     let lines = i32::try_from(lines).unwrap_or(i32::MAX / size / 2);
     #[allow(
         clippy::cast_possible_truncation,

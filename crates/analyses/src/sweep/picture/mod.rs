@@ -14,9 +14,10 @@ use plotters::backend::{BitMapBackend, SVGBackend};
 use plotters::drawing::IntoDrawingArea;
 
 use super::{Grid, sentences};
-pub use error::PictureError;
 use error::failed;
 use layout::{Layout, axis_name, heading};
+
+pub use error::PictureError;
 
 /// Renders the grid as SVG.
 ///

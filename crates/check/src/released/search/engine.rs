@@ -134,28 +134,19 @@ impl Default for Fast {
 }
 
 impl From<inner::Fast> for Fast {
-    fn from(
-        inner::Fast {
-            threads,
-            reductions,
-        }: inner::Fast,
-    ) -> Fast {
+    fn from(engine: inner::Fast) -> Fast {
         Fast {
-            threads,
-            reductions,
+            threads: engine.threads,
+            reductions: engine.reductions,
         }
     }
 }
 
 impl Fast {
     fn inner(self) -> inner::Fast {
-        let Fast {
-            threads,
-            reductions,
-        } = self;
         inner::Fast {
-            threads,
-            reductions,
+            threads: self.threads,
+            reductions: self.reductions,
         }
     }
 
