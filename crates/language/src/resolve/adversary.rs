@@ -216,19 +216,11 @@ fn clients_named(name: &str, env: &Env<'_>) -> Vec<usize> {
 /// The nodes of the clients of this name or kind, or the node itself.
 fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
     let clients = clients_named(name, env);
-    let nodes: Vec<usize> = match clients.is_empty() {
-        true => env
-            .nodes
-            .iter()
-            .position(|node| node.name == name)
-            .into_iter()
-            .collect(),
-        false => clients
-            .iter()
-            .map(|client| env.clients[*client].node)
-            .collect(),
-    };
-    nodes.into_iter().map(to_id::<u8>).collect()
+    if clients.is_empty() {
+        return Vec::from_iter(env.nodes.iter().position(|it| it.name == name).map(to_id));
+    }
+    let nodes = clients.iter().map(|client| env.clients[*client].node);
+    nodes.map(to_id).collect()
 }
 
 /// As [`Program::client_pause`](crate::program::Program::client_pause).
@@ -319,10 +311,7 @@ pub(super) fn budget(decl: &ModelDecl, service: &str, fault: &str) -> Bound {
         .faults
         .iter()
         .find(|rule| rule.service == service && rule.fault == fault);
-    match rule {
-        Some(rule) => rule.budget,
-        None => Some(0),
-    }
+    rule.map_or(Some(0), |rule| rule.budget)
 }
 
 /// Every allowed fault has to be declared.

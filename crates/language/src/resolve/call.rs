@@ -1,19 +1,18 @@
 //! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
 
-use super::constant;
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
-use super::type_exprs;
 use super::types::{
     Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
 };
+use super::{constant, type_exprs};
 use crate::document::help::{Change, Help};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
 };
-use crate::syntax::ast::{self, Aggregate, Quorum, Span, SpannedExpr};
+use crate::syntax::ast::{self, Aggregate, Quorum, Span, SpannedExpr, at};
 
 /// A call whose service, arguments and servers are known.
 pub(super) struct Prepared {
@@ -74,18 +73,8 @@ impl Lower<'_, '_> {
                 } else if self.scope.iter().any(|(name, _)| name == service) {
                     return None;
                 }
-                Some(ast::Call {
-                    service: Some(ast::Spanned {
-                        node: service.clone(),
-                        span: base.span.clone(),
-                    }),
-                    operation: operation.clone(),
-                    args: Vec::new(),
-                    to: ast::CallTarget::Unsaid,
-                    enough: None,
-                    gather: None,
-                    within: None,
-                })
+                let service = at(service.clone(), base.span.clone());
+                Some(ast::Call::new(Some(service), operation.clone(), Vec::new()))
             }
             _ => None,
         }
@@ -217,23 +206,16 @@ impl Lower<'_, '_> {
             (None, Some(service)) => Some(service),
             (None, None) => {
                 let procedures: Vec<&str> = self.text().procedures.keys().copied().collect();
-                let owners: Vec<&str> = self
-                    .env
-                    .services
-                    .iter()
-                    .filter(|one| {
-                        let name = &call.operation.node;
-                        one.operations.iter().any(|other| other.name.node == *name)
-                    })
-                    .map(|one| one.name)
-                    .collect();
                 let name = &call.operation;
+                let mut services = self.env.services.iter();
+                let owner =
+                    services.find(|it| it.operations.iter().any(|it| it.name.node == name.node));
                 let title = format!("there is no procedure {}", quoted(&name.node));
                 let error = self
                     .report
                     .error(&name.span, title)
                     .nearest(&name.node, &procedures);
-                if let Some(owner) = owners.first() {
+                if let Some(owner) = owner.map(|it| it.name) {
                     error.help(Help::replace(
                         "did you mean `{}`?",
                         &[&format!("{owner}.{}", name.node)],
@@ -258,13 +240,7 @@ impl Lower<'_, '_> {
                 quoted(self.env.services[service].name),
                 quoted(&name.node)
             );
-            let error = self
-                .report
-                .error(&name.span, title)
-                .nearest(&name.node, &names);
-            if !names.is_empty() {
-                error.note(format!("it has {}", listed(&names, "and")));
-            }
+            self.report.unknown(name, title, "it has", &names);
         }
         found
     }
@@ -663,10 +639,7 @@ impl Lower<'_, '_> {
             }
             let test = self.untargeted(prepared, (ReplyMode::YesNo, None), call, span, tested);
             for target in targets {
-                let none = SpannedExpr {
-                    node: ast::Expr::None,
-                    span: target.span.clone(),
-                };
+                let none = at(ast::Expr::None, target.span.clone());
                 self.assign(std::slice::from_ref(target), &none, span);
             }
             return test;
@@ -689,7 +662,7 @@ impl Lower<'_, '_> {
             return self.untargeted(prepared, (answer, value), call, span, tested);
         }
         let mut into = Vec::new();
-        let mut moved: Vec<(Place, Expr, usize)> = Vec::new();
+        let mut moved = Vec::new();
         let mut test = None;
         for (index, (found, ty)) in found.into_iter().zip(types).enumerate() {
             let found = found?;
@@ -721,7 +694,7 @@ impl Lower<'_, '_> {
                 let name = self.call_name(call);
                 let local = self.temporary(&name, Some(ty.clone()));
                 let place = self.local_place(local, ty.clone());
-                moved.push((found.place.clone(), Expr::Load(place.clone()), index));
+                moved.push((found.place.clone(), Expr::Load(place.clone())));
                 place
             };
             if index == 0 {
@@ -731,10 +704,7 @@ impl Lower<'_, '_> {
         }
         self.emit
             .line(Instruction::Call(prepared.line(answer, into)), span);
-        self.moved = moved
-            .into_iter()
-            .map(|(place, value, _)| (place, value))
-            .collect();
+        self.moved = moved;
         Some(test.unwrap_or(Expr::Value(program::Literal::YesNo(true))))
     }
 

@@ -150,15 +150,11 @@ fn most_specific<'p, T>(
     owner: &Owner,
     what: impl Fn(&'p ClockDecl) -> Option<&'p T>,
 ) -> Option<&'p T> {
-    let named = |name: &String| {
-        let mut decls = decls.iter();
-        decls.find_map(|decl| what(decl).filter(|_| decl.of.as_ref() == Some(name)))
-    };
-    let of_all = || {
-        let mut decls = decls.iter();
-        decls.find_map(|decl| what(decl).filter(|_| decl.of.is_none()))
-    };
-    owner.names.iter().find_map(named).or_else(of_all)
+    let mut names = owner.names.iter().map(Some).chain([None]);
+    names.find_map(|name| {
+        let mut named = decls.iter().filter(|decl| decl.of.as_ref() == name);
+        named.find_map(&what)
+    })
 }
 
 fn offset_of<'p>(decls: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u32)> {
@@ -258,11 +254,7 @@ fn owners(program: &Program) -> Vec<Owner> {
             .iter()
             .map(|one| &program.kinds[usize::from(one.kind)])
             .collect();
-        let threads = kinds
-            .iter()
-            .flat_map(|kind| kind.threads.iter().map(|one| one.code));
-        let handlers = kinds.iter().flat_map(|kind| kind.other_codes());
-        let codes: Vec<CodeId> = threads.chain(handlers).collect();
+        let codes: Vec<CodeId> = kinds.iter().flat_map(|kind| kind.codes()).collect();
         let names = clients.iter().map(|client| client.name.clone());
         let of_kinds = kinds.iter().map(|kind| kind.name.clone());
         owners.push(Owner {

@@ -367,7 +367,7 @@ fn domains(
     field
         .per
         .iter()
-        .filter_map(|per| type_exprs::domain(env, owner, per, report))
+        .filter_map(|per| Some(type_exprs::domain(env, owner, per, report)?.0))
         .collect()
 }
 
@@ -485,11 +485,7 @@ fn variable(
     field: &ast::Declaration,
     report: &mut Diagnostics,
 ) -> Option<VariableEnv> {
-    let text = type_exprs::text(env, owner);
-    let parameters = text
-        .map(|text| text.parameters.clone())
-        .unwrap_or_else(|| env.decl.parameters.iter().collect());
-    check_name(&field.name, &parameters, report);
+    check_name(&field.name, &type_exprs::parameters(env, owner), report);
     check_shadowing(env, owner, &field.name, report);
     let mut ty = match field.ty.node {
         ast::TypeExpr::SharedGrant { .. } => Type::Table(Domain::Client, Box::new(Type::Grant(0))),
@@ -501,9 +497,9 @@ fn variable(
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
-        let domain = type_exprs::domain(env, owner, per, report)?;
+        let (domain, member) = type_exprs::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
-        if let Type::Choice { words, .. } = type_exprs::type_of(env, owner, per, "", report)? {
+        if let Type::Choice { words, .. } = member {
             env.index_words
                 .push(crate::program::index_words::IndexWords {
                     variable: field.name.node.clone(),
@@ -576,11 +572,7 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
             let Some(shape) = env.shapes.get(&to_id(first)).copied() else {
                 continue;
             };
-            let servers = if shape.of_each_server {
-                usize::from(env.services[service].servers)
-            } else {
-                1
-            };
+            let total = shape.total(env.services[service].servers);
             let count = usize::from(shape.count);
             if locks > 1 && locks != count {
                 report
@@ -591,11 +583,7 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                     .help("give both the same `per` clause, or name one lock that guards all");
                 continue;
             }
-            for (position, data) in env.data[first..]
-                .iter_mut()
-                .take(servers * count)
-                .enumerate()
-            {
+            for (position, data) in env.data[first..].iter_mut().take(total).enumerate() {
                 let offset = if locks > 1 { position % count } else { 0 };
                 data.guard = Some(to_id(usize::from(lock) + offset));
             }
@@ -684,23 +672,17 @@ pub(super) fn arguments(
             .map(|text| text.parameters.clone())
             .unwrap_or_default();
         check_name(&param.name, &parameters, report);
+        let is_namesake = |one: &&VariableEnv| one.name == param.name.node;
         let shadowed = match owner {
-            Owner::Service(service) => env
-                .fields(*service)
-                .find(|one| one.name == param.name.node)
-                .map(|one| one.span.clone()),
-            Owner::Kind(kind) => env.kinds[*kind]
-                .state
-                .iter()
-                .find(|one| one.name == param.name.node)
-                .map(|one| one.span.clone()),
+            Owner::Service(service) => env.fields(*service).find(is_namesake),
+            Owner::Kind(kind) => env.kinds[*kind].state.iter().find(is_namesake),
             Owner::Node(_) | Owner::Property => None,
         };
-        if let Some(span) = shadowed {
+        if let Some(shadowed) = shadowed {
             let title = format!("{} shadows a variable", quoted(&param.name.node));
             report
                 .error(&param.name.span, title)
-                .beside(&span, "declared here")
+                .beside(&shadowed.span, "declared here")
                 .help("choose a different name");
         }
         if arguments.iter().any(|one| one.name == param.name.node) {

@@ -4,9 +4,9 @@ use std::collections::HashSet;
 
 use crate::collections::OrderBy;
 use crate::document::help::Help;
-use crate::document::wording::did_you_mean;
+use crate::document::wording::{did_you_mean, listed};
 use crate::resolve::declaration::LocatedDiagnostic;
-use crate::syntax::ast::Span;
+use crate::syntax::ast::{Name, Span};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::limits::Limit;
 
@@ -98,6 +98,14 @@ impl Diagnostics {
         self.begin(source, span.clone(), None, title.into())
     }
 
+    /// Reports an unknown name, suggests the nearest known one, and lists them all after `intro`.
+    pub(super) fn unknown(&mut self, name: &Name, title: String, intro: &str, known: &[&str]) {
+        let error = self.error(&name.span, title).nearest(&name.node, known);
+        if !known.is_empty() {
+            error.note(format!("{intro} {}", listed(known, "and")));
+        }
+    }
+
     /// An error in the TOML, by location key.
     pub(super) fn in_declaration(
         &mut self,
@@ -119,16 +127,9 @@ impl Diagnostics {
         title: String,
     ) -> DiagnosticBuilder<'_> {
         self.has_failed = true;
-        let diagnostic = Diagnostic {
-            span,
-            title,
-            label: String::new(),
-            notes: Vec::new(),
-            help: Vec::new(),
-        };
         let located = LocatedDiagnostic {
             source,
-            diagnostic,
+            diagnostic: Diagnostic::new(span, title, ""),
             beside: None,
             parameter,
         };

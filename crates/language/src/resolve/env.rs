@@ -175,6 +175,13 @@ pub(super) struct Shape {
     pub of_each_server: bool,
 }
 
+impl Shape {
+    /// The number of protected values on all servers together.
+    pub(super) fn total(self, servers: u8) -> usize {
+        usize::from(self.count) * usize::from(if self.of_each_server { servers } else { 1 })
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Variable {
     State(usize, usize),

@@ -635,28 +635,18 @@ impl Lower<'_, '_> {
         };
         self.reads(&found);
         let (max, endless) = match &found.ty {
-            Ty::Is(Type::Timer(max)) => (Some(*max), false),
+            Ty::Is(Type::Timer(max)) => (*max, false),
             Ty::Is(Type::Grant(lock)) => {
                 let known = self.env.lengths.get(usize::from(*lock));
-                let (max, endless) = known.copied().unwrap_or_default();
-                (Some(max), endless)
+                known.copied().unwrap_or_default()
             }
-            Ty::Unknown | Ty::None => (None, false),
-            Ty::Is(ty) => {
-                let words = type_name(ty);
-                self.wrong_type(of, &words, "a timer or a grant");
-                (None, false)
-            }
+            Ty::Unknown | Ty::None => return Typed::unknown(),
+            Ty::Is(ty) => return self.wrong_type(of, &type_name(ty), "a timer or a grant"),
         };
-        match max {
-            Some(max) => {
-                let max = max.saturating_add(clocks::max_backward_jump(self.env.decl));
-                let ty = number(0, i32::from(max));
-                let ty = if endless { optional(&ty) } else { ty };
-                Typed::new(Expr::LeftOf(found.place), ty)
-            }
-            None => Typed::unknown(),
-        }
+        let max = max.saturating_add(clocks::max_backward_jump(self.env.decl));
+        let ty = number(0, i32::from(max));
+        let ty = if endless { optional(&ty) } else { ty };
+        Typed::new(Expr::LeftOf(found.place), ty)
     }
 
     fn version_of(&mut self, of: &SpannedExpr) -> Typed {
@@ -690,22 +680,12 @@ impl Lower<'_, '_> {
                     return Typed::unknown();
                 }
                 let condition = self.picked(pick, &member);
-                let ty = optional(&member);
-                Typed::new(
-                    if pick.first {
-                        Expr::First(place, condition)
-                    } else {
-                        Expr::Pick(place, condition)
-                    },
-                    ty,
-                )
+                let select = if pick.first { Expr::First } else { Expr::Pick };
+                Typed::new(select(place, condition), optional(&member))
             }
             ast::Domain::Type(ty) => {
                 let owner = self.context.owner();
-                let Some(domain) = type_exprs::domain(self.env, &owner, ty, self.report) else {
-                    return Typed::unknown();
-                };
-                let Some(member) = type_exprs::type_of(self.env, &owner, ty, "", self.report)
+                let Some((domain, member)) = type_exprs::domain(self.env, &owner, ty, self.report)
                 else {
                     return Typed::unknown();
                 };
@@ -910,11 +890,7 @@ pub(super) fn negated(typed: Typed) -> Typed {
     Typed::yes_no(expr)
 }
 
-fn added(one: Expr, other: Expr, plus: bool) -> Expr {
-    let (one, other) = (Box::new(one), Box::new(other));
-    if plus {
-        Expr::Plus(one, other)
-    } else {
-        Expr::Minus(one, other)
-    }
+pub(super) fn added(one: Expr, other: Expr, plus: bool) -> Expr {
+    let sum = if plus { Expr::Plus } else { Expr::Minus };
+    sum(Box::new(one), Box::new(other))
 }

@@ -4,7 +4,7 @@ use super::env::Part;
 use super::lower::{Context, Lower, ResolvedPlace};
 use super::types::Ty;
 use crate::program::{Base, Instruction, PathStep, Type};
-use crate::syntax::ast::{Domain, Expr, Pick, Spanned, SpannedExpr};
+use crate::syntax::ast::{Domain, Expr, Pick, Spanned, SpannedExpr, at};
 
 impl Lower<'_, '_> {
     /// The member that `pick` selects, as a place to read.
@@ -24,18 +24,14 @@ impl Lower<'_, '_> {
 
     /// A part of the queue itself, so that guards and properties can read it too.
     fn first_member(&mut self, queue: &SpannedExpr) -> Option<ResolvedPlace> {
-        let mut found = self.place_to_read(queue)?;
+        let found = self.place_to_read(queue)?;
         let Type::Queue(member, _) = found.ty.known()?.clone() else {
             self.report
                 .error(&queue.span, "only a queue has a first member")
                 .help("`any p in s` chooses a member of a set");
             return None;
         };
-        found.place.path.push(PathStep::Field(0));
-        found.parts.push(Part::Member);
-        found.place.ty = (*member).clone();
-        found.ty = Ty::Is(*member);
-        Some(found)
+        Some(found.narrowed(PathStep::Field(0), Part::Member, *member))
     }
 
     /// A temporary that receives the member before the statement.
@@ -71,10 +67,8 @@ impl Lower<'_, '_> {
             }
             Expr::Field(base, field) => {
                 let record = self.regrouped(base, start).or_else(|| {
-                    self.is_queue(base).then(|| Spanned {
-                        node: first_of(base),
-                        span: start..base.span.end,
-                    })
+                    self.is_queue(base)
+                        .then(|| at(first_of(base), start..base.span.end))
                 });
                 Expr::Field(Box::new(record?), field.clone())
             }

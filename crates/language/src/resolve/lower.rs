@@ -12,7 +12,7 @@ use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
 use crate::document::wording::quoted;
 use crate::program::properties::Probe;
-use crate::program::{self, Base, Expr, Literal, Place, Type};
+use crate::program::{self, Base, Expr, Literal, PathStep, Place, Type};
 use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{self, Span, SpannedExpr};
 use crate::syntax::limits;
@@ -162,6 +162,17 @@ pub(super) struct ResolvedPlace {
     pub parts: Vec<Part>,
     /// Whether it is in a member of a collection, which is a copy and can only be read.
     pub is_copy: bool,
+}
+
+impl ResolvedPlace {
+    /// Narrows the place to one of its members or fields, which has the type `ty`.
+    pub(super) fn narrowed(mut self, step: PathStep, part: Part, ty: Type) -> ResolvedPlace {
+        self.place.path.push(step);
+        self.parts.push(part);
+        self.place.ty = ty.clone();
+        self.ty = Ty::Is(ty);
+        self
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -549,10 +560,10 @@ impl<'a, 'p> Lower<'a, 'p> {
         for goto in std::mem::take(&mut self.gotos) {
             let mut scope = Some(goto.from);
             let mut found = None;
-            let mut names: Vec<String> = Vec::new();
+            let mut names = Vec::new();
             while let Some(at) = scope {
                 let labels = &self.labels[at];
-                names.extend(labels.known.keys().cloned());
+                names.extend(labels.known.keys().map(String::as_str));
                 found = labels.known.get(&goto.name.node).map(|(mark, _)| *mark);
                 scope = if found.is_none() { labels.outer } else { None };
             }
@@ -560,14 +571,8 @@ impl<'a, 'p> Lower<'a, 'p> {
                 Some(mark) => self.emit.place_at(goto.mark, mark),
                 None => {
                     let title = format!("there is no label {}", quoted(&goto.name.node));
-                    let error = self
-                        .report
-                        .error(&goto.name.span, title)
-                        .nearest(&goto.name.node, &names);
-                    if !names.is_empty() {
-                        let listed = crate::document::wording::listed(&names, "and");
-                        error.note(format!("labels that it can go to: {listed}"));
-                    }
+                    self.report
+                        .unknown(&goto.name, title, "labels that it can go to:", &names);
                 }
             }
         }

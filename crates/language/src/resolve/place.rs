@@ -9,7 +9,7 @@ use super::returned_words::choice_with;
 use super::types::{Ty, is_duration, number, type_name};
 use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
-use crate::syntax::ast::{self, Expr, SpannedExpr};
+use crate::syntax::ast::{self, Expr, SpannedExpr, at};
 use crate::syntax::hints;
 
 impl Lower<'_, '_> {
@@ -80,10 +80,7 @@ impl Lower<'_, '_> {
                 None
             }
             None => {
-                let name = ast::Spanned {
-                    node: name.clone(),
-                    span: expr.span.clone(),
-                };
+                let name = at(name.clone(), expr.span.clone());
                 if !self.may_be_local(&name) {
                     return None;
                 }
@@ -123,6 +120,13 @@ impl Lower<'_, '_> {
         let kind = self.context.kind()?;
         let threads = &self.env.kinds[kind].threads;
         threads.iter().position(|thread| thread.name == name)
+    }
+
+    /// The names of this client's threads.
+    pub(super) fn own_threads(&self) -> Vec<String> {
+        let kinds = self.context.kind().into_iter();
+        let threads = kinds.flat_map(|kind| &self.env.kinds[kind].threads);
+        threads.map(|thread| thread.name.clone()).collect()
     }
 
     pub(super) fn found(&self, base: Base) -> ResolvedPlace {
@@ -169,21 +173,14 @@ impl Lower<'_, '_> {
     }
 
     /// In `to those where …`, per-server tables are implicitly indexed by the candidate server.
-    fn of_each(&self, mut found: ResolvedPlace) -> ResolvedPlace {
+    fn of_each(&self, found: ResolvedPlace) -> ResolvedPlace {
         if let Some((service, local)) = self.those
             && let Type::Table(Domain::Server(of), member) = found.place.ty.clone()
             && usize::from(of) == service
         {
-            let server = Place {
-                base: Base::Local(local),
-                path: Vec::new(),
-                ty: Type::Server(of),
-            };
+            let server = self.local_place(local, Type::Server(of));
             let step = PathStep::Index(program::Expr::Load(server), Domain::Server(of));
-            found.place.path.push(step);
-            found.parts.push(Part::Member);
-            found.place.ty = (*member).clone();
-            found.ty = Ty::Is(*member);
+            return found.narrowed(step, Part::Member, *member);
         }
         found
     }
@@ -237,7 +234,7 @@ impl Lower<'_, '_> {
         let saved = self.those.take();
         let found = self.place_to_read(base);
         self.those = saved;
-        let mut found = found?;
+        let found = found?;
         if found.ty == Ty::Unknown {
             self.expr(index, None);
             return None;
@@ -255,11 +252,7 @@ impl Lower<'_, '_> {
             Type::Grant(_) | Type::Data(_) => self.chosen_once(typed, &index.span),
             _ => typed.expr,
         };
-        found.place.path.push(PathStep::Index(index, domain));
-        found.parts.push(Part::Member);
-        found.place.ty = (*member).clone();
-        found.ty = Ty::Is(*member);
-        Some(found)
+        Some(found.narrowed(PathStep::Index(index, domain), Part::Member, *member))
     }
 
     /// Hoists a nondeterministic index into a temporary, because locks and data evaluate theirs several times.
@@ -300,7 +293,7 @@ impl Lower<'_, '_> {
             self.remote(base, field, usize::from(service));
             return None;
         }
-        let mut found = match &base.node {
+        let found = match &base.node {
             Expr::Pick(pick) => self.member(pick, base)?,
             _ => self.place_to_read(base)?,
         };
@@ -325,11 +318,7 @@ impl Lower<'_, '_> {
         };
         let ty = fields[index].1.clone();
         let step = PathStep::Field(u8::try_from(index).unwrap_or(u8::MAX));
-        found.place.path.push(step);
-        found.parts.push(Part::Field(index));
-        found.place.ty = ty.clone();
-        found.ty = Ty::Is(ty);
-        Some(found)
+        Some(found.narrowed(step, Part::Field(index), ty))
     }
 
     /// Reports direct access to a service's variable.

@@ -8,7 +8,7 @@ use super::env::{self, Env, VariableEnv};
 use super::lower::{Binding, Context, Lower};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
-use super::types::{is_duration, type_name};
+use super::types::{as_domain, type_name};
 use super::{adversary, paths, summary};
 use crate::collections::IntoTree;
 use crate::document::help::{Change, Help};
@@ -624,11 +624,7 @@ fn yield_points(
     is_thread: bool,
 ) -> Vec<YieldPoint> {
     let mut points: Vec<YieldPoint> = Vec::new();
-    let first = if is_thread {
-        Some(code.rests_first())
-    } else {
-        None
-    };
+    let first = is_thread.then(|| code.rests_first());
     for (position, line) in code.lines.iter().enumerate() {
         let pc: Pc = to_id(position);
         if line.ends_step() || line.can_wait() || first == Some(pc) {
@@ -696,8 +692,8 @@ impl Lower<'_, '_> {
             let (domain, ty, of) = match &binder.over {
                 ast::Domain::Type(ty) => {
                     let owner = self.context.owner();
-                    let domain = type_exprs::domain(self.env, &owner, ty, self.report);
-                    let member = type_exprs::member_type(self.env, &owner, ty, self.report);
+                    let (domain, member) =
+                        type_exprs::domain(self.env, &owner, ty, self.report).unzip();
                     (domain, member, None)
                 }
                 ast::Domain::Members(of) => match self.collection(of) {
@@ -745,26 +741,18 @@ impl Lower<'_, '_> {
         ty: &Type,
         of: &ast::SpannedExpr,
     ) -> Option<Domain> {
-        match ty {
-            Type::Client => Some(Domain::Client),
-            Type::Server(service) => Some(Domain::Server(*service)),
-            Type::Number { low, high, .. } => Some(Domain::Number(*low, *high)),
-            Type::Choice { words, .. } if !is_duration(ty) => {
-                Some(Domain::Choice(to_id(words.len())))
-            }
-            Type::YesNo => Some(Domain::YesNo),
-            other => {
-                let title = format!(
-                    "{what} cannot range over this collection ({} each)",
-                    type_name(other)
-                );
-                self.report
-                    .error(&of.span, title)
-                    .note("it ranges over clients, servers, numbers and choices")
-                    .help(help);
-                None
-            }
+        let domain = as_domain(ty);
+        if domain.is_none() {
+            let title = format!(
+                "{what} cannot range over this collection ({} each)",
+                type_name(ty)
+            );
+            self.report
+                .error(&of.span, title)
+                .note("it ranges over clients, servers, numbers and choices")
+                .help(help);
         }
+        domain
     }
 
     fn notice_value(&mut self, name: &ast::Name, notice: Option<u8>) {

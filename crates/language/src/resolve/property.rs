@@ -12,7 +12,7 @@ use super::number::to_id;
 use crate::program::properties::{Condition, Instance, NamedProperty, PropertyKind};
 use crate::program::{Code, Instruction, Literal, Machine, Program, Type};
 use crate::resolve::declaration::PropertyDecl;
-use crate::syntax::ast::{self, Formula, Quantifier, Span, SpannedExpr};
+use crate::syntax::ast::{self, Formula, Quantifier, Span, SpannedExpr, at};
 use crate::syntax::limits;
 
 /// Adds the properties to a program whose code has been lowered.
@@ -214,10 +214,10 @@ fn premise(invariant: &SpannedExpr) -> Option<SpannedExpr> {
         Formula::Implies(premise, _) => Some(premise.clone()),
         Formula::Quantified(Quantifier::All, binder, body) => {
             let some = Formula::Quantified(Quantifier::Some, binder.clone(), premise(body)?);
-            Some(SpannedExpr {
-                node: ast::Expr::Formula(Box::new(some)),
-                span: invariant.span.clone(),
-            })
+            Some(at(
+                ast::Expr::Formula(Box::new(some)),
+                invariant.span.clone(),
+            ))
         }
         _ => None,
     }

@@ -6,7 +6,7 @@ use super::type_exprs::{self, Owner};
 use crate::document::help::Help;
 use crate::document::wording::quoted;
 use crate::program::{Domain, LockId, Type};
-use crate::syntax::ast::{Declaration, Expr, Spanned, TypeExpr};
+use crate::syntax::ast::{Declaration, Expr, TypeExpr, at};
 
 /// How many clients may have a shared grant at once; `None` for any other declaration.
 pub(super) fn permits(
@@ -51,10 +51,7 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
         else {
             continue;
         };
-        let named = Spanned {
-            node: Expr::Name(name.node.clone()),
-            span: name.span.clone(),
-        };
+        let named = at(Expr::Name(name.node.clone()), name.span.clone());
         let (Some(own), Some((other, count))) = (
             env.lock(service, &field.name.node),
             type_exprs::named_lock(env, Some(service), &named, report),

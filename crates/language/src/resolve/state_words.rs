@@ -57,11 +57,7 @@ impl Lower<'_, '_> {
                 }
             }
             StateWord::Stopped | StateWord::Up | StateWord::Down => {
-                let mut names: Vec<String> = Vec::new();
-                if let Some(kind) = self.context.kind() {
-                    let threads = &self.env.kinds[kind].threads;
-                    names.extend(threads.iter().map(|thread| thread.name.clone()));
-                }
+                let names = self.own_threads();
                 let error = self
                     .report
                     .error(&of.span, "`is stopped` requires a thread of this client");

@@ -16,9 +16,9 @@ use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
 use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
 use crate::document::help::Help;
-use crate::document::wording::{listed, quoted};
+use crate::document::wording::quoted;
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
-use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
+use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt, at};
 use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 use grants::Lease;
@@ -133,10 +133,7 @@ impl Lower<'_, '_> {
             Stmt::Break => self.leave(span, true),
             Stmt::Continue => self.leave(span, false),
             Stmt::GoTo(name) => self.go_to(name, span),
-            Stmt::Wait {
-                least: min,
-                most: max,
-            } => self.wait(min, max.as_ref(), span),
+            Stmt::Wait { least, most } => self.wait(least, most.as_ref(), span),
             Stmt::WaitUntil(condition) => self.wait_until(condition, span),
             Stmt::WaitAny => self.wait_any(span),
             Stmt::Want(lock) => self.want_or_drop(lock.as_ref(), "want", Instruction::Want, span),
@@ -336,19 +333,10 @@ impl Lower<'_, '_> {
     fn own_thread(&mut self, name: &ast::Name) -> Option<usize> {
         let found = self.thread(&name.node);
         if found.is_none() {
-            let mut names: Vec<String> = Vec::new();
-            if let Some(kind) = self.context.kind() {
-                let threads = &self.env.kinds[kind].threads;
-                names.extend(threads.iter().map(|thread| thread.name.clone()));
-            }
+            let names = self.own_threads();
+            let names: Vec<_> = names.iter().map(String::as_str).collect();
             let title = format!("the client has no thread {}", quoted(&name.node));
-            let error = self
-                .report
-                .error(&name.span, title)
-                .nearest(&name.node, &names);
-            if !names.is_empty() {
-                error.note(format!("it has {}", listed(&names, "and")));
-            }
+            self.report.unknown(name, title, "it has", &names);
         }
         found
     }
@@ -380,10 +368,7 @@ impl Lower<'_, '_> {
         };
         match &what.node {
             Ast::Name(name) if self.thread(name).is_some() || self.lookup(name).is_none() => {
-                let name = Spanned {
-                    node: name.clone(),
-                    span: what.span.clone(),
-                };
+                let name = at(name.clone(), what.span.clone());
                 self.stop_thread(&name, span);
             }
             _ => {

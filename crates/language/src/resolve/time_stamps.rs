@@ -1,6 +1,7 @@
 //! Lowers sums with instants, and the uses of `left of`, in a timed model.
 
 use super::clocks;
+use super::expr::added;
 use super::lower::{Lower, Typed};
 use super::types::{self, Ty, optional};
 use crate::analysis::types::contains;
@@ -12,9 +13,8 @@ impl Lower<'_, '_> {
         let Some((by, _)) = self.duration(by) else {
             return Typed::unknown();
         };
-        let sum = if plus { Expr::Plus } else { Expr::Minus };
         Typed {
-            expr: sum(Box::new(at.expr), Box::new(by)),
+            expr: added(at.expr, by, plus),
             ..at
         }
     }

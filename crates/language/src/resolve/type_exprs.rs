@@ -1,20 +1,18 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
-use super::constant::dimensions;
-use super::constant::{self, NotConstant, Parameters, Value};
+use super::constant::{self, NotConstant, Parameters, Value, dimensions};
 use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
 use super::size;
-use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
+use super::types::{as_domain, can_be_none, duration, initial, is_duration, number, type_name};
 use crate::document::duration::checked;
 use crate::document::help::{Change, Help};
 use crate::document::wording::{counted, listed, quoted};
 use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type};
-use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr};
-use crate::syntax::hints;
-use crate::syntax::limits;
+use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr, at};
+use crate::syntax::{hints, limits};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Owner {
@@ -32,7 +30,7 @@ pub(super) fn text<'e, 'p>(env: &'e Env<'p>, owner: &Owner) -> Option<&'e Source
     }
 }
 
-fn parameters<'p>(env: &Env<'p>, owner: &Owner) -> Parameters<'p> {
+pub(super) fn parameters<'p>(env: &Env<'p>, owner: &Owner) -> Parameters<'p> {
     match text(env, owner) {
         Some(text) => text.parameters.clone(),
         None => env.decl.parameters.iter().collect(),
@@ -200,15 +198,8 @@ pub(super) fn known_service(
     let found = env.service(&name.node);
     if found.is_none() {
         let names: Vec<&str> = env.services.iter().map(|one| one.name).collect();
-        let error = report
-            .error(
-                &name.span,
-                format!("there is no service {}", quoted(&name.node)),
-            )
-            .nearest(&name.node, &names);
-        if !names.is_empty() {
-            error.note(format!("available: {}", listed(&names, "and")));
-        }
+        let title = format!("there is no service {}", quoted(&name.node));
+        report.unknown(name, title, "available:", &names);
     }
     found
 }
@@ -300,39 +291,20 @@ fn record(
 
 const BOUNDED: &str = "allowed are `client`, `server`, numbers as `0..3`, choices and `yes/no`";
 
+/// The values of a type that can be enumerated, and the type itself.
 pub(super) fn domain(
     env: &mut Env<'_>,
     owner: &Owner,
     ty: &Spanned<TypeExpr>,
     report: &mut Diagnostics,
-) -> Option<Domain> {
-    match type_of(env, owner, ty, "", report)? {
-        Type::Client => Some(Domain::Client),
-        Type::Server(service) => Some(Domain::Server(service)),
-        Type::Number { low, high, .. } => Some(Domain::Number(low, high)),
-        ref choice @ Type::Choice { ref words, .. } if !is_duration(choice) => {
-            Some(Domain::Choice(to_id(words.len())))
-        }
-        Type::YesNo => Some(Domain::YesNo),
-        other => {
-            report
-                .error(
-                    &ty.span,
-                    format!("{} cannot be enumerated", type_name(&other)),
-                )
-                .note(BOUNDED);
-            None
-        }
-    }
-}
-
-pub(super) fn member_type(
-    env: &mut Env<'_>,
-    owner: &Owner,
-    ty: &Spanned<TypeExpr>,
-    report: &mut Diagnostics,
-) -> Option<Type> {
-    type_of(env, owner, ty, "", report)
+) -> Option<(Domain, Type)> {
+    let member = type_of(env, owner, ty, "", report)?;
+    let Some(domain) = as_domain(&member) else {
+        let title = format!("{} cannot be enumerated", type_name(&member));
+        report.error(&ty.span, title).note(BOUNDED);
+        return None;
+    };
+    Some((domain, member))
 }
 
 pub(super) fn initial_value(
@@ -449,39 +421,28 @@ pub(super) fn named_data(
     };
     let (service, field) = named_field(env, own, expr, report)?;
     let source = env.decl.services[service].source;
-    let items = env.decl.sources.get(usize::from(source))?;
     // The variables of other services may not be declared yet.
     let mut position = env
         .data
         .iter()
         .position(|data| usize::from(data.service) == service)
         .unwrap_or(0);
-    for item in &items.code.items {
-        let ast::Item::State { fields, .. } = &item.node else {
+    for (_, declared) in env.decl.state_fields(source) {
+        if declared.ty.node != TypeExpr::Data {
             continue;
-        };
-        for declared in fields {
-            if declared.ty.node != TypeExpr::Data {
-                continue;
-            }
-            if declared.name.node == field.node {
-                return Some(to_id(position));
-            }
-            let shape = env.shapes.get(&to_id(position))?;
-            let servers = if shape.of_each_server {
-                usize::from(env.services[service].servers)
-            } else {
-                1
-            };
-            position += usize::from(shape.count) * servers;
         }
+        if declared.name.node == field.node {
+            return Some(to_id(position));
+        }
+        let shape = env.shapes.get(&to_id(position))?;
+        position += shape.total(env.services[service].servers);
     }
     let names = env.data.iter().map(|data| data.name.as_str());
     let error = report.error(
         &field.span,
         format!(
             "{} is not a `data` field of that service",
-            quoted(field.node)
+            quoted(&field.node)
         ),
     );
     if !env.data.is_empty() {
@@ -490,37 +451,24 @@ pub(super) fn named_data(
     None
 }
 
-fn named_field<'e>(
+fn named_field(
     env: &Env<'_>,
     own: Option<usize>,
-    expr: &'e SpannedExpr,
+    expr: &SpannedExpr,
     report: &mut Diagnostics,
-) -> Option<(usize, Spanned<&'e str>)> {
+) -> Option<(usize, ast::Name)> {
     match &expr.node {
         Expr::Field(base, field) => {
             let Expr::Name(service) = &base.node else {
                 report.error(&base.span, "the name of a service is expected here");
                 return None;
             };
-            let name = Spanned {
-                node: service.clone(),
-                span: base.span.clone(),
-            };
+            let name = at(service.clone(), base.span.clone());
             let service = known_service(env, &name, report)?;
-            let field = Spanned {
-                node: field.node.as_str(),
-                span: field.span.clone(),
-            };
-            Some((usize::from(service), field))
+            Some((usize::from(service), field.clone()))
         }
         Expr::Name(field) => match own {
-            Some(service) => Some((
-                service,
-                Spanned {
-                    node: field.as_str(),
-                    span: expr.span.clone(),
-                },
-            )),
+            Some(service) => Some((service, at(field.clone(), expr.span.clone()))),
             None => {
                 let has = |service: &usize| env.fields(*service).any(|one| one.name == *field);
                 let service = (0..env.services.len()).find(has);
@@ -557,17 +505,10 @@ pub(super) fn named_lock(
         base = table;
     }
     let (service, field) = named_field(env, own, base, report)?;
-    let Some(mut first) = env.lock(service, field.node) else {
+    let Some(mut first) = env.lock(service, &field.node) else {
         let names: Vec<&str> = env.locks.iter().map(|lock| lock.name.as_str()).collect();
-        let error = report
-            .error(
-                &field.span,
-                format!("{} is not a lock of that service", quoted(field.node)),
-            )
-            .nearest(field.node, &names);
-        if !names.is_empty() {
-            error.note(format!("available: {}", listed(&names, "and")));
-        }
+        let title = format!("{} is not a lock of that service", quoted(&field.node));
+        report.unknown(&field, title, "available:", &names);
         return None;
     };
     let mut ty = env

@@ -1,8 +1,9 @@
 //! Type compatibility, optional types, default values and type names for messages.
 
+use super::number::to_id;
 use crate::analysis::types::contains;
 use crate::document::wording::listed;
-use crate::program::{Literal, Type};
+use crate::program::{Domain, Literal, Type};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Ty {
@@ -28,6 +29,18 @@ pub(super) fn number(low: i32, high: i32) -> Type {
         high,
         optional: false,
     }
+}
+
+/// The values of a type, if they can be enumerated.
+pub(super) fn as_domain(ty: &Type) -> Option<Domain> {
+    Some(match ty {
+        Type::Client => Domain::Client,
+        Type::Server(service) => Domain::Server(*service),
+        Type::Number { low, high, .. } => Domain::Number(*low, *high),
+        Type::Choice { words, .. } if !is_duration(ty) => Domain::Choice(to_id(words.len())),
+        Type::YesNo => Domain::YesNo,
+        _ => return None,
+    })
 }
 
 /// The only word of the type of durations. No model can declare it.
@@ -125,18 +138,11 @@ pub fn can_be_none(ty: &Type) -> bool {
 }
 
 pub(super) fn optional(ty: &Type) -> Type {
-    match ty {
-        Type::Number { low, high, .. } => Type::Number {
-            low: *low,
-            high: *high,
-            optional: true,
-        },
-        Type::Choice { words, .. } => Type::Choice {
-            words: words.clone(),
-            optional: true,
-        },
-        other => other.clone(),
+    let mut ty = ty.clone();
+    if let Type::Number { optional, .. } | Type::Choice { optional, .. } = &mut ty {
+        *optional = true;
     }
+    ty
 }
 
 pub(super) fn initial(ty: &Type) -> Literal {

@@ -17,6 +17,11 @@ pub struct Spanned<T> {
     pub span: Span,
 }
 
+/// Gives a node its place in the text.
+pub(crate) fn at<T>(node: T, span: Span) -> Spanned<T> {
+    Spanned { node, span }
+}
+
 /// An identifier with its span.
 pub type Name = Spanned<String>;
 /// An expression with its span.

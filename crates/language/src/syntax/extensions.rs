@@ -3,7 +3,7 @@
 //! [`Stmt`] is released and cannot gain variants, so an annotation is stored as a [`Stmt::Do`] of a [`Formula`]. Only this
 //! module knows that. Other code matches on [`StmtKind`].
 
-use super::ast::{Expr, Formula, Spanned, SpannedExpr, Stmt};
+use super::ast::{Expr, Formula, Spanned, SpannedExpr, Stmt, at};
 
 /// The meaning of a [`Stmt`].
 #[derive(PartialEq)]
@@ -32,9 +32,6 @@ impl StmtKind<'_> {
 
 /// The statement that stores an annotation.
 pub(crate) fn annotation(Spanned { node, span }: Spanned<Formula>) -> Spanned<Stmt> {
-    let node = Stmt::Do(Spanned {
-        node: Expr::Formula(node.into()),
-        span: span.clone(),
-    });
+    let node = Stmt::Do(at(Expr::Formula(node.into()), span.clone()));
     Spanned { node, span }
 }

@@ -12,7 +12,7 @@ use crate::resolve::lower::{Binding, Context, Lower, Symbol, Typed};
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
 use crate::resolve::types::number;
-use crate::syntax::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr};
+use crate::syntax::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr, at};
 use crate::syntax::limits;
 
 /// The values of a bound variable.
@@ -63,12 +63,7 @@ impl Lower<'_, '_> {
     ) -> Option<Typed> {
         let range = self.range(binder)?;
         let (name, span) = (&binder.name.node, &binder.name.span);
-        let spanned = |node| {
-            Box::new(SpannedExpr {
-                node,
-                span: span.clone(),
-            })
-        };
+        let spanned = |node| Box::new(at(node, span.clone()));
         let is_member = range.collection.map(|it| {
             spanned(ast::Expr::In(
                 spanned(ast::Expr::Name(name.clone())),
@@ -124,11 +119,8 @@ impl Lower<'_, '_> {
         let (domain, ty, collection) = match &binder.over {
             ast::Domain::Type(ty) => {
                 let owner = self.context.owner();
-                (
-                    type_exprs::domain(self.env, &owner, ty, self.report)?,
-                    type_exprs::member_type(self.env, &owner, ty, self.report)?,
-                    None,
-                )
+                let (domain, member) = type_exprs::domain(self.env, &owner, ty, self.report)?;
+                (domain, member, None)
             }
             ast::Domain::Members(of) => {
                 if let ast::Expr::Name(name) = &of.node

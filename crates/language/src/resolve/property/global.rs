@@ -221,17 +221,9 @@ impl<'a> Lower<'a, '_> {
             .into_iter()
             .partition(|it| it.0 == field.node);
         let Some((name, variable, probe)) = found.pop() else {
-            let names: Vec<_> = others.iter().map(|it| &it.0).collect();
-            let error = self
-                .report
-                .error(
-                    &field.span,
-                    format!("{} has no variable {}", quoted(&owner), quoted(&field.node)),
-                )
-                .nearest(&field.node, &names);
-            if !names.is_empty() {
-                error.note(format!("it has {}", listed(&names, "and")));
-            }
+            let names: Vec<_> = others.iter().map(|it| it.0.as_str()).collect();
+            let title = format!("{} has no variable {}", quoted(&owner), quoted(&field.node));
+            self.report.unknown(field, title, "it has", &names);
             return None;
         };
         if !found.is_empty() {
@@ -453,16 +445,9 @@ impl<'a> Lower<'a, '_> {
             .flat_map(|it| self.thread_names(it).labels.clone())
             .into_set();
         if !labels.contains(&label.node) {
-            let error = self
-                .report
-                .error(
-                    &label.span,
-                    format!("this client has no label {}", quoted(&label.node)),
-                )
-                .nearest(&label.node, &labels);
-            if !labels.is_empty() {
-                error.note(format!("the labels are {}", listed(&labels, "and")));
-            }
+            let title = format!("this client has no label {}", quoted(&label.node));
+            let labels: Vec<_> = labels.iter().map(String::as_str).collect();
+            self.report.unknown(label, title, "the labels are", &labels);
             return None;
         }
         Some(self.dispatch(&subject, &Domain::Client, |lower, client| {

@@ -193,10 +193,7 @@ impl Lower<'_, '_> {
         span: &Span,
     ) {
         let owner = self.context.owner();
-        let Some(domain) = type_exprs::domain(self.env, &owner, ty, self.report) else {
-            return;
-        };
-        let Some(member) = type_exprs::member_type(self.env, &owner, ty, self.report) else {
+        let Some((domain, member)) = type_exprs::domain(self.env, &owner, ty, self.report) else {
             return;
         };
         let count = self.members(&domain);

@@ -3,7 +3,7 @@
 use crate::document::wording::{ask_if_meant, counted, quoted};
 use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
-use crate::resolve::lower::{Binding, Labels, Lower};
+use crate::resolve::lower::{Binding, Lower};
 use crate::resolve::types::Ty;
 use crate::syntax::ast::{self, Span, SpannedExpr};
 use crate::syntax::limits;
@@ -65,16 +65,9 @@ impl Lower<'_, '_> {
             return;
         }
         self.inside.push(name.node.clone());
-        let outer = self.label_scope;
         let loops = std::mem::take(&mut self.loops);
         let label = self.emit.label.clone();
-        self.labels.push(Labels {
-            outer: Some(outer),
-            ..Labels::default()
-        });
-        self.label_scope = self.labels.len() - 1;
-        self.block(procedure.body);
-        self.label_scope = outer;
+        self.in_label_scope(|lower| lower.block(procedure.body));
         self.loops = loops;
         self.emit.label = label;
         self.inside.pop();

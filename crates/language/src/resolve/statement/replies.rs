@@ -3,7 +3,7 @@
 use crate::program::{Instruction, Type};
 use crate::resolve::lower::{Context, Lower};
 use crate::resolve::types::{Ty, is_assignable, only_none, optional, type_name};
-use crate::syntax::ast::{Expr as Ast, Guard, Span, Spanned, SpannedExpr};
+use crate::syntax::ast::{Expr as Ast, Guard, Span, SpannedExpr, at};
 
 impl Lower<'_, '_> {
     pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {
@@ -144,10 +144,7 @@ impl Lower<'_, '_> {
     pub(super) fn call_statement(&mut self, expr: &SpannedExpr, span: &Span) {
         match &expr.node {
             Ast::Name(name) => {
-                let name = Spanned {
-                    node: name.clone(),
-                    span: expr.span.clone(),
-                };
+                let name = at(name.clone(), expr.span.clone());
                 self.procedure(&name, &[], span);
             }
             Ast::Call(call)

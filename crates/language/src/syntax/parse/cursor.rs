@@ -3,10 +3,9 @@
 use super::reserved::is_reserved;
 use super::token::{Lexeme, Token};
 use crate::document::help::{Change, Help};
-use crate::syntax::ast::{Formula, Name, Span, Spanned};
+use crate::syntax::ast::{Formula, Name, Span, Spanned, at};
 use crate::syntax::diagnostic::Diagnostic;
-use crate::syntax::hints;
-use crate::syntax::limits;
+use crate::syntax::{hints, limits};
 
 /// The maximum nesting of expressions and blocks.
 pub(super) const MAX_DEPTH: usize = 64;
@@ -108,6 +107,22 @@ impl<'a> Cursor<'a> {
         self.take(&[word]).then(|| parse(self)).transpose()
     }
 
+    /// Parses items between commas, up to and including the closing parenthesis.
+    pub(super) fn until_closed<T>(
+        &mut self,
+        item: fn(&mut Self) -> ParseResult<T>,
+    ) -> ParseResult<Vec<T>> {
+        let mut items = Vec::new();
+        while !self.is_at_symbol(")") {
+            items.push(item(self)?);
+            if !self.eat_symbol(",") {
+                break;
+            }
+        }
+        self.expect_symbol(")")?;
+        Ok(items)
+    }
+
     pub(super) fn is_at_symbol(&self, symbol: &str) -> bool {
         matches!(self.ahead(0), Some(Token::Symbol(next)) if *next == symbol)
     }
@@ -152,10 +167,7 @@ impl<'a> Cursor<'a> {
                     .help([format!("choose another name, for example `the-{word}`").into()]));
                 }
                 self.at += 1;
-                Ok(Spanned {
-                    node: word.clone(),
-                    span,
-                })
+                Ok(at(word.clone(), span))
             }
             _ => Err(self.unexpected(what)),
         }

@@ -4,7 +4,7 @@ use super::cursor::{Cursor, ParseResult};
 use super::token::Token;
 use crate::syntax::ast::{
     Aggregate, BinaryOp, Call, CallTarget, Domain, Expr, Formula, Name, Pick, Quorum, Span,
-    Spanned, SpannedExpr, StateWord, TypeExpr,
+    Spanned, SpannedExpr, StateWord, TypeExpr, at,
 };
 use crate::syntax::diagnostic::Diagnostic;
 
@@ -65,32 +65,15 @@ impl Cursor<'_> {
             return Ok(predicate);
         }
         let op_span = self.here();
-        if self.take(&["is"]) {
-            let negated = self.take(&["not"]);
-            if self.take(&["in"]) {
-                let other = self.sum()?;
-                let within = Expr::In(Box::new(one), Box::new(other), negated);
-                return Ok(at(within, self.since(start)));
-            }
-            if let Some(word) = self.state_word() {
-                let state = Expr::IsState(Box::new(one), word, negated);
-                return Ok(at(state, self.since(start)));
-            }
-            let op = if negated {
-                BinaryOp::IsNot
-            } else {
-                BinaryOp::Is
-            };
-            let other = self.sum()?;
-            let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(other));
-            return Ok(at(binary, self.since(start)));
-        }
-        if self.is_at(&["in"]) || self.is_at(&["not", "in"]) {
-            let negated = self.take(&["not"]);
-            self.advance();
-            let other = self.sum()?;
-            let within = Expr::In(Box::new(one), Box::new(other), negated);
+        let has_is = self.take(&["is"]);
+        let negated = (has_is || self.is_at(&["not", "in"])) && self.take(&["not"]);
+        if self.take(&["in"]) {
+            let within = Expr::In(Box::new(one), Box::new(self.sum()?), negated);
             return Ok(at(within, self.since(start)));
+        }
+        if has_is && let Some(word) = self.state_word() {
+            let state = Expr::IsState(Box::new(one), word, negated);
+            return Ok(at(state, self.since(start)));
         }
         let orders = [
             ("<=", BinaryOp::AtMost),
@@ -98,14 +81,16 @@ impl Cursor<'_> {
             ("<", BinaryOp::Less),
             (">", BinaryOp::Greater),
         ];
-        for (symbol, op) in orders {
-            if self.eat_symbol(symbol) {
-                let other = self.sum()?;
-                let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(other));
-                return Ok(at(binary, self.since(start)));
-            }
-        }
-        Ok(one)
+        let op = match has_is {
+            true if negated => BinaryOp::IsNot,
+            true => BinaryOp::Is,
+            false => match orders.into_iter().find(|it| self.eat_symbol(it.0)) {
+                Some((_, op)) => op,
+                None => return Ok(one),
+            },
+        };
+        let binary = Expr::Binary(Box::new(one), at(op, op_span), Box::new(self.sum()?));
+        Ok(at(binary, self.since(start)))
     }
 
     /// `running`, `over`, `empty`, …, where nothing follows that would make it a name.
@@ -208,10 +193,7 @@ impl Cursor<'_> {
             Some(Token::Word(word)) => {
                 let span = self.here();
                 self.advance();
-                Ok(Spanned {
-                    node: word.clone(),
-                    span,
-                })
+                Ok(at(word.clone(), span))
             }
             _ => Err(self.unexpected("the name of a field or an operation")),
         }
@@ -225,14 +207,7 @@ impl Cursor<'_> {
         if is_record {
             return self.record(callee, start);
         }
-        let mut args = Vec::new();
-        while !self.is_at_symbol(")") {
-            args.push(self.bracketed()?);
-            if !self.eat_symbol(",") {
-                break;
-            }
-        }
-        self.expect_symbol(")")?;
+        let args = self.until_closed(Cursor::bracketed)?;
         let mut call = into_call(callee)?;
         call.args = args;
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
@@ -246,20 +221,12 @@ impl Cursor<'_> {
                 "expected the name of a record",
             ));
         };
-        let mut fields = Vec::new();
-        while !self.is_at_symbol(")") {
-            let field = self.field_name()?;
-            self.expect_symbol(":")?;
-            fields.push((field, self.bracketed()?));
-            if !self.eat_symbol(",") {
-                break;
-            }
-        }
-        self.expect_symbol(")")?;
-        let name = Spanned {
-            node: name,
-            span: callee.span,
-        };
+        let fields = self.until_closed(|line| {
+            let field = line.field_name()?;
+            line.expect_symbol(":")?;
+            Ok((field, line.bracketed()?))
+        })?;
+        let name = at(name, callee.span);
         Ok(at(Expr::Record(name, fields), self.since(start)))
     }
 
@@ -372,10 +339,7 @@ impl Cursor<'_> {
             return Ok(Some(at(Expr::LengthOf(Box::new(inner)), self.since(start))));
         }
         let mut call = into_call(inner)?;
-        call.gather = Some(Spanned {
-            node: gather,
-            span: gather_span,
-        });
+        call.gather = Some(at(gather, gather_span));
         Ok(Some(at(Expr::Call(Box::new(call)), self.since(start))))
     }
 
@@ -397,24 +361,15 @@ impl Cursor<'_> {
             pick.binder = Some(self.name("a name for the member")?);
             self.advance();
             pick.over = self.domain()?;
-            if self.take(&["where"]) {
-                pick.condition = Some(self.or()?);
-            }
+            pick.condition = self.after("where", Cursor::or)?;
         } else {
             pick.over = Domain::Type(self.simple_type()?);
             if self.take(&["that"]) {
-                pick.binder = Some(Spanned {
-                    node: THAT.to_string(),
-                    span: self.here(),
-                });
+                pick.binder = Some(at(THAT.to_string(), self.here()));
                 pick.condition = Some(self.that_is()?);
-            } else if self.is_at(&["where"]) || matches!(self.ahead(0), Some(Token::Word(_))) {
-                let is_binder = self.word_ahead(1) == Some("where");
-                if is_binder {
-                    pick.binder = Some(self.name("a name for it")?);
-                    self.expect(&["where"])?;
-                    pick.condition = Some(self.or()?);
-                }
+            } else if self.peek_word().is_some() && self.word_ahead(1) == Some("where") {
+                pick.binder = Some(self.name("a name for it")?);
+                pick.condition = self.after("where", Cursor::or)?;
             }
         }
         Ok(at(Expr::Pick(Box::new(pick)), self.since(start)))
@@ -547,8 +502,4 @@ fn not_a_call(span: Span) -> Diagnostic {
         "expected `service.operation`",
     )
     .note("a server is named after the call, as in `lock.get(key) at lock[1]`")
-}
-
-pub(super) fn at<T>(node: T, span: Span) -> Spanned<T> {
-    Spanned { node, span }
 }

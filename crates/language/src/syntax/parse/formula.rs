@@ -1,10 +1,10 @@
 //! Parses `assert` and the conditions of properties. Their keywords are names everywhere else.
 
 use super::cursor::{Cursor, ParseResult};
-use super::expr::{at, into_call};
+use super::expr::into_call;
 use super::reserved::is_reserved;
 use super::token::{self, Lexeme, Token};
-use crate::syntax::ast::{Binder, Domain, Expr, Formula, Quantifier, SpannedExpr, Stmt};
+use crate::syntax::ast::{Binder, Domain, Expr, Formula, Quantifier, SpannedExpr, Stmt, at};
 use crate::syntax::diagnostic::Diagnostic;
 
 /// Parses the condition of a property, which may span several lines.

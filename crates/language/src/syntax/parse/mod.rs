@@ -19,12 +19,11 @@ mod types;
 
 use self::block::{Tree, trees};
 use self::cursor::{Cursor, ParseResult};
-use self::expr::at;
 use self::stmt::Parser;
 use self::token::{Line, Token};
 use crate::collections::OrderBy;
 use crate::syntax::ast::{
-    Binder, Code, Declaration, Domain, Formula, Item, Name, Spanned, StateKind,
+    Binder, Code, Declaration, Domain, Formula, Item, Spanned, StateKind, at,
 };
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::extensions::annotation;
@@ -33,7 +32,7 @@ use crate::syntax::extensions::annotation;
 #[must_use]
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let (lines, errors) = token::lines(text);
-    let mut parser = Parser::new();
+    let mut parser = Parser::default();
     let code = items(&lines, &mut parser);
     let mut all = errors;
     all.extend(parser.errors);
@@ -46,20 +45,20 @@ pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
 fn items(lines: &[Line], parser: &mut Parser) -> Code {
     let trees = trees(lines, &mut parser.errors);
     let mut code = Code::default();
-    let mut at = 0;
-    while at < trees.len() {
-        let tree = &trees[at];
+    let mut next = 0;
+    while next < trees.len() {
+        let tree = &trees[next];
         let begins_item = begins_item(tree);
         if begins_item {
             code.items.extend(item(tree, parser));
-            at += 1;
+            next += 1;
             continue;
         }
         // Top-level statements form the client's only thread.
-        let end = trees[at..]
+        let end = trees[next..]
             .iter()
             .position(self::begins_item)
-            .map_or(trees.len(), |offset| at + offset);
+            .map_or(trees.len(), |offset| next + offset);
         let first = tree.lexemes[0].span.start;
         let from = lines_of(lines, tree);
         let to = trees
@@ -76,8 +75,8 @@ fn items(lines: &[Line], parser: &mut Parser) -> Code {
             stopped: false,
             body,
         };
-        code.items.push(self::expr::at(thread, span));
-        at = end;
+        code.items.push(at(thread, span));
+        next = end;
     }
     code
 }
@@ -132,34 +131,28 @@ fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
     }
 }
 
-enum Head {
-    State(StateKind),
-    Record(Name),
-    /// Any other declaration, with its body still empty.
-    Code(Item),
-}
-
-fn head(line: &mut Cursor<'_>) -> ParseResult<Head> {
+fn head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     let kinds: [(&[&str], StateKind); 4] = [
         (&["state"], StateKind::State),
         (&["volatile", "state"], StateKind::Volatile),
         (&["durable", "state"], StateKind::Durable),
         (&["shared"], StateKind::Shared),
     ];
+    let fields = Vec::new();
     for (words, kind) in kinds {
         if line.take(words) {
             line.end()?;
-            return Ok(Head::State(kind));
+            return Ok(Item::State { kind, fields });
         }
     }
     if line.take(&["record"]) {
         let name = line.name("the name of the record")?;
         line.end()?;
-        return Ok(Head::Record(name));
+        return Ok(Item::Record { name, fields });
     }
     let item = code_head(line)?;
     line.end()?;
-    Ok(Head::Code(item))
+    Ok(item)
 }
 
 fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
@@ -271,23 +264,22 @@ fn binder(line: &mut Cursor<'_>) -> ParseResult<Binder> {
     Ok(Binder { name, over })
 }
 
-fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
-    let block = match head {
-        Head::State(kind) => {
-            return Item::State {
-                kind,
-                fields: declarations(tree, parser),
-            };
+fn with_body(mut item: Item, tree: &Tree<'_>, parser: &mut Parser) -> Item {
+    let can_be_empty = matches!(item, Item::Operation { .. });
+    let body = match &mut item {
+        Item::State { fields, .. } | Item::Record { fields, .. } => {
+            *fields = declarations(tree, parser);
+            return item;
         }
-        Head::Record(name) => {
-            return Item::Record {
-                name,
-                fields: declarations(tree, parser),
-            };
-        }
-        Head::Code(item) => item,
+        Item::Operation { body, .. }
+        | Item::Procedure { body, .. }
+        | Item::Thread { body, .. }
+        | Item::OnRestart(body)
+        | Item::OnNotice { body, .. }
+        | Item::Fault { body, .. }
+        | Item::When { body, .. } => body,
     };
-    if tree.below.is_empty() && !matches!(block, Item::Operation { .. }) {
+    if tree.below.is_empty() && !can_be_empty {
         let span = tree.lexemes[0].span.clone();
         parser.errors.push(
             Diagnostic::new(
@@ -298,57 +290,8 @@ fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
             .help(["indent its body by two spaces".into()]),
         );
     }
-    let new = parser.block(tree.below);
-    match block {
-        Item::Operation { name, params, .. } => Item::Operation {
-            name,
-            params,
-            body: new,
-        },
-        Item::Procedure { name, params, .. } => Item::Procedure {
-            name,
-            params,
-            body: new,
-        },
-        Item::Thread {
-            name,
-            stopped,
-            body,
-        } => Item::Thread {
-            name,
-            stopped,
-            body: body.into_iter().chain(new).collect(),
-        },
-        Item::OnRestart(_) => Item::OnRestart(new),
-        Item::OnNotice { name, value, .. } => Item::OnNotice {
-            name,
-            value,
-            body: new,
-        },
-        Item::Fault {
-            name,
-            binders,
-            condition,
-            ..
-        } => Item::Fault {
-            name,
-            binders,
-            condition,
-            body: new,
-        },
-        Item::When {
-            binders,
-            condition,
-            within,
-            ..
-        } => Item::When {
-            binders,
-            condition,
-            within,
-            body: new,
-        },
-        other => other,
-    }
+    body.extend(parser.block(tree.below));
+    item
 }
 
 fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {

@@ -1,12 +1,14 @@
 //! Parses the statements that take no block.
 
 use super::cursor::{Cursor, ParseResult};
-use super::expr::{at, into_call};
+use super::expr::into_call;
 use super::lookahead::begins_with_keyword;
 use super::reserved::STATEMENTS;
 use super::token::Token;
 use crate::document::help::Help;
-use crate::syntax::ast::{Basis, Call, Expr, Formula, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
+use crate::syntax::ast::{
+    Basis, Call, Expr, Formula, Guard, MaxWait, Spanned, SpannedExpr, Stmt, at,
+};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
 

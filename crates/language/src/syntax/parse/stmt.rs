@@ -2,14 +2,14 @@
 
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
-use super::expr::at;
 use super::increment::{self, Increment};
 use super::token::{Line, Token};
 use crate::document::help::{Change, Help};
-use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt};
+use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt, at};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::extensions::annotation;
 
+#[derive(Default)]
 pub(super) struct Parser {
     pub(super) errors: Vec<Diagnostic>,
     /// Errors whose help needs all declarations.
@@ -20,15 +20,6 @@ pub(super) struct Parser {
 }
 
 impl Parser {
-    pub(super) fn new() -> Parser {
-        Parser {
-            errors: Vec::new(),
-            increments: Vec::new(),
-            depth: 0,
-            marked: Vec::new(),
-        }
-    }
-
     pub(super) fn block(&mut self, lines: &[Line]) -> Block {
         let trees = trees(lines, &mut self.errors);
         self.statements(&trees)
@@ -236,6 +227,15 @@ impl Parser {
         self.block(tree.below)
     }
 
+    /// The block of a further branch, if the line begins with its keyword.
+    fn branch(&mut self, tree: &Tree<'_>, keyword: &str) -> Option<Block> {
+        let mut line = Cursor::new(tree.lexemes);
+        line.take(&[keyword]).then(|| {
+            self.errors.extend(line.end().err());
+            self.required_block(&line, tree, &format!("`{keyword}`"))
+        })
+    }
+
     fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> ParseResult<(Stmt, usize)> {
         let condition = line.or()?;
         let mut marked = Vec::from_iter(line.take_indefinitely()?);
@@ -277,16 +277,8 @@ impl Parser {
         let times = line.sum()?;
         line.end()?;
         let body = self.required_block(line, &trees[0], "`repeat`");
-        let mut used = 1;
-        let mut otherwise = None;
-        if let Some(tree) = trees.get(1) {
-            let mut next = Cursor::new(tree.lexemes);
-            if next.take(&["otherwise"]) {
-                self.errors.extend(next.end().err());
-                otherwise = Some(self.required_block(&next, tree, "`otherwise`"));
-                used = 2;
-            }
-        }
+        let otherwise = trees.get(1).and_then(|it| self.branch(it, "otherwise"));
+        let used = 1 + usize::from(otherwise.is_some());
         Ok((
             Stmt::Repeat {
                 times,
@@ -299,16 +291,8 @@ impl Parser {
 
     fn either(&mut self, line: &Cursor<'_>, trees: &[Tree<'_>]) -> (Stmt, usize) {
         let mut branches = vec![self.required_block(line, &trees[0], "`either`")];
-        let mut used = 1;
-        while let Some(tree) = trees.get(used) {
-            let mut next = Cursor::new(tree.lexemes);
-            if !next.take(&["or"]) {
-                break;
-            }
-            self.errors.extend(next.end().err());
-            branches.push(self.required_block(&next, tree, "`or`"));
-            used += 1;
-        }
+        branches.extend(trees[1..].iter().map_while(|it| self.branch(it, "or")));
+        let used = branches.len();
         if branches.len() == 1 {
             let title = "`either` without `or`";
             self.errors.push(Diagnostic::new(

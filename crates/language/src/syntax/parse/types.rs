@@ -1,10 +1,9 @@
 //! Parser for types, variable declarations and parameter lists.
 
 use super::cursor::{Cursor, ParseResult};
-use super::expr::at;
 use super::reserved::TYPE_WORDS;
 use super::token::Token;
-use crate::syntax::ast::{Declaration, Param, Spanned, TypeExpr};
+use crate::syntax::ast::{Declaration, Param, Spanned, SpannedExpr, TypeExpr, at};
 use crate::syntax::limits;
 
 impl Cursor<'_> {
@@ -54,31 +53,15 @@ impl Cursor<'_> {
             let of = self.after("of", |it| it.name("the name of a service"))?;
             return Ok(TypeExpr::Server(of));
         }
-        if self.is_at(&["queue", "of"]) || self.is_at(&["set", "of"]) {
-            let is_queue = self.take(&["queue"]);
-            if !is_queue {
-                self.advance();
-            }
-            self.expect(&["of"])?;
-            let of = Box::new(self.simple_type()?);
-            let max = match self.take(&["at", "most"]) {
-                true => Some(Box::new(self.sum()?)),
-                false => None,
-            };
-            return Ok(match is_queue {
-                true => TypeExpr::Queue(of, max),
-                false => TypeExpr::Set(of, max),
-            });
+        if self.take(&["queue", "of"]) {
+            return Ok(TypeExpr::Queue(self.simple_type()?.into(), self.at_most()?));
+        }
+        if self.take(&["set", "of"]) {
+            return Ok(TypeExpr::Set(self.simple_type()?.into(), self.at_most()?));
         }
         if self.take(&["shared", "grant"]) {
-            let permits = match self.take(&["at", "most"]) {
-                true => Some(Box::new(self.sum()?)),
-                false => None,
-            };
-            let excluding = match self.take(&["excluding"]) {
-                true => Some(self.name("the name of a grant")?),
-                false => None,
-            };
+            let permits = self.at_most()?;
+            let excluding = self.after("excluding", |it| it.name("the name of a grant"))?;
             return Ok(TypeExpr::SharedGrant { permits, excluding });
         }
         let plain = [
@@ -96,6 +79,11 @@ impl Cursor<'_> {
             }
         }
         self.range_or_name()
+    }
+
+    fn at_most(&mut self) -> ParseResult<Option<Box<SpannedExpr>>> {
+        let bound = self.take(&["at", "most"]).then(|| self.sum());
+        Ok(bound.transpose()?.map(Box::new))
     }
 
     fn range_or_name(&mut self) -> ParseResult<TypeExpr> {
@@ -154,21 +142,15 @@ impl Cursor<'_> {
 
     /// `(v: id, rest-of: 0..ttl)`, or nothing.
     pub(super) fn params(&mut self) -> ParseResult<Vec<Param>> {
-        let mut params = Vec::new();
         if !self.eat_symbol("(") {
-            return Ok(params);
+            return Ok(Vec::new());
         }
-        while !self.is_at_symbol(")") {
-            let name = self.name("the name of an argument")?;
-            self.expect_symbol(":")?;
-            let ty = self.type_()?;
-            params.push(Param { name, ty });
-            if !self.eat_symbol(",") {
-                break;
-            }
-        }
-        self.expect_symbol(")")?;
-        Ok(params)
+        self.until_closed(|line| {
+            let name = line.name("the name of an argument")?;
+            line.expect_symbol(":")?;
+            let ty = line.type_()?;
+            Ok(Param { name, ty })
+        })
     }
 }
 
