@@ -36,8 +36,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     if entry.key == FENCING {
         fencing(root, &mut entry)?;
     }
-    let parts: Vec<String> = entry.key.split('.').map(ToString::to_string).collect();
-    let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
+    let parts: Vec<&str> = entry.key.split('.').collect();
     match parts[..] {
         [name] | ["parameter", name] if parameter(root, name).is_some() => {
             put_parameter(root, name, entry.clone())
@@ -66,9 +65,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         ["service", service, key] | [service, key] if has_key(root, service, key) => {
             put(root, &["service", service], key, &entry)
         }
-        [table, ref path @ .., key] if OPEN.contains(&table) => {
-            let path: Vec<&str> = std::iter::once(table).chain(path.iter().copied()).collect();
-            put(root, &path, key, &entry)
+        [table, .., key] if OPEN.contains(&table) => {
+            put(root, &parts[..parts.len() - 1], key, &entry)
         }
         _ => Err(unknown(root, &entry)),
     }
@@ -78,10 +76,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
 pub(super) fn settable(root: &Node) -> Vec<String> {
     let parameters = entries(root, "parameter").map(|entry| entry.key.clone());
     let services = entries(root, "service").flat_map(|service| {
-        let keys = keys_of_service(service);
-        keys.into_iter()
-            .map(|key| format!("{}.{key}", service.key))
-            .collect::<Vec<_>>()
+        let keys = keys_of_service(service).into_iter();
+        keys.map(|key| format!("{}.{key}", service.key))
     });
     let clients = client_names(root).into_iter().flat_map(|(name, keys)| {
         keys.into_iter()
@@ -109,12 +105,10 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
     let number = |key: &str| {
         let found = match parameter(root, key) {
             Some(parameter) => Some(&parameter.node),
-            None => key
-                .split('.')
-                .try_fold(root, |node, key| Some(&node.entry(key)?.node)),
+            None => key.split('.').try_fold(root, Node::get),
         };
         let node = found?;
-        let value = node.entry("value").map_or(node, |value| &value.node);
+        let value = node.get("value").unwrap_or(node);
         u16::try_from(value.whole()?).ok()
     };
     let keys = settable(root).into_iter();
@@ -124,7 +118,7 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
 
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
-        let value = node.entry("value").map_or(node, |value| &value.node);
+        let value = node.get("value").unwrap_or(node);
         value.whole().is_some() || value.fraction().is_some() || has_unit(value)
     };
     let last = key.rsplit('.').next().unwrap_or(key);
@@ -136,14 +130,11 @@ fn is_number(root: &Node, key: &str) -> bool {
             .chain(numeric_component_keys(&service.node))
             .any(|key| key == last),
         (None, None) => {
-            let path = key.split('.');
-            let node = path
-                .clone()
-                .try_fold(root, |node, key| Some(&node.entry(key)?.node));
+            let node = key.split('.').try_fold(root, Node::get);
             last == "copies"
                 || node.is_some_and(has_number)
                 || entries(root, "client").any(|kind| {
-                    let mut copies = copies(&kind.node).iter();
+                    let mut copies = kind.node.items_of("copies").iter();
                     copies.any(|copy| copy.entry(last).is_some_and(|own| has_number(&own.node)))
                 })
         }
@@ -159,9 +150,8 @@ fn numeric_component_keys(node: &Node) -> impl Iterator<Item = &'static str> + u
         .map(|wanted| wanted.key.name)
 }
 
-fn entries<'a>(root: &'a Node, table: &str) -> impl Iterator<Item = &'a Entry> + use<'a> {
-    let table = root.entry(table).and_then(|entry| entry.node.table());
-    table.into_iter().flat_map(|table| &table.entries)
+fn entries<'a>(root: &'a Node, table: &str) -> std::slice::Iter<'a, Entry> {
+    root.entries_of(table).iter()
 }
 
 fn has(root: &Node, table: &str, name: &str) -> bool {
@@ -176,7 +166,7 @@ fn is_code(key: &str) -> bool {
 fn put_code(root: &mut Node, path: [&str; 2], key: &str, entry: &Entry) -> Result<(), SpecError> {
     let owner = path
         .iter()
-        .try_fold(&mut *root, |node, key| node.table_mut()?.get_mut(key));
+        .try_fold(&mut *root, |node, key| node.get_mut(key));
     if let Some(table) = owner.and_then(Node::table_mut) {
         table.entries.retain(|entry| !is_code(&entry.key));
     }
@@ -237,9 +227,7 @@ fn has_key(root: &Node, service: &str, key: &str) -> bool {
 
 /// An override preserves the parameter's type and word list.
 fn put_parameter(root: &mut Node, name: &str, mut entry: Entry) -> Result<(), SpecError> {
-    let parameters = root.table_mut().and_then(|root| root.get_mut("parameter"));
-    let table = parameters.and_then(Node::table_mut);
-    let Some(parameter) = table.and_then(|table| table.get_mut(name)) else {
+    let Some(parameter) = root.get_mut("parameter").and_then(|it| it.get_mut(name)) else {
         return Ok(());
     };
     entry.node.value = of_same_kind(parameter, name, &entry)?;
@@ -290,7 +278,7 @@ pub(super) fn put_fault(root: &mut Node, entry: &Entry) -> Result<(), SpecError>
     let is_rate = |key: &str| ["drift", "rate"].contains(&key);
     let owner = path
         .iter()
-        .try_fold(&mut *root, |node, key| node.table_mut()?.get_mut(key));
+        .try_fold(&mut *root, |node, key| node.get_mut(key));
     if let Some(table) = owner.and_then(Node::table_mut).filter(|_| is_rate(key)) {
         table
             .entries
@@ -336,16 +324,12 @@ fn put(root: &mut Node, path: &[&str], key: &str, entry: &Entry) -> Result<(), S
 fn no_table(path: &[&str], key: &str, entry: &Entry) -> SpecError {
     let path = path.join(".");
     let title = format!("`{path}` is one value here and has no {}", quoted(key));
-    let help = if path.ends_with("pauses") {
-        let both = if entry.key_place.is_argument() {
-            format!("set both at once: --set '{path}={{count=1,length=14}}'")
-        } else {
-            format!("set both at once: \"{path}\" = {{ count = 1, length = 14 }}")
-        };
-        Some(both)
+    let both = if entry.key_place.is_argument() {
+        format!("set both at once: --set '{path}={{count=1,length=14}}'")
     } else {
-        None
+        format!("set both at once: \"{path}\" = {{ count = 1, length = 14 }}")
     };
+    let help = path.ends_with("pauses").then_some(both);
     SpecError::at(&entry.key_place, title, "only a table has it").help(help)
 }
 
@@ -356,9 +340,8 @@ fn client_names(root: &Node) -> Vec<(String, Vec<String>)> {
         let keys = names(keys::CLIENT).chain(of_component(&kind.node));
         let keys: Vec<String> = keys.map(ToString::to_string).collect();
         clients.push((kind.key.clone(), keys));
-        for copy in copies(&kind.node) {
-            let own = copy.table().map_or(&[][..], |table| &table.entries);
-            let keys = own.iter().map(|entry| entry.key.clone());
+        for copy in kind.node.items_of("copies") {
+            let keys = copy.entries().iter().map(|entry| entry.key.clone());
             let keys: Vec<String> = keys.filter(|key| key != "name").collect();
             clients.extend(name_of(copy).map(|name| (name.to_string(), keys)));
         }
@@ -366,16 +349,8 @@ fn client_names(root: &Node) -> Vec<(String, Vec<String>)> {
     clients
 }
 
-fn copies(kind: &Node) -> &[Node] {
-    let copies = kind.entry("copies").and_then(|entry| entry.node.list());
-    copies.unwrap_or_default()
-}
-
 fn name_of(copy: &Node) -> Option<&str> {
-    match copy.entry("name") {
-        Some(name) => name.node.text(),
-        None => copy.text(),
-    }
+    copy.get("name").unwrap_or(copy).text()
 }
 
 /// `client.A.length`, `client.worker.copies`, `client.*.pace`.
@@ -392,8 +367,7 @@ fn put_client(
     if !known.iter().any(|(name, keys)| has(name, keys)) {
         return Err(no_client(&known, client_name, key, entry));
     }
-    let clients = root.table_mut().and_then(|root| root.get_mut("client"));
-    let kinds = clients.and_then(Node::table_mut);
+    let kinds = root.get_mut("client").and_then(Node::table_mut);
     for kind in kinds.into_iter().flat_map(|table| &mut table.entries) {
         let name = kind.key.clone();
         if known
@@ -402,10 +376,7 @@ fn put_client(
         {
             put(&mut kind.node, &[], key, entry)?;
         }
-        let copies = kind
-            .node
-            .table_mut()
-            .and_then(|kind| kind.get_mut("copies"));
+        let copies = kind.node.get_mut("copies");
         for copy in copies.and_then(Node::list_mut).into_iter().flatten() {
             let is_selected = client_name == "*" || name_of(copy) == Some(client_name);
             if is_selected && copy.entry(key).is_some() && key != "name" {
@@ -422,19 +393,15 @@ fn no_client(
     key: &str,
     entry: &Entry,
 ) -> SpecError {
-    let names = || known.iter().map(|(name, _)| name.as_str());
+    let names: Vec<_> = known.iter().map(|(name, _)| name.clone()).collect();
     let selected = known
         .iter()
         .filter(|(name, _)| client_name == "*" || name == client_name);
     let keys: Vec<&str> = selected
         .flat_map(|(_, keys)| keys.iter().map(String::as_str))
         .collect();
-    if client_name != "*" && !names().any(|name| name == client_name) {
-        let title = format!("there is no client {}", quoted(client_name));
-        let label = format!("the clients are {}", listed(names(), "and"));
-        return SpecError::at(&entry.key_place, title, label)
-            .help(did_you_mean(client_name, names()))
-            .help(["`client.*` selects all clients"]);
+    if client_name != "*" && !names.iter().any(|name| name == client_name) {
+        return unknown_client(client_name, &names, entry);
     }
     let title = format!("client {} has no key {}", quoted(client_name), quoted(key));
     let label = if keys.is_empty() {
@@ -443,6 +410,14 @@ fn no_client(
         format!("it has {}", listed(&keys, "and"))
     };
     SpecError::at(&entry.key_place, title, label).help(did_you_mean(key, keys))
+}
+
+pub(super) fn unknown_client(name: &str, known: &[String], entry: &Entry) -> SpecError {
+    let title = format!("there is no client {}", quoted(name));
+    let label = format!("the clients are {}", listed(known, "and"));
+    SpecError::at(&entry.key_place, title, label)
+        .help(did_you_mean(name, known))
+        .help(["`client.*` selects all clients"])
 }
 
 fn unknown(root: &Node, entry: &Entry) -> SpecError {

@@ -193,6 +193,7 @@ pub(super) fn describe(
     server: ServerId,
 ) -> String {
     let program = trace.program();
+    let time_left = |left| time::duration(program, time::left(program, now, left));
     let each = |ty: &Type, values: &[Value]| {
         values
             .iter()
@@ -204,21 +205,11 @@ pub(super) fn describe(
         (Type::Choice { words, .. }, Value::Choice(word)) => words
             .get(usize::from(*word))
             .map_or(String::new(), |word| plain(word)),
-        (Type::Grant(_), Value::Grant { to: None, .. }) => "nobody".to_string(),
-        (
-            Type::Grant(_),
-            Value::Grant {
-                to: Some(client),
-                left,
-            },
-        ) => {
-            let name = phrase::name(program, *client);
-            match left {
-                Some(left) => format!(
-                    "{name} ({} left)",
-                    time::duration(program, time::left(program, now, *left))
-                ),
-                None => format!("{name} (no end)"),
+        (Type::Grant(_), Value::Grant { to, left }) => {
+            match (to.map(|it| phrase::name(program, it)), left) {
+                (None, _) => "nobody".to_string(),
+                (Some(name), Some(left)) => format!("{name} ({} left)", time_left(*left)),
+                (Some(name), None) => format!("{name} (no end)"),
             }
         }
         (Type::Queue(of, _) | Type::Set(of, _), Value::List(values)) => {
@@ -251,10 +242,7 @@ pub(super) fn describe(
             });
             parts.collect::<Vec<_>>().join(", ")
         }
-        (_, Value::Timer(left @ 1..)) => format!(
-            "{} left",
-            time::duration(program, time::left(program, now, *left))
-        ),
+        (_, Value::Timer(left @ 1..)) => format!("{} left", time_left(*left)),
         (_, Value::Number(index)) if ty.is_duration() => {
             time::short(program, time::signed(program, *index))
         }
@@ -325,21 +313,14 @@ pub(super) fn cells(
     let program = trace.program();
     fields(program, now, service, server)
         .map(|(variable, value)| match (&variable.ty, value) {
-            (Type::Grant(_), Value::Grant { to: None, .. }) => "free".to_string(),
-            (
-                Type::Grant(_),
-                Value::Grant {
-                    to: Some(client),
-                    left,
-                },
-            ) => {
-                let holder = phrase::name(program, *client);
-                match left {
-                    Some(left) => format!(
-                        "held by {holder} until {}",
-                        time::short(program, tick + time::left(program, now, *left))
-                    ),
-                    None => format!("held by {holder}, without end"),
+            (Type::Grant(_), Value::Grant { to, left }) => {
+                match (to.map(|it| phrase::name(program, it)), left) {
+                    (None, _) => "free".to_string(),
+                    (Some(holder), Some(left)) => {
+                        let end = tick + time::left(program, now, *left);
+                        format!("held by {holder} until {}", time::short(program, end))
+                    }
+                    (Some(holder), None) => format!("held by {holder}, without end"),
                 }
             }
             (Type::Counter(_), Value::Counter(0)) => "–".to_string(),
@@ -350,25 +331,17 @@ pub(super) fn cells(
 
 /// A thread's non-empty locals: "token 1".
 pub(super) fn of_thread(trace: &Trace, now: &Frame, thread: ThreadId) -> Vec<String> {
-    let program = trace.program();
-    let code = program.thread_code(thread);
+    let code = trace.program().thread_code(thread);
     let locals = &now.node.state.threads[usize::from(thread)].locals;
     named(trace, now, Scope::Thread(thread), &code.locals, locals)
 }
 
 /// A client's non-empty variables.
 pub(super) fn of_client(trace: &Trace, now: &Frame, client: ClientId) -> Vec<String> {
-    let program = trace.program();
-    let kind = program.clients[usize::from(client)].kind;
-    let state = &now.node.state.clients[usize::from(client)].state;
-    let scope = Scope::State(VariableOwner::Client(client));
-    named(
-        trace,
-        now,
-        scope,
-        &program.kinds[usize::from(kind)].state,
-        state,
-    )
+    let owner = VariableOwner::Client(client);
+    let variables = trace.program().variables_of(owner);
+    let values = now.node.state.of(owner);
+    named(trace, now, Scope::State(owner), variables, values)
 }
 
 /// Without those that nothing can read any more, because the state has reset them.

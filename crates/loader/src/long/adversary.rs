@@ -323,7 +323,7 @@ fn is_pausable(reader: &Reader<'_>, name: &str) -> bool {
     pausable(reader).contains(&name)
 }
 
-pub(super) fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
+fn pausable<'a>(reader: &'a Reader<'_>) -> Vec<&'a str> {
     let decl = &reader.decl;
     let kinds = decl.clients.iter().map(|client| client.name.as_str());
     let copies = decl.clients.iter().flat_map(|client| &client.copies);

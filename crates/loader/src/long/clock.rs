@@ -4,10 +4,11 @@ use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::help::{Change, Help};
 use fencepost_language::document::node::{Entry, Value};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::quoted;
 use fencepost_language::resolve::declaration::{ClockDecl, JumpDecl, Offset};
 
-use super::adversary::pausable;
+use super::adversary::machines;
+use super::reader::unknown_key;
 use super::{Reader, rate};
 use crate::keys;
 
@@ -24,11 +25,10 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let own: Vec<&Entry> = entries.iter().filter(is_own).collect();
     clocks(reader, None, &field, &own);
     for entry in entries.iter().filter(|entry| !is_own(entry)) {
-        let services = reader.decl.services.iter();
-        let services = services.map(|service| service.name.as_str());
-        let known: Vec<&str> = services.chain(pausable(reader)).collect();
+        let known = machines(reader);
         if !known.contains(&entry.key.as_str()) {
-            let error = unknown(entry, &known);
+            let allowed = Vec::from_iter(keys::CLOCK.iter().map(|key| key.name).chain(known));
+            let error = unknown_key(entry, "clock", &allowed);
             reader.errors.push(error);
             continue;
         }
@@ -43,14 +43,6 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         let own: Vec<&Entry> = keys.collect();
         clocks(reader, Some(entry.key.clone()), &field, &own);
     }
-}
-
-fn unknown(entry: &Entry, names: &[&str]) -> SpecError {
-    let own = keys::CLOCK.iter().map(|key| key.name);
-    let allowed: Vec<&str> = own.chain(names.iter().copied()).collect();
-    let title = format!("unknown key {} in `clock`", quoted(&entry.key));
-    let label = format!("allowed here: {}", listed(&allowed, "and"));
-    SpecError::at(&entry.key_place, title, label).help(did_you_mean(&entry.key, allowed))
 }
 
 fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entries: &[&Entry]) {

@@ -19,7 +19,7 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     match parts[..] {
         [key] if names(keys::MODEL).any(|name| name == key) => put(root, key, &entry),
         [table @ ("lock" | "resource" | "adversary"), key] if keys_of(table).contains(&key) => {
-            let table = root.table_mut().and_then(|root| root.get_mut(table));
+            let table = root.get_mut(table);
             table.map_or(Ok(()), |table| put(table, key, &entry))
         }
         ["time", "step"] => {
@@ -68,11 +68,8 @@ fn put(table: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError> {
 }
 
 fn put_pauses(root: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError> {
-    let adversary = root.table_mut().and_then(|root| root.get_mut("adversary"));
-    let pauses = adversary
-        .and_then(Node::table_mut)
-        .and_then(|adversary| adversary.get_mut("pauses"));
-    let Some(pauses) = pauses else {
+    let adversary = root.get_mut("adversary");
+    let Some(pauses) = adversary.and_then(|it| it.get_mut("pauses")) else {
         return Ok(());
     };
     if pauses.table().is_some() {
@@ -94,16 +91,10 @@ fn put_pauses(root: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError
 fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
     let known = client_names(root);
     if name != "*" && !known.iter().any(|known| known == name) {
-        let title = format!("there is no client {}", quoted(name));
-        let label = format!("the clients are {}", listed(&known, "and"));
-        let help = did_you_mean(name, &known);
-        return Err(SpecError::at(&entry.key_place, title, label)
-            .help(help)
-            .help(["`client.*` selects all clients"]));
+        return Err(crate::overrides::unknown_client(name, &known, entry));
     }
-    let clients = root.table_mut().and_then(|root| root.get_mut("client"));
-    let clients = clients.and_then(Node::list_mut).into_iter().flatten();
-    for client in clients {
+    let clients = root.get_mut("client").and_then(Node::list_mut);
+    for client in clients.into_iter().flatten() {
         if name == "*" || client_name(client) == Some(name) {
             put(client, key, entry)?;
         }
@@ -112,8 +103,7 @@ fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(
 }
 
 fn client_names(root: &Node) -> Vec<String> {
-    let clients = root.entry("client").and_then(|entry| entry.node.list());
-    let names = clients.unwrap_or_default().iter().filter_map(client_name);
+    let names = root.items_of("client").iter().filter_map(client_name);
     names.map(ToString::to_string).collect()
 }
 

@@ -17,12 +17,12 @@ pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
     if short.lock.reach == Reach::Any {
         few_servers(root, short)?;
         no_other_loss(root)?;
-        for (client, node) in short.clients.iter().zip(client_nodes(root)) {
+        for (client, node) in short.clients.iter().zip(root.items_of("client")) {
             bounded(root, client, node)?;
         }
     }
     if short.lock.expiry == Expiry::Never {
-        for (client, node) in short.clients.iter().zip(client_nodes(root)) {
+        for (client, node) in short.clients.iter().zip(root.items_of("client")) {
             no_deadline(root, client, node)?;
         }
     }
@@ -61,7 +61,7 @@ fn few_servers(root: &Node, short: &Short) -> Result<(), SpecError> {
 
 fn no_other_loss(root: &Node) -> Result<(), SpecError> {
     let mut path = REACH_KEY.split('.');
-    let Some(loss) = path.try_fold(root, |node, key| Some(&node.entry(key)?.node)) else {
+    let Some(loss) = path.try_fold(root, Node::get) else {
         return Ok(());
     };
     let error = contradiction(
@@ -81,9 +81,7 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
     let Some(first) = unbounded.first() else {
         return Ok(());
     };
-    let place_of_bound = node
-        .entry(first)
-        .map_or(&node.place, |entry| &entry.node.place);
+    let place_of_bound = &node.get(first).unwrap_or(node).place;
     let name = &client.name;
     let keys = listed(&unbounded, "and");
     let title = format!("with `lock.reach` at `any`, client {name} needs a bound on its {keys}");
@@ -133,23 +131,14 @@ fn no_deadline(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), Spe
     ))
 }
 
-fn client_nodes(root: &Node) -> &[Node] {
-    let list = root.entry("client").and_then(|entry| entry.node.list());
-    list.unwrap_or_default()
-}
-
 /// The location of a value, or of its table if it is defaulted.
 fn place<'a>(root: &'a Node, table: &str, key: &str) -> &'a Location {
-    let Some(table) = root.entry(table) else {
-        return &root.place;
-    };
-    let entry = table.node.entry(key);
-    entry.map_or(&table.node.place, |entry| &entry.node.place)
+    let found = root.get(table).map(|table| table.get(key).unwrap_or(table));
+    &found.unwrap_or(root).place
 }
 
 fn step_place(client: &Node, step: Step) -> &Location {
-    let program = client.entry("program").map(|entry| &entry.node);
-    let steps = program.and_then(Node::list).unwrap_or_default();
+    let steps = client.items_of("program");
     let found = steps.iter().find(|node| node.text() == Some(step.name()));
     found.map_or(&client.place, |node| &node.place)
 }
