@@ -110,12 +110,8 @@ impl<'a> Builder<'a> {
                         server,
                         act: action.index,
                     });
-                    b.start(
-                        declared.code,
-                        Actor::of_server(service, server),
-                        &arguments(instance),
-                        |_| true,
-                    );
+                    let actor = Actor::of_server(service, server);
+                    b.start(declared.code, actor, &arguments(instance), |_| true);
                 },
             )
             .actor = bound_client(instance);
@@ -152,12 +148,8 @@ impl<'a> Builder<'a> {
                                 server,
                                 fault,
                             });
-                            b.start(
-                                declared.code,
-                                Actor::of_server(service, server),
-                                &arguments(instance),
-                                |_| true,
-                            );
+                            let actor = Actor::of_server(service, server);
+                            b.start(declared.code, actor, &arguments(instance), |_| true);
                         },
                     )
                     .actor = bound_client(instance);

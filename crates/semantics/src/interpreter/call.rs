@@ -56,7 +56,7 @@ impl Run<'_> {
         sent: bool,
     ) -> Fallible<Vec<(ServerId, Outcome)>> {
         let from = self.machine_of(executor, code);
-        let thread = super::update::thread_of(executor);
+        let thread = super::run::thread_of(executor);
         let by_client = matches!(executor, Executor::Thread(_));
         let reached = match by_client {
             true => self.loss(

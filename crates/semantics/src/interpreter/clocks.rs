@@ -11,7 +11,7 @@ use fencepost_language::program::{
 use super::Observation;
 use super::instance::actions;
 use super::run::{Executor, Fallible, Run};
-use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
+use super::state::{BlockedOperation, DeliveryStage, Message, Reply, Value};
 use super::time::{Elapsed, ExpiredField, pass};
 use crate::exact_rates;
 
@@ -142,31 +142,39 @@ impl Run<'_> {
     pub(super) fn pass_on(&mut self, of: ClockOwner, elapsed: Elapsed) {
         match of {
             ClockOwner::Server(service, server) => {
-                self.pass_at_server(service, server, elapsed);
+                self.pass_at_service(service, Some(server), elapsed);
                 if self.program().clock_of_shared(service) == of {
-                    self.pass_shared(service, elapsed);
+                    self.pass_at_service(service, None, elapsed);
                 }
             }
-            ClockOwner::Shared(service) => self.pass_shared(service, elapsed),
+            ClockOwner::Shared(service) => self.pass_at_service(service, None, elapsed),
             ClockOwner::Node(node) => self.pass_on_node(node, elapsed),
         }
     }
 
-    fn pass_at_server(&mut self, service: ServiceId, server: ServerId, elapsed: Elapsed) {
+    /// Advances the state and the rules of one server, or else those that the servers share.
+    fn pass_at_service(&mut self, service: ServiceId, server: Option<ServerId>, elapsed: Elapsed) {
         let program = self.program();
         let it = &program.services[usize::from(service)];
         let state = &mut self.state.services[usize::from(service)];
         let mut expired = Vec::new();
-        for (variable, value) in it.state.iter().zip(&mut state.servers[usize::from(server)]) {
+        let (variables, values) = match server {
+            Some(server) => (&it.state, &mut state.servers[usize::from(server)]),
+            None => (&it.shared, &mut state.shared),
+        };
+        for (variable, value) in variables.iter().zip(values) {
             pass(&variable.ty, value, elapsed, &mut expired);
         }
         for (countdown, act) in state.countdowns.iter_mut().zip(actions(program, service)) {
-            if it.acts[usize::from(act.number)].of_each_server && act.server == server {
+            let rule = &it.acts[usize::from(act.number)];
+            if rule.of_each_server.then_some(act.server) == server {
                 *countdown = countdown.map(|countdown| elapsed.off(countdown));
             }
         }
-        self.pass_for_waiting(service, server, elapsed);
-        self.emit_expired(server, expired);
+        if let Some(server) = server {
+            self.pass_for_waiting(service, server, elapsed);
+        }
+        self.emit_expired(server.unwrap_or(0), expired);
     }
 
     /// Blocked operations run on their server's clock.
@@ -194,9 +202,7 @@ impl Run<'_> {
                 };
                 pending.left = elapsed.off(pending.left);
                 let locals = &program.codes[usize::from(code)].locals;
-                for (variable, value) in locals.iter().zip(&mut pending.locals) {
-                    pass(&variable.ty, value, elapsed, &mut Vec::new());
-                }
+                pass_all(locals, &mut pending.locals, elapsed);
             }
         }
         let links = program.network.links.iter().zip(&mut self.state.letters);
@@ -206,22 +212,6 @@ impl Run<'_> {
             let code = operations[usize::from(message.operation)].code;
             message.pass_at_server(&program.codes[usize::from(code)].locals, elapsed);
         }
-    }
-
-    fn pass_shared(&mut self, service: ServiceId, elapsed: Elapsed) {
-        let program = self.program();
-        let it = &program.services[usize::from(service)];
-        let state = &mut self.state.services[usize::from(service)];
-        let mut expired = Vec::new();
-        for (variable, value) in it.shared.iter().zip(&mut state.shared) {
-            pass(&variable.ty, value, elapsed, &mut expired);
-        }
-        for (countdown, act) in state.countdowns.iter_mut().zip(actions(program, service)) {
-            if !it.acts[usize::from(act.number)].of_each_server {
-                *countdown = countdown.map(|countdown| elapsed.off(countdown));
-            }
-        }
-        self.emit_expired(0, expired);
     }
 
     fn emit_expired(&mut self, server: ServerId, expired: Vec<ExpiredField>) {
@@ -291,9 +281,7 @@ impl Message {
         else {
             return;
         };
-        for (variable, value) in locals.iter().zip(all) {
-            pass(&variable.ty, value, elapsed, &mut Vec::new());
-        }
+        pass_all(locals, all, elapsed);
     }
 
     /// Advances the values of a reply, on the caller's clock.
@@ -309,5 +297,12 @@ impl Message {
         for (ty, value) in answers.iter().zip(values) {
             pass(ty, value, elapsed, &mut Vec::new());
         }
+    }
+}
+
+/// Advances variables that hold no lease.
+fn pass_all(variables: &[Variable], values: &mut [Value], elapsed: Elapsed) {
+    for (variable, value) in variables.iter().zip(values) {
+        pass(&variable.ty, value, elapsed, &mut Vec::new());
     }
 }

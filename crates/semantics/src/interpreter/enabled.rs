@@ -22,9 +22,7 @@ impl State {
     }
 
     pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
-        let client = program.threads[usize::from(id)].client;
-        let kind = program.clients[usize::from(client)].kind;
-        !program.kinds[usize::from(kind)].any_pace && !self.is_free(program, id)
+        !program.kind_of_thread(id).any_pace && !self.is_free(program, id)
     }
 
     fn is_awake(&self, program: &Program, id: ThreadId) -> bool {

@@ -10,10 +10,9 @@ use fencepost_language::program::{
 };
 
 use super::observation::Observation;
-use super::run::{Executor, Fallible, Frame, Run};
+use super::run::{Executor, Fallible, Frame, Run, thread_of};
 use super::signal::Signal;
 use super::state::{TimedBelief, Value};
-use super::update::thread_of;
 
 /// Whose `hold while` is meant. A client's state has one list for all of them.
 #[derive(Clone, Copy)]

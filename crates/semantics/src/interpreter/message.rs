@@ -266,7 +266,7 @@ impl Run<'_> {
         let program = self.program();
         let (Some(delay), Some(thread)) = (
             program.network.delay(call.service),
-            super::update::thread_of(executor),
+            super::run::thread_of(executor),
         ) else {
             return Ok(());
         };

@@ -274,11 +274,7 @@ impl<'a> Run<'a> {
 
     /// The client that executes this code, or on whose behalf it is executed.
     pub(super) fn client_of(&self, executor: Executor) -> Option<u8> {
-        let thread = match executor {
-            Executor::Thread(thread) => Some(thread),
-            Executor::Server { thread, .. } => thread,
-        }?;
-        Some(self.program().client_of(thread))
+        Some(self.program().client_of(thread_of(executor)?))
     }
 
     pub(super) fn locks(&self) -> impl Iterator<Item = LockId> + use<> {
@@ -288,3 +284,11 @@ impl<'a> Run<'a> {
 
 /// A step that executes more instructions is reported as non-terminating.
 const MAX_INSTRUCTIONS: usize = 10_000;
+
+/// The thread that executes this, or on whose behalf it is executed.
+pub(super) fn thread_of(executor: Executor) -> Option<ThreadId> {
+    match executor {
+        Executor::Thread(thread) => Some(thread),
+        Executor::Server { thread, .. } => thread,
+    }
+}

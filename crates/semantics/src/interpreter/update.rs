@@ -9,7 +9,7 @@ use fencepost_language::program::{
 
 use super::cutoff::Cutoff;
 use super::eval::holder;
-use super::run::{Executor, Fallible, Frame, ModelError, Run};
+use super::run::{Executor, Fallible, Frame, ModelError, Run, thread_of};
 use super::signal::Signal;
 use super::state::{PendingNotification, Value};
 use super::{ClearedBy, Observation, Provenance};
@@ -142,14 +142,7 @@ impl Run<'_> {
         match to {
             None => self.clear(frame, place, None),
             Some(client) if joins && length != Some(0) => {
-                self.store(
-                    frame,
-                    place,
-                    Value::Grant {
-                        to: Some(client),
-                        left: length,
-                    },
-                )?;
+                self.store(frame, place, Value::Grant { to, left: length })?;
                 let (lock, server) = self.lock(frame, place)?;
                 self.emit(Observation::Joined {
                     lock,
@@ -181,14 +174,8 @@ impl Run<'_> {
             self.clear(frame, place, None)?;
         }
         let named = self.fields_naming(lock, client);
-        self.store(
-            frame,
-            place,
-            Value::Grant {
-                to: Some(client),
-                left: length,
-            },
-        )?;
+        let to = Some(client);
+        self.store(frame, place, Value::Grant { to, left: length })?;
         let quorum = usize::from(self.program().locks[usize::from(lock)].quorum.max(1));
         if named < quorum && self.fields_naming(lock, client) == quorum {
             self.signal(Signal::NewGrant);
@@ -482,13 +469,5 @@ fn kept(copy: &Value) -> Provenance {
     match copy {
         Value::Snapshot { current, .. } => Provenance::Kept(*current),
         _ => Provenance::Nothing,
-    }
-}
-
-/// The thread that executes this, or on whose behalf it is executed.
-pub(super) fn thread_of(executor: Executor) -> Option<ThreadId> {
-    match executor {
-        Executor::Thread(thread) => Some(thread),
-        Executor::Server { thread, .. } => thread,
     }
 }
