@@ -135,7 +135,7 @@ impl Checker {
         self
     }
 
-    /// Checks the model, with the selected variant and overrides.
+    /// Checks the model, with the selected variant and overrides. After a violation, it also searches for a fix.
     ///
     /// # Errors
     /// If an option is wrong or the search fails; see [`ErrorKind`](crate::ErrorKind).

@@ -155,7 +155,11 @@ impl Check {
         let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
         let show = |model: &[CheckResult]| {
-            if !outputs.streams_text() || is_outdated() {
+            if is_outdated() {
+                // Ends the check. Nothing is printed, and `--watch` starts it again.
+                return Err(CliError::invalid("a model has changed"));
+            }
+            if !outputs.streams_text() {
                 return Ok(());
             }
             let gap = std::mem::replace(&mut gap, "\n");
@@ -163,15 +167,19 @@ impl Check {
                 gap.to_owned() + &text::models(model, style, self.verbose)
             }))
         };
-        let (reports, session) = fencepost_pipeline::check(&files, &options, start, show)
-            .map_err(|error| self.failure(error, &files))?;
-        if is_outdated() || session.is_worker() {
+        let result = fencepost_pipeline::check(&files, &options, start, show);
+        if is_outdated() {
+            return Ok(Conclusion::Unknown.exit_code());
+        }
+        let (reports, session) = result.map_err(|error| self.failure(error, &files))?;
+        if session.is_worker() {
             return finish(session, Conclusion::Unknown);
         }
 
         let (checks, conclusion) = (&reports.checks, reports.conclusion());
         outputs.write(&reports, self.verbose)?;
-        destinations.write(checks, conclusion, &invocation())?;
+        let is_one = checks.len() == 1 && self.property.len() == 1;
+        destinations.write(checks, is_one, conclusion, &invocation())?;
         // The first search that was cut off had the largest share of the limits.
         let stopped = checks
             .iter()

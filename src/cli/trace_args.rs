@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{files, schedules};
 use fencepost_report::sanitise::Sanitised;
@@ -157,9 +156,11 @@ impl Destinations {
         matches!(self.trace, Some((_, Target::Standard)))
     }
 
+    /// `is_one` means that the options allow at most one counterexample.
     pub(super) fn write(
         &self,
         checks: &[CheckResult],
+        is_one: bool,
         conclusion: Conclusion,
         invocation: &Invocation,
     ) -> Result<(), CliError> {
@@ -179,7 +180,7 @@ impl Destinations {
             let drawn = self.itf_dialect.apply(drawn).map_err(CliError::internal)?;
             match target {
                 Target::Standard => print(*format, &drawn)?,
-                Target::File(file) => write_files(*format, file, drawn, checks)?,
+                Target::File(file) => write_files(*format, file, is_one, drawn, checks)?,
             }
         }
         if let Some(directory) = &self.report {
@@ -217,6 +218,7 @@ fn print(format: Format, drawn: &[files::File]) -> Result<(), CliError> {
 fn write_files(
     format: Format,
     file: &Path,
+    is_one: bool,
     drawn: Vec<files::File>,
     checks: &[CheckResult],
 ) -> Result<(), CliError> {
@@ -226,8 +228,7 @@ fn write_files(
             write::shown(file)
         ));
     }
-    let exact_name = format == Format::HTML
-        || matches!(checks, [check] if check.plan().named_properties().len() == 1);
+    let exact_name = format == Format::HTML || is_one;
     let stems = stems(format, &drawn);
     let name = |stem: &String| match exact_name {
         true => file.to_path_buf(),

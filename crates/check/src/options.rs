@@ -51,8 +51,9 @@ pub struct Plans {
 }
 
 impl Options {
-    /// An error comes with the origin of the model that the options do not fit.
+    /// Needs at least one file. An error comes with the origin of the model that the options do not fit.
     pub fn plan(&self, files: &[&ModelFile]) -> Result<Plans, (String, RequestError)> {
+        assert!(!files.is_empty(), "a check needs a model");
         let in_file = |file: &ModelFile, error| (file.origin.clone(), error);
         let (mut all, mut notes) = (Vec::new(), Vec::new());
         let mut named = vec![self.property.clone(); files.len()];
