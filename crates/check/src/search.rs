@@ -148,7 +148,7 @@ impl Query {
 
 #[easy_ext::ext(QueryExt)]
 pub impl Query {
-    fn new(model: Model, properties: Vec<PropertyId>) -> Query {
+    fn new(model: Model, properties: Vec<PropertyId>) -> Self {
         Query {
             model,
             properties,

@@ -55,7 +55,7 @@ impl Status {
 
 #[easy_ext::ext(StatusExt)]
 pub impl Status {
-    fn is_failure(self) -> bool {
+    fn is_failure(&self) -> bool {
         self.conclusion() == Conclusion::Fails
     }
 

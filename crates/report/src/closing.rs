@@ -226,7 +226,7 @@ pub(super) fn covered(check: &CheckResult) -> String {
     let findings = || check.searches().iter().map(|it| it.found());
     let is_first_complete = findings().all(|it| it.limit().is_none());
     let second = check.with_fast_steps().filter(|_| is_first_complete);
-    if let Some(limit) = second.and_then(|it| it.cut_off()) {
+    if let Some(limit) = second.and_then(CheckResult::cut_off) {
         return format!(
             "Every schedule in lockstep was explored, but the search with faster steps was CUT OFF by {limit}"
         );

@@ -119,10 +119,11 @@ fn the_start_page_lists_verdicts_and_links_to_paths() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
     chrome.open(&explore::start(server.addr));
-    let outcome = crate::common::explore(&crate::common::study_guide(Fencing::Off));
+    let model = crate::common::study_guide(Fencing::Off);
+    let outcome = crate::common::explore(&model);
     let rows = chrome.text("document.querySelector('#findings').innerText");
     for property in outcome.asked.iter() {
-        assert!(rows.contains(property.name()), "{rows}");
+        assert!(rows.contains(property.id(&model.program).name()), "{rows}");
         assert!(
             rows.contains(outcome.verdict(property, &[]).word()),
             "{rows}"

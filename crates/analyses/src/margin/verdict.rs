@@ -28,7 +28,7 @@ pub(super) enum Verdict {
 impl Probe {
     pub(super) fn of(check: &CheckResult) -> Probe {
         let mut statuses = check.rows().map(|row| row.status);
-        if statuses.clone().any(Status::is_failure) {
+        if statuses.clone().any(|it| it.is_failure()) {
             Probe::Violated
         } else if statuses.all(|it| it != Status::Unknown) && check.model_error().is_none() {
             Probe::Passed
