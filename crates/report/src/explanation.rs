@@ -34,7 +34,7 @@ pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: CheckI
     of(model, file, trace, property).paragraph()
 }
 
-/// [`explain`] for the counterexample of a row.
+/// The explanation of the counterexample of a row.
 pub fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
     explain(row.model(), &row.plan.origin, trace, row.check())
 }

@@ -1,4 +1,4 @@
-//! Writes a counterexample as a schedule file with a [path](super::path).
+//! Writes a counterexample as a schedule file with a `path`.
 
 use std::fmt::Write as _;
 use std::ops::Range;

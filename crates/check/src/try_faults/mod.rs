@@ -27,7 +27,7 @@ const GROWTH: usize = 12;
 const STATES: (usize, usize) = (25_000, 1_000_000);
 const ZONES: (usize, usize) = (5_000, 50_000);
 
-/// Gives one of a model's checks its [`FaultTable`]: the first of those that pass with the fewest violations.
+/// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
 pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
     let has_variants = checks.len() > 1;
     let rank = |check: &&mut CheckResult| {

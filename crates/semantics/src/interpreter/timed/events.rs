@@ -18,7 +18,7 @@ use crate::interpreter::{Event, EventKind, Product, ProductState, State, TimeEve
 const FIRST_DELAY: Choice = 1_000_000;
 
 /// Likewise for a repetition.
-const FIRST_REPEAT: Choice = 1 << 62;
+const FIRST_REPEAT: Choice = 1 << (Choice::BITS - 2);
 
 impl State {
     /// The rate of each modelled clock.
@@ -151,6 +151,9 @@ impl Product {
             _ => return None,
         };
         let choice = first.checked_add(number)?;
+        if first < FIRST_REPEAT && choice >= FIRST_REPEAT && node.state.has_begun {
+            return None;
+        }
         node.state.allows(program, &events, event).then_some(choice)
     }
 
