@@ -113,6 +113,7 @@ impl<A: Checkable> System<A> {
 
 impl<O: Args> Command<O> {
     /// Runs the subcommand. Returns the [report's exit code](Report::exit_code), or 2 after an error.
+    /// `explore` returns 1 if it cannot listen on its port.
     #[must_use = "return the exit code from `main`"]
     pub fn run<A: Checkable>(self, system: impl FnOnce(O) -> System<A>) -> ExitCode {
         let result = match self.0 {
@@ -151,13 +152,17 @@ fn explore<A: Checkable>(
     port: u16,
 ) -> Result<u8, Error> {
     // `serve` panics if the port is taken, and does not say which one it has chosen.
-    let cannot_listen = |error| {
-        Error(format!(
-            "cannot listen on port {port}: {error}; try `--port 0`"
-        ))
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
+    let (address, reservation) = match listener.and_then(|it| Ok((it.local_addr()?, it))) {
+        Ok(reserved) => reserved,
+        Err(error) => {
+            _ = writeln!(
+                io::stderr(),
+                "error: cannot listen on port {port}: {error}; try `--port 0`"
+            );
+            return Ok(1);
+        }
     };
-    let reservation = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(cannot_listen)?;
-    let address = reservation.local_addr().map_err(cannot_listen)?;
     let report = search.check(&mut system.plan)?;
     drop(reservation);
 

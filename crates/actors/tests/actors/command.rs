@@ -65,7 +65,7 @@ fn check_has_an_exit_code_and_a_test_case_for_each_result() {
 fn explore_reports_a_port_that_is_taken() {
     let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let port = taken.local_addr().unwrap().port().to_string();
-    assert_eq!(run(&["explore", "--port", &port]), Some(2));
+    assert_eq!(run(&["explore", "--port", &port]), Some(1));
 }
 
 #[test]
