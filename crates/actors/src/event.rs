@@ -80,7 +80,8 @@ impl Event {
     /// `server` gives `client` a lease, which lasts for `lease` in true time or until its [release](Self::release).
     ///
     /// Neither a crash nor a fast timer ends the lease. A *grant* starts when the client's leases reach the
-    /// [quorum](crate::System::quorum). The client is *under* it from the next message of one of those servers.
+    /// [quorum](crate::System::quorum). The client is *under* it from the next message of one of those servers
+    /// that it does not ignore.
     pub fn grant(server: Id, client: Id, lease: impl Into<Limit<Duration>>) -> Self {
         Self::new(server, client, Kind::Grant(lease.into()))
     }
@@ -93,6 +94,9 @@ impl Event {
     }
 
     /// `server` ends the lease of `client`, if it has one. A lease with a duration expires without this event.
+    ///
+    /// For a request, `client` is its sender, even if the server frees another client's lock: that client still relies
+    /// on its lease.
     pub fn release(server: Id, client: Id) -> Self {
         Self::new(server, client, Kind::Release)
     }

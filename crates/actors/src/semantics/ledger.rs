@@ -48,6 +48,7 @@ struct TokenRange {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Client {
+    has_had_lease: bool,
     newest_grant: Option<usize>,
     /// The newest grant that it has heard of.
     under: Option<usize>,
@@ -95,7 +96,7 @@ impl Ledger {
 
     pub(crate) fn grant(&mut self, lease: Lease, is_renewal: bool, quorum: usize) {
         let Lease { client, server, .. } = lease;
-        let replaced = self.release(server, client);
+        let replaced = self.remove_lease(server, client);
         if self.leases.iter().any(|it| it.server == server) {
             self.judge(BuiltIn::GrantOverlap, true);
         }
@@ -113,6 +114,7 @@ impl Ledger {
             }
         };
         let record = &mut self.clients[client];
+        record.has_had_lease = true;
         let has_last_grant = record
             .newest_grant
             .is_some_and(|it| it + 1 == self.grants.len());
@@ -131,7 +133,22 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn release(&mut self, server: usize, client: usize) -> Option<Lease> {
+    /// `sender` is that of the message which causes the release. If a client did not ask for it, the release may hide
+    /// an overlap. But a server may end a lease without a duration by itself, as when a session times out.
+    pub(crate) fn release(&mut self, server: usize, client: usize, sender: Option<usize>) {
+        let Some(lease) = self.remove_lease(server, client) else {
+            return;
+        };
+        let is_session_end = sender.is_none() && lease.ticks_left == Limit::Unlimited;
+        if sender != Some(client) && server != client && !is_session_end {
+            let reason =
+                "a lease is released without its client's request; map only the sender's release";
+            self.doubt(BuiltIn::GrantOverlap, reason);
+            self.doubt(BuiltIn::DoubleGrant, reason);
+        }
+    }
+
+    fn remove_lease(&mut self, server: usize, client: usize) -> Option<Lease> {
         self.find_lease(server, client)
             .map(|index| self.leases.remove(index))
     }
@@ -178,6 +195,13 @@ impl Ledger {
         let (resource, context) = (request.dst, request.context);
         let is_overwrite = self.written.contains(resource);
         if let Some(own) = context.under {
+            let missing_token = self.grants[own].token_range;
+            if missing_token.is_some_and(|it| it.above.is_some()) {
+                self.doubt(
+                    BuiltIn::TokenOrder,
+                    "a client writes under a grant without a token; map the token of each write",
+                );
+            }
             if is_overwrite {
                 self.judge(
                     BuiltIn::StaleOverwrite,
@@ -195,6 +219,12 @@ impl Ledger {
         }
         if is_overwrite && !is_blind {
             self.judge(BuiltIn::LostUpdate, context.basis_is_outdated);
+            if !self.grants.is_empty() && !self.clients[request.src].has_had_lease {
+                self.doubt(
+                    BuiltIn::LostUpdate,
+                    "a writer has never had a lease, and may be a proxy; use an invariant",
+                );
+            }
         }
         self.written.set(resource, true);
         self.unsaved.set(resource, true);
@@ -213,8 +243,14 @@ impl Ledger {
                 *is_outdated |= message.src == resource;
             }
         }
-        let end = network.link(writer, resource).end;
-        for message in &mut network.messages[index..end] {
+        let link = network.link(writer, resource);
+        // A retry that overtakes the original is the same write.
+        let accepted = network.messages[index].msg.clone();
+        let overtaken = network.messages[link.start..index].iter_mut().rev();
+        for message in overtaken.take_while(|it| !it.context.ends_basis) {
+            message.context.basis_is_outdated = message.msg != accepted;
+        }
+        for message in &mut network.messages[index..link.end] {
             message.context.basis_is_outdated = false;
             if message.context.ends_basis {
                 return;
@@ -236,11 +272,11 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn receive(&mut self, network: &mut Network, index: usize, is_ignored: bool) {
+    pub(crate) fn receive(&mut self, network: &mut Network, index: usize) {
         let message = &network.messages[index];
         let client = &mut self.clients[message.dst];
         client.under = client.under.max(message.context.announces);
-        if !is_ignored && let Some(is_outdated) = message.context.answer_is_outdated {
+        if let Some(is_outdated) = message.context.answer_is_outdated {
             client.outdated_at.set(message.src, is_outdated);
             network.end_basis(message.dst, message.src);
         }

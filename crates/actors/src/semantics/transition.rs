@@ -91,10 +91,11 @@ impl Machine {
 
         let reaction = self.handlers.call(actor, call)?;
         let before = world.actors[actor].state.replace(reaction.state.clone());
-        if let Some(index) = received {
-            let is_ignored =
-                before == world.actors[actor].state && reaction.commands == Commands::default();
-            world.ledger.receive(&mut world.network, index, is_ignored);
+        let is_ignored = before == world.actors[actor].state
+            && reaction.commands == Commands::default()
+            && reaction.events.is_empty();
+        if !is_ignored && let Some(index) = received {
+            world.ledger.receive(&mut world.network, index);
         }
         for event in &reaction.events {
             self.require_actors(actor, event)?;
@@ -151,12 +152,15 @@ impl Machine {
                 };
                 ledger.grant(lease, matches!(kind, Kind::Renew(_)), self.settings.quorum);
             }
-            Kind::Release => _ = ledger.release(actor, client),
+            Kind::Release => {
+                ledger.release(actor, client, received.map(|it| network.messages[it].src));
+            }
             Kind::Token(token) => ledger.token(client, token),
             Kind::Read if commands.sends.iter().any(|it| it.0 == client) => {}
             Kind::Read => {
                 return invalid(format!(
-                    "a read by {name} is in a step that sends it nothing; map the resource's answer"
+                    "a read by {name} is in a step that sends it nothing; map the resource's answer, or check a \
+                     forwarded read with an invariant"
                 ));
             }
             Kind::Write | Kind::BlindWrite => {

@@ -22,11 +22,15 @@ enum Msg {
     Grant(u32, u64),
     Renew(u32, u64),
     Lock,
+    IgnoredLock,
     Unlock,
+    /// Asks the server to end the lease of this client.
+    Delete(usize),
     Read,
     Value,
     IgnoredValue,
     Write,
+    OtherWrite,
     BlindWrite,
 }
 
@@ -56,7 +60,7 @@ impl Actor for Scripted {
     fn on_msg(&self, _: Id, values: &mut Cow<u8>, src: Id, msg: Msg, o: &mut Out<Self>) {
         match msg {
             Read => o.send(src, Value),
-            Value => *values.to_mut() += 1,
+            Value | Lock => *values.to_mut() += 1,
             _ => {}
         }
     }
@@ -70,13 +74,14 @@ fn script(lines: &[Line]) -> System<Scripted> {
             Sent { src, dst, msg, .. } => match *msg {
                 Grant(lease, _) => Some(Event::grant(src, dst, lease * SECOND)),
                 Renew(lease, _) => Some(Event::renew(src, dst, lease * SECOND)),
-                Lock => Some(Event::grant(src, dst, Unlimited)),
+                Lock | IgnoredLock => Some(Event::grant(src, dst, Unlimited)),
                 Value | IgnoredValue => Some(Event::read(src, dst)),
                 _ => None,
             },
             Received { src, dst, msg, .. } => match *msg {
                 Grant(_, token) | Renew(_, token) => Some(Event::token(dst, token)),
-                Write => Some(Event::write(dst, src)),
+                Delete(client) => Some(Event::release(dst, client.into())),
+                Write | OtherWrite => Some(Event::write(dst, src)),
                 BlindWrite => Some(Event::blind_write(dst, src)),
                 _ => None,
             },
@@ -179,7 +184,7 @@ fn a_late_write_keeps_the_grant_and_the_basis_that_it_was_sent_with() {
     let lines = [
         (1, S1, A, Grant(1, 1)),
         (5, A, STORE, Write),
-        (6, A, STORE, Write),
+        (6, A, STORE, OtherWrite),
     ];
     assert_violates(script(&lines).delay(2 * SECOND).duplicates(1), &[]);
     assert_violates(
@@ -203,6 +208,69 @@ fn a_read_that_misses_the_clients_own_write_loses_it() {
     ];
     assert_violates(script(&lines), &[]);
     assert_violates(script(&lines).delay(SECOND), &["lost-update"]);
+}
+
+#[test]
+fn a_retry_that_overtakes_the_original_loses_nothing() {
+    let with = |between| {
+        let lines = [
+            (1, S1, A, Lock),
+            (5, A, STORE, Write),
+            between,
+            (7, A, STORE, Write),
+        ];
+        script(&lines).delay(2 * SECOND).reordering()
+    };
+    assert_violates(with((6, A, STORE, Write)), &[]);
+    assert_violates(with((6, A, STORE, Delete(A))), &[]);
+    assert_violates(with((6, A, STORE, OtherWrite)), &["lost-update"]);
+}
+
+#[test]
+fn a_release_that_the_holder_did_not_request_excuses_no_overlap() {
+    for (grant, release, expected) in [
+        (Grant(9, 1), (2, A, S1, Delete(A)), Verdict::Proved),
+        (Grant(9, 1), (2, B, S1, Delete(B)), Verdict::Violated),
+        (Grant(9, 1), (2, B, S1, Delete(A)), Verdict::Unknown),
+        (Lock, (2, B, S1, Delete(A)), Verdict::Unknown),
+        (Grant(9, 1), (2, S1, A, Unlock), Verdict::Unknown),
+        (Grant(1, 1), (2, S1, A, Unlock), Verdict::Proved),
+    ] {
+        let system = script(&[(1, S1, A, grant), release, (3, S1, B, Lock)]);
+        let report = system.check().unwrap();
+        for property in ["grant-overlap", "double-grant"] {
+            assert_eq!(report.verdict(property), Some(expected), "{report}");
+        }
+    }
+}
+
+#[test]
+fn a_second_grant_does_not_excuse_a_client_that_keeps_its_first() {
+    let with = |grant| {
+        handover(&[
+            (5, B, STORE, BlindWrite),
+            (7, S1, A, grant),
+            (8, A, STORE, BlindWrite),
+        ])
+    };
+    assert_violates(with(Grant(3, 3)), &[]);
+    assert_violates(with(IgnoredLock), &["stale-overwrite"]);
+    assert_contains(
+        with(Lock).check().unwrap(),
+        "token-order      unknown: a client writes under a grant without a token",
+    );
+}
+
+#[test]
+fn the_writes_of_a_proxy_do_not_build_on_each_other() {
+    let writes = [(2, S2, STORE, Write), (5, S2, STORE, OtherWrite)];
+    let report = handover(&writes).check().unwrap();
+    assert_eq!(report.verdict("lost-update"), Some(Verdict::Unknown));
+    // Without a lock, every writer is a client.
+    script(&writes)
+        .check()
+        .unwrap()
+        .assert_proved("lost-update");
 }
 
 #[test]
