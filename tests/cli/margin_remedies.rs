@@ -209,3 +209,12 @@ fn a_remedy_that_is_no_real_setting_says_so() {
     // The search goes on to the other duration.
     assert_says(&model, &arguments, "To prevent that, use ");
 }
+
+#[test]
+fn a_variant_supplies_a_flag_that_is_no_real_setting() {
+    assert_says(
+        include_str!("models/flag-without-a-setting.toml"),
+        "MODEL pause --tolerate 30s --resolution 2s",
+        "forever=true (proved) takes a change of code",
+    );
+}

@@ -36,6 +36,9 @@ pub(super) struct Source<'a> {
     changes: Vec<Change>,
     /// Its differences from the file without a variant.
     stated: Vec<Change>,
+    /// Whether `check` may suggest it: it changes a real setting, and expects no new violation that rules out a fix. In a check
+    /// of all variants, it also has the same faults.
+    is_eligible: bool,
 }
 
 /// A configuration with a violation.
@@ -75,7 +78,7 @@ impl<'a> Configuration<'a> {
     }
 
     /// The nearest first, and among these the ones that do more than undo the user's options. Expectations only choose and
-    /// order them. A check of all variants takes those that it has searched under the same faults.
+    /// order them.
     fn sources(&self) -> Vec<Source<'a>> {
         let without_options = |variant| self.file.settings(variant, &[]).unwrap_or_default();
         let base = without_options(None);
@@ -94,13 +97,13 @@ impl<'a> Configuration<'a> {
             let is_ruled_out =
                 |id| self.goal.forbids(id) && self.assessments.get(id) == Assessment::Holds;
             if variant.kind == Some(VariantKind::Historical)
-                || changes.is_empty()
                 || self.expects_violation(variant, settings)
-                || expected.violated().any(is_ruled_out)
-                || distance > 0 && self.check.plan.checks_expectations()
             {
                 continue;
             }
+            let is_eligible = !changes.is_empty()
+                && !expected.violated().any(is_ruled_out)
+                && (distance == 0 || !self.check.plan.checks_expectations());
             let rank = (
                 all.iter().filter(|it| it.is_of_faults()).count(),
                 distance,
@@ -117,6 +120,7 @@ impl<'a> Configuration<'a> {
                     variant,
                     changes,
                     stated,
+                    is_eligible,
                 },
             ));
         }
@@ -126,7 +130,7 @@ impl<'a> Configuration<'a> {
 
     pub(super) fn nearest_sources(&self) -> Vec<Source<'a>> {
         let (sources, mut seen) = (self.sources().into_iter(), BTreeSet::new());
-        let distinct = sources.filter(|it| seen.insert(it.changes.clone()));
+        let distinct = sources.filter(|it| it.is_eligible && seen.insert(it.changes.clone()));
         distinct.take(MAX_SOURCES).collect()
     }
 
