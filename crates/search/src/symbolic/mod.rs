@@ -37,6 +37,12 @@ use super::{Limits, Progress, memory};
 #[cfg(test)]
 pub(crate) const AMPLE: u64 = 1 << 23;
 
+/// Monitors can make a tick part span blocks, although the program alone has no such part.
+#[cfg(test)]
+pub(crate) fn can_encode_tick(system: &dyn NextState) -> bool {
+    TickImage::new(system, &Blocks::new(system)).is_some()
+}
+
 struct SymbolicSearch<'a> {
     system: &'a dyn NextState,
     limits: &'a Limits,

@@ -94,7 +94,9 @@ fn detects_safety_violations_in_random_programs() {
         let summary = walk(&system, MAX_STATES)
             .ok()
             .filter(|summary| summary.is_complete);
-        let Some(summary) = summary.filter(|_| is_representable()) else {
+        let Some(summary) =
+            summary.filter(|_| is_representable() && symbolic::can_encode_tick(&system))
+        else {
             return Ok(None);
         };
         let holds = symbolic::explore(&system, &Limits::default(), symbolic::AMPLE).is_some();
