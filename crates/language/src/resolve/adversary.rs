@@ -217,10 +217,15 @@ fn clients_named(name: &str, env: &Env<'_>) -> Vec<usize> {
 fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
     let clients = clients_named(name, env);
     if clients.is_empty() {
-        return Vec::from_iter(env.nodes.iter().position(|it| it.name == name).map(to_id));
+        return Vec::from_iter(
+            env.nodes
+                .iter()
+                .position(|it| it.name == name)
+                .map(to_id::<u8>),
+        );
     }
     let nodes = clients.iter().map(|client| env.clients[*client].node);
-    nodes.map(to_id).collect()
+    nodes.map(to_id::<u8>).collect()
 }
 
 /// As [`Program::client_pause`](crate::program::Program::client_pause).
