@@ -13,7 +13,6 @@ use crate::request::Request;
 
 /// The options of `fencepost check` that say what to check.
 #[derive(Clone, Debug, Default)]
-#[allow(missing_docs, reason = "see the flags of the same names")]
 pub struct Options {
     pub mode: Mode,
     pub variant: Option<String>,

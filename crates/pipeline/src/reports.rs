@@ -21,10 +21,10 @@ pub struct Reports {
 }
 
 impl Reports {
-    /// The worst result of any check.
+    /// The worst result of any check. A worker of a cluster has no checks, which is no pass.
     pub fn conclusion(&self) -> Conclusion {
         let conclusions = self.checks.iter().map(CheckResult::conclusion);
-        conclusions.max().unwrap_or(Conclusion::Holds)
+        conclusions.max().unwrap_or(Conclusion::Unknown)
     }
 
     /// The text report, without colour.
