@@ -49,6 +49,56 @@ struct page *page(void) {
     return shared_page;
 }
 
+/* Waits with a zero timeout. src/tracer/zero_waits.rs has the same rule, and explains it. */
+
+#define REPEATS_PER_BLOCK 64
+#define NANOSECOND_BLOCKS 256
+#define MILLISECOND_BLOCKS 5000
+#define NO_TIMER INT64_C(-1)
+
+/* Other models of thread-local storage may allocate. */
+static _Thread_local struct zero_waits {
+    bool has_read_clock;
+    int repeats, blocks;
+    int64_t until;
+} zero_waits __attribute__((tls_model("initial-exec")));
+
+void note_call(enum call call) {
+    if (page() != NULL && !(page()->calls & 1U << call)) {
+        page()->calls |= 1U << call;
+    }
+}
+
+/* The duration of the timer for a wait with this timeout, or NO_TIMER if the wait returns at once. */
+static int64_t timer_for(enum call call, int64_t timeout) {
+    if (timeout > 0) {
+        zero_waits.repeats = 0;
+        return timeout;
+    }
+    note_call(call);
+    if (page()->is_server || !zero_waits.has_read_clock) {
+        return NO_TIMER;
+    }
+    zero_waits.has_read_clock = false;
+    if (page()->now > zero_waits.until) {
+        zero_waits = (struct zero_waits){.until = page()->now};
+    }
+    if (zero_waits.blocks == NANOSECOND_BLOCKS + MILLISECOND_BLOCKS || ++zero_waits.repeats < REPEATS_PER_BLOCK) {
+        return NO_TIMER;
+    }
+    int64_t duration = zero_waits.blocks++ < NANOSECOND_BLOCKS ? 0 : MILLISECOND;
+    zero_waits.repeats = 0;
+    zero_waits.until = page()->now + duration;
+    return duration;
+}
+
+int sched_yield(void) {
+    note_call(CALL_YIELD);
+    return (int)KERNEL(SYS_sched_yield, 0);
+}
+
+/* Processes */
+
 static void die_with_parent(void) {
     if (page() != NULL) {
         prctl(PR_SET_PDEATHSIG, page()->death_signal);
@@ -63,6 +113,7 @@ static void before_fork(void) {
 
 /* The parent may have ended before the child first runs. */
 static void after_fork_in_child(void) {
+    zero_waits = (struct zero_waits){0};
     die_with_parent();
     if (getppid() != forking_process) {
         kill(getpid(), (int)page()->death_signal);
@@ -125,6 +176,8 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     if (page() == NULL || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) {
         return (int)KERNEL(SYS_clock_gettime, clock, (long)time);
     }
+    note_call(CALL_CLOCK);
+    zero_waits.has_read_clock = true;
     int64_t now = origin(clock) + page()->now;
     *time = (struct timespec){now / SECOND, now % SECOND};
     return 0;
@@ -212,11 +265,11 @@ int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, str
     if (page() == NULL) {
         return real(clock, flags, time, remaining);
     }
-    int64_t duration = flags & TIMER_ABSTIME ? time_until(time) : nanoseconds(time);
+    int64_t duration = timer_for(CALL_SLEEP, flags & TIMER_ABSTIME ? time_until(time) : nanoseconds(time));
     /* A short sleep of a server or a JVM waits for another thread, which may spin meanwhile, as at a safepoint. Java's
      * own sleeps use condition variables. In other programs a short sleep may well wait for the clock. */
-    if (duration <= 0 || (duration < MILLISECOND && (page()->is_server || dl_iterate_phdr(is_jvm, NULL)))) {
-        sched_yield();
+    if (duration == NO_TIMER || (duration < MILLISECOND && (page()->is_server || dl_iterate_phdr(is_jvm, NULL)))) {
+        KERNEL(SYS_sched_yield, 0);
         return 0;
     }
     int64_t deadline = page()->now + duration;
@@ -258,17 +311,23 @@ static struct timespec *timespec_of_milliseconds(int milliseconds, struct timesp
     return milliseconds < 0 ? NULL : time;
 }
 
-static bool is_timed(const struct timespec *timeout) {
-    return page() != NULL && timeout != NULL && nanoseconds(timeout) > 0;
+/* A wait without a timeout needs no timer either. */
+static int64_t timer_for_files(enum call call, const struct timespec *timeout) {
+    if (page() == NULL || timeout == NULL) {
+        zero_waits.repeats = 0;
+        return NO_TIMER;
+    }
+    return timer_for(call, nanoseconds(timeout));
 }
 
 int ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout, const sigset_t *mask) {
     REAL(ppoll)
-    if (!is_timed(timeout)) {
+    int64_t duration = timer_for_files(CALL_POLL, timeout);
+    if (duration == NO_TIMER) {
         return real(files, count, timeout, mask);
     }
     sigset_t copy;
-    struct timer *timer = start_timer(nanoseconds(timeout));
+    struct timer *timer = start_timer(duration);
     int result = real(files, count, NULL, allow_wake_signal(mask, &copy));
     return stop_timer(timer) && result < 0 ? 0 : result;
 }
@@ -288,11 +347,13 @@ int __poll_chk(struct pollfd *files, nfds_t count, int milliseconds, size_t size
 
 int epoll_pwait(int epoll, struct epoll_event *events, int count, int milliseconds, const sigset_t *mask) {
     REAL(epoll_pwait)
-    if (page() == NULL || milliseconds <= 0) {
+    struct timespec timeout;
+    int64_t duration = timer_for_files(CALL_EPOLL, timespec_of_milliseconds(milliseconds, &timeout));
+    if (duration == NO_TIMER) {
         return real(epoll, events, count, milliseconds, mask);
     }
     sigset_t copy;
-    struct timer *timer = start_timer(milliseconds * MILLISECOND);
+    struct timer *timer = start_timer(duration);
     int result = real(epoll, events, count, -1, allow_wake_signal(mask, &copy));
     return stop_timer(timer) && result < 0 ? 0 : result;
 }
@@ -310,11 +371,12 @@ int epoll_pwait2(int epoll, struct epoll_event *events, int count, const struct 
 int pselect(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *restrict errors,
             const struct timespec *restrict timeout, const sigset_t *restrict mask) {
     REAL(pselect)
-    if (!is_timed(timeout)) {
+    int64_t duration = timer_for_files(CALL_SELECT, timeout);
+    if (duration == NO_TIMER) {
         return real(count, reads, writes, errors, timeout, mask);
     }
     sigset_t copy;
-    struct timer *timer = start_timer(nanoseconds(timeout));
+    struct timer *timer = start_timer(duration);
     int result = real(count, reads, writes, errors, NULL, allow_wake_signal(mask, &copy));
     /* An interrupted call leaves the sets as they were; one without a wait clears them. */
     return stop_timer(timer) && result < 0 ? real(count, reads, writes, errors, &(struct timespec){0, 0}, mask) : result;
@@ -353,11 +415,12 @@ static const struct timespec long_ago;
     if (page() == NULL) {                                                                                              \
         return call;                                                                                                   \
     }                                                                                                                  \
-    if (time_until(deadline) <= 0) {                                                                                   \
+    int64_t duration = timer_for(CALL_FUTEX, time_until(deadline));                                                    \
+    if (duration == NO_TIMER) {                                                                                        \
         deadline = &long_ago;                                                                                          \
         return call;                                                                                                   \
     }                                                                                                                  \
-    struct timer *timer = start_timer(time_until(deadline));                                                           \
+    struct timer *timer = start_timer(duration);                                                                       \
     deadline = &timer->timeout;                                                                                        \
     int result = call;                                                                                                 \
     bool has_expired = stop_timer(timer);
@@ -403,8 +466,8 @@ int pthread_mutex_timedlock(pthread_mutex_t *restrict mutex, const struct timesp
 
 long wait_for_futex(const long arguments[6], bool is_absolute) {
     const struct timespec *timeout = (const struct timespec *)arguments[3];
-    int64_t duration = is_absolute ? time_until(timeout) : nanoseconds(timeout);
-    if (duration <= 0) {
+    int64_t duration = timer_for(CALL_FUTEX, is_absolute ? time_until(timeout) : nanoseconds(timeout));
+    if (duration == NO_TIMER) {
         return KERNEL(SYS_futex, arguments[0], arguments[1], arguments[2], (long)&long_ago, 0, arguments[5]);
     }
     struct timer *timer = start_timer(duration);
@@ -417,6 +480,10 @@ long wait_for_futex(const long arguments[6], bool is_absolute) {
 
 /* Alarms. One that repeats stays real, like the kernel's other timers, and the harness is told while it is set. */
 
+static bool is_armed(const struct itimerspec *value) {
+    return value != NULL && nanoseconds(&value->it_value) > 0;
+}
+
 static void note_real_timer(int64_t call, bool is_set) {
     if (page() != NULL && (is_set || page()->real_timer == call)) {
         page()->real_timer = is_set ? call : 0;
@@ -424,14 +491,14 @@ static void note_real_timer(int64_t call, bool is_set) {
 }
 
 int timerfd_settime(int file, int flags, const struct itimerspec *value, struct itimerspec *previous) {
-    note_real_timer(SYS_timerfd_settime, value != NULL && is_timed(&value->it_value));
+    note_real_timer(SYS_timerfd_settime, is_armed(value));
     return (int)KERNEL(SYS_timerfd_settime, file, flags, (long)value, (long)previous);
 }
 
 int timer_settime(timer_t timer, int flags, const struct itimerspec *restrict value,
                   struct itimerspec *restrict previous) {
     REAL(timer_settime)
-    note_real_timer(SYS_timer_settime, value != NULL && is_timed(&value->it_value));
+    note_real_timer(SYS_timer_settime, is_armed(value));
     return real(timer, flags, value, previous);
 }
 

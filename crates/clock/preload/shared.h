@@ -24,6 +24,9 @@ struct timer {
     struct timespec timeout;
 };
 
+/* The calls that a busy wait may repeat, as in src/busy_wait.rs. */
+enum call { CALL_POLL, CALL_SELECT, CALL_EPOLL, CALL_SLEEP, CALL_FUTEX, CALL_YIELD, CALL_READ, CALL_RECV, CALL_CLOCK };
+
 struct page {
     _Atomic int64_t now;
     _Atomic uint64_t random_state; /* 0 leaves randomness real */
@@ -35,6 +38,7 @@ struct page {
     _Atomic int64_t lead; /* nanoseconds that are added to each reading of the time */
     int64_t real_timer;   /* the system call that has set a timer of the kernel, or 0 */
     unsigned char refused_host[16]; /* as an address of IPv6 */
+    _Atomic uint64_t calls;         /* a bit for each call since the harness cleared them */
     int64_t ports[PORTS];
     int64_t closed_ports[PORTS]; /* given ports that refuse connections for now */
     uint64_t timed_sockets[2][SOCKETS]; /* inodes with a timeout for receiving and for sending, by descriptor */
@@ -45,6 +49,7 @@ struct page {
 /* NULL if the process has no virtual clock. */
 struct page *page(void);
 void *next_definition(const char *name);
+void note_call(enum call call);
 long call_kernel(long number, const long arguments[6]);
 long wait_for_futex(const long arguments[6], bool is_absolute);
 bool is_seeded_device(int file);

@@ -85,7 +85,8 @@ int setsockopt(int file, int level, int option, const void *value, socklen_t len
 }
 
 /* Spends a socket's SO_RCVTIMEO in virtual time. Returns false, with errno set, if the call must fail. */
-static bool wait_for_input(int file, int flags) {
+static bool wait_for_input(enum call call, int file, int flags) {
+    note_call(call);
     if (page() == NULL || page()->is_server || flags & (MSG_DONTWAIT | MSG_ERRQUEUE | MSG_OOB)) {
         return true;
     }
@@ -110,28 +111,28 @@ ssize_t read(int file, void *buffer, size_t length) {
     if (is_seeded_device(file)) {
         return getrandom(buffer, length, 0);
     }
-    return length == 0 || wait_for_input(file, 0) ? real(file, buffer, length) : -1;
+    return length == 0 || wait_for_input(CALL_READ, file, 0) ? real(file, buffer, length) : -1;
 }
 
 ssize_t readv(int file, const struct iovec *parts, int count) {
     REAL(readv)
-    return wait_for_input(file, 0) ? real(file, parts, count) : -1;
+    return wait_for_input(CALL_READ, file, 0) ? real(file, parts, count) : -1;
 }
 
 ssize_t recv(int file, void *buffer, size_t length, int flags) {
     REAL(recv)
-    return wait_for_input(file, flags) ? real(file, buffer, length, flags) : -1;
+    return wait_for_input(CALL_RECV, file, flags) ? real(file, buffer, length, flags) : -1;
 }
 
 ssize_t recvfrom(int file, void *restrict buffer, size_t length, int flags, __SOCKADDR_ARG sender,
                  socklen_t *restrict size) {
     REAL(recvfrom)
-    return wait_for_input(file, flags) ? real(file, buffer, length, flags, sender, size) : -1;
+    return wait_for_input(CALL_RECV, file, flags) ? real(file, buffer, length, flags, sender, size) : -1;
 }
 
 ssize_t recvmsg(int file, struct msghdr *message, int flags) {
     REAL(recvmsg)
-    return wait_for_input(file, flags) ? real(file, message, flags) : -1;
+    return wait_for_input(CALL_RECV, file, flags) ? real(file, message, flags) : -1;
 }
 
 /* What `read` and `recv` become in a program that is compiled with _FORTIFY_SOURCE. */

@@ -1,5 +1,7 @@
 //! Seccomp filters. A process cannot remove one, and its children inherit it.
 
+use std::collections::BTreeMap;
+
 use nix::libc;
 use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
@@ -14,18 +16,19 @@ const CHECKED: u64 = 0x66_656e_6365;
 /// A system call, perhaps only if one of its arguments passes a test.
 pub(super) type Rule = (libc::c_long, Option<(u8, SeccompCmpOp, u64)>);
 
-/// Applies `action` to the calls that match a rule, and allows the others.
+/// Applies `action` to the calls that match a rule, and allows the others. Several rules for one call must all have a test.
 pub(super) fn compile(rules: Vec<Rule>, action: SeccompAction) -> BpfProgram {
-    let rules = rules.into_iter().map(|(call, test)| {
+    let mut by_call = BTreeMap::<_, Vec<_>>::new();
+    for (call, test) in rules {
         let rule = test.map(|(argument, operator, value)| {
             SeccompCondition::new(argument, SeccompCmpArgLen::Qword, operator, value)
                 .and_then(|it| SeccompRule::new(vec![it]))
                 .expect("the argument exists")
         });
-        (call, Vec::from_iter(rule))
-    });
+        by_call.entry(call).or_default().extend(rule);
+    }
     (std::env::consts::ARCH.try_into())
-        .and_then(|it| SeccompFilter::new(rules.collect(), SeccompAction::Allow, action, it))
+        .and_then(|it| SeccompFilter::new(by_call, SeccompAction::Allow, action, it))
         .and_then(BpfProgram::try_from)
         .expect("the filter is short, and build.rs has checked the processor")
 }

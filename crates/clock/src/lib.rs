@@ -7,6 +7,7 @@
 
 #![cfg(virtual_time)]
 
+mod busy_wait;
 mod choice;
 mod file_use;
 mod filter;
@@ -33,6 +34,7 @@ use std::sync::{Arc, Mutex};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
+pub use self::busy_wait::BusyWait;
 pub use self::file_use::FileUse;
 pub use self::mechanism::Mechanism;
 pub use self::process::Process;
@@ -69,7 +71,9 @@ const LEAD: usize = 7;
 const REAL_TIMER: usize = 8;
 /// Two words, with an address of IPv6.
 const REFUSED_HOST: usize = 9;
-const FIRST_PORT: usize = 11;
+/// A bit for each call that a busy wait may repeat.
+const CALLS: usize = 11;
+const FIRST_PORT: usize = 12;
 const FIRST_CLOSED_PORT: usize = FIRST_PORT + PORTS;
 const FIRST_TIMED_SOCKET: usize = FIRST_CLOSED_PORT + PORTS;
 const FIRST_TIMER: usize = FIRST_TIMED_SOCKET + 2 * SOCKETS;

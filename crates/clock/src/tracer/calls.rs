@@ -7,6 +7,7 @@ use nix::sys::signal::Signal;
 use seccompiler::{BpfProgram, SeccompAction, SeccompCmpOp};
 
 use super::files;
+use super::go::POLLED_EVENTS;
 use super::page::SECOND;
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
@@ -46,12 +47,20 @@ pub(super) fn filter(is_server: bool, logs_files: bool) -> BpfProgram {
     let timed = TIMED_CALLS
         .iter()
         .map(|it| (it.number, Some((it.argument, SeccompCmpOp::Ne, 0))));
+    // These have a zero timeout where the others have none. Go's scheduler makes the last too often to be stopped for it.
+    let is_not_go = (2, SeccompCmpOp::Ne, POLLED_EVENTS.cast_unsigned().into());
+    let zero_waits = [
+        (libc::SYS_poll, Some((2, SeccompCmpOp::Eq, 0))),
+        (libc::SYS_epoll_wait, Some((3, SeccompCmpOp::Eq, 0))),
+        (libc::SYS_epoll_pwait, Some(is_not_go)),
+    ];
     let rules = always
         .into_iter()
         .chain(input)
         .chain(files::calls().filter(|_| logs_files))
         .map(|it| (it, None))
-        .chain(timed);
+        .chain(timed)
+        .chain(zero_waits);
     filter::compile(rules.collect(), SeccompAction::Trace(0))
 }
 
@@ -101,6 +110,8 @@ impl State {
     }
 
     fn reading(&mut self, tracee: Tracee, clock: libc::clockid_t) -> Outcome<i64> {
+        self.clock.note_call(libc::SYS_clock_gettime)?;
+        self.thread(tracee).zero_waits.has_read_clock = true;
         let earliest = self.thread(tracee).take_earliest_reading();
         Ok(self.clock.origin(clock)? + self.clock.now()?.max(earliest))
     }
@@ -145,6 +156,7 @@ impl State {
     }
 
     fn on_input(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
+        self.clock.note_call(call.number)?;
         let [descriptor, buffer, length, ..] = call.arguments;
         let Some(file) = tracee.file(descriptor) else {
             return Ok(Action::Run);

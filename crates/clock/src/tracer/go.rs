@@ -22,7 +22,7 @@ use crate::sys::signal_thread;
 const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
 const TIME_SLICE: i64 = 10 * MILLISECOND;
 const COLLECTOR_WAIT: i64 = 100 * MICROSECOND;
-const POLLED_EVENTS: i32 = 128;
+pub(super) const POLLED_EVENTS: i32 = 128;
 /// A process spins if it has used this much processor time at one instant.
 const PATIENCE: Duration = Duration::from_millis(100);
 

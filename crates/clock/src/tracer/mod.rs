@@ -13,6 +13,7 @@ mod sockets;
 mod state;
 mod tracee;
 mod waits;
+mod zero_waits;
 
 use std::io;
 use std::io::Result;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use nix::unistd::Pid;
 
 use super::tracee::{Call, Tracee};
+use super::zero_waits::ZeroWaits;
 use crate::Clock;
 
 #[derive(Default)]
@@ -17,6 +18,7 @@ pub(super) struct Thread {
     pub(super) interrupted: Option<Wait>,
     /// A `connect` that has passed the guard, and is about to be repeated.
     pub(super) checked: Option<Call>,
+    pub(super) zero_waits: ZeroWaits,
     pub(super) is_go: Option<bool>,
     pub(super) monitor: Option<Monitor>,
     /// The thread's next reading of the clock is no earlier than this.

@@ -100,13 +100,19 @@ impl State {
         };
         let now = self.clock.now()?;
         let duration = match base {
-            Base::Now if timeout <= 0 => return Ok(Action::Run),
+            Base::Now if timeout < 0 => {
+                self.thread(tracee).zero_waits.repeats = 0;
+                return Ok(Action::Run);
+            }
             Base::Now => timeout,
             Base::OriginOf(clock) => timeout - self.clock.origin(clock)? - now,
         };
-        if duration <= 0 {
-            return Ok(Action::Answer((-kind.error).into()));
-        }
+        let Some(duration) = self.timer_for(tracee, call, duration)? else {
+            return Ok(match base {
+                Base::Now => Action::Run,
+                Base::OriginOf(_) => Action::Answer((-kind.error).into()),
+            });
+        };
         if [libc::SYS_nanosleep, libc::SYS_clock_nanosleep].contains(&call.number) {
             if self.only_yields(tracee, duration)? {
                 return Ok(Action::Replace(Call {
@@ -124,6 +130,21 @@ impl State {
             deadline: now + duration,
         };
         self.start_wait(tracee, wait)
+    }
+
+    /// The duration of the timer for a wait with this timeout. `None` if the wait returns at once.
+    fn timer_for(&mut self, tracee: Tracee, call: Call, timeout: i64) -> Outcome<Option<i64>> {
+        if timeout > 0 {
+            self.thread(tracee).zero_waits.repeats = 0;
+            return Ok(Some(timeout));
+        }
+        self.clock.note_call(call.number)?;
+        // Which thread runs a goroutine varies, so a count would not repeat.
+        if self.thread(tracee).runs_go(tracee) || self.clock.is_server()? {
+            return Ok(None);
+        }
+        let now = self.clock.now()?;
+        Ok(self.thread(tracee).zero_waits.count(now))
     }
 
     /// Whether a sleep waits for another thread, and not for the clock.

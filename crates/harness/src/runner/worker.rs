@@ -18,7 +18,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use fencepost_clock::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
-use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles, Timer};
+use fencepost_clock::{self as clock, BusyWait, Clock, Mechanism, Process, ThreadFiles, Timer};
 use fencepost_document::wording::truncated;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::signal::Signal;
@@ -225,11 +225,13 @@ impl Worker {
         self.thread_files = files;
         let Some(tree) = tree else {
             self.is_busy = true;
+            let culprit = self.clock.busy_wait(root)?.as_ref().map(describe);
             return Err(self.error(&format!(
                 "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \
-                 worker runs, so a busy wait never ends; sleep instead",
+                 worker runs, so a busy wait never ends; sleep instead{}",
                 PROCESSOR_LIMIT.as_secs(),
-                REAL_TIME_LIMIT.as_secs()
+                REAL_TIME_LIMIT.as_secs(),
+culprit.unwrap_or_default()
             )));
         };
         self.read_status()?;
@@ -432,6 +434,20 @@ impl Worker {
         lines.reverse();
         lines
     }
+}
+
+/// A line of an error message.
+fn describe(wait: &BusyWait) -> String {
+    let words = wait.command.iter().map(|it| match it.rsplit_once('/') {
+        Some((_, name)) if it.starts_with('/') => name,
+        _ => it,
+    });
+    let command = shortened(&Vec::from_iter(words.filter(|it| *it != FORK_SERVER)).join(" "));
+    let activity = match wait.calls.is_empty() {
+        true => "runs without a wait or a reading of the clock".to_owned(),
+        false => format!("keeps calling `{}`", wait.calls.join("` and `")),
+    };
+    format!("\n  The process `{command}` {activity}.")
 }
 
 /// A line of a worker's output, as plain text for a report.

@@ -163,6 +163,32 @@ static bool wait_by(const char *name) {
     abort();
 }
 
+static bool wait_for_no_time(const char *name, int epoll) {
+    struct epoll_event event;
+    struct timespec zero = {0, 0};
+    int word = 0;
+    sem_t semaphore;
+    sem_init(&semaphore, 0, 0);
+    CASE("poll", poll(NULL, 0, 0) == 0);
+    CASE("select", select(0, NULL, NULL, NULL, &(struct timeval){0, 0}) == 0);
+    CASE("epoll_wait", epoll_wait(epoll, &event, 1, 0) == 0);
+    CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, 0, NULL) == 0);
+    CASE("nanosleep", nanosleep(&zero, NULL) == 0);
+    CASE("sem_timedwait", FAILS(sem_timedwait(&semaphore, &zero), ETIMEDOUT));
+    CASE("futex", FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &zero), ETIMEDOUT));
+    abort();
+}
+
+/* Repeats a wait with a zero timeout until more than `span` nanoseconds have passed. */
+static void repeat(const char *name, long span) {
+    int epoll = epoll_create1(0);
+    long start = now(CLOCK_MONOTONIC), count = 0;
+    while (now(CLOCK_MONOTONIC) - start <= span && wait_for_no_time(name, epoll)) {
+        count++;
+    }
+    printf("%ld waits in %ld ns", count, now(CLOCK_MONOTONIC) - start);
+}
+
 static bool draw_by(const char *name, unsigned long *bits) {
     CASE("getrandom", getrandom(bits, sizeof *bits, 0) > 0);
     CASE("getentropy", getentropy(bits, sizeof *bits) == 0);
@@ -204,6 +230,8 @@ int main(int count, char **words) {
         if (draw_by(words[2], &bits)) {
             printf("%lx", bits);
         }
+    } else if (count == 4 && strcmp(words[1], "repeat") == 0) {
+        repeat(words[2], atol(words[3]));
     } else if (count == 4) {
         int file = socket(AF_INET, SOCK_STREAM, 0), has_no_delay = 0;
         long result = connect_by(words[2], file, (uint16_t)atoi(words[3]));

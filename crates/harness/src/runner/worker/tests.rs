@@ -153,6 +153,23 @@ fn each_timed_wait_is_virtual_or_named() {
 }
 
 #[test]
+fn repeated_waits_with_a_zero_timeout_let_the_clock_move() {
+    let programs = Programs::probe();
+    for mechanism in MECHANISMS {
+        let repeat = |name, span| programs.run(*mechanism, &["./probe", "repeat", name, span]);
+        for name in "poll select epoll_wait epoll_pwait nanosleep sem_timedwait futex".split(' ') {
+            assert_eq!(
+                repeat(name, "0"),
+                "64 waits in 1 ns",
+                "{name}, {mechanism:?}"
+            );
+        }
+        // 256 steps of a nanosecond, and two of a millisecond and a nanosecond.
+        assert_eq!(repeat("poll", "2000000"), "16512 waits in 2000258 ns");
+    }
+}
+
+#[test]
 fn random_numbers_repeat_and_differ_between_workers() {
     let programs = Programs::probe();
     for source in ["getrandom", "getentropy", "syscall", "urandom", "time"] {
@@ -224,6 +241,30 @@ mod with_runtimes {
             error.contains("did not load") && error.contains("FENCEPOST_TRACE=1"),
             "{error}"
         );
+    }
+
+    #[test]
+    #[ignore = "computes for half a minute"]
+    fn a_busy_wait_is_refused_with_its_process_and_its_calls() {
+        let programs = Programs::probe();
+        let words = ["sh", "-c", "$0 repeat poll 6000000000; true", "./probe"];
+        for &mechanism in MECHANISMS {
+            let error = programs.run(mechanism, &words);
+            let line = "`probe repeat poll 6000000000` keeps calling `poll` and `clock_gettime`.";
+            assert!(error.contains(line), "{mechanism:?}: {error}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Python"]
+    fn multiprocessing_runs() {
+        let programs = Programs::build("");
+        let script = "import multiprocessing as m\n\
+            with m.Pool(2) as pool: print(m.Queue().empty(), pool.map(abs, [-1, -2]))";
+        for &mechanism in MECHANISMS {
+            let output = programs.run(mechanism, &["python3", "-c", script]);
+            assert_eq!(output, "True [1, 2]\n", "{mechanism:?}");
+        }
     }
 
     #[test]
