@@ -40,6 +40,7 @@ mod place;
 mod property;
 mod read;
 mod report;
+mod stamp;
 mod summary;
 mod time;
 mod unit;

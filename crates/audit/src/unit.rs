@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use jiff::civil::Time;
 
-use crate::date;
+use crate::stamp;
 use crate::time::{FOREVER, Nanos};
 use crate::zone::Zone;
 
@@ -77,7 +77,7 @@ impl Unit {
     /// Reads a number in this unit, a time since any origin with a unit of its own, or a calendar time.
     pub(crate) fn time(self, text: &str, zone: Option<Zone>) -> Result<Nanos, String> {
         let text = text.trim();
-        if let Some(time) = self.decimal(text).or_else(|| date::parse(text, zone)) {
+        if let Some(time) = self.decimal(text).or_else(|| stamp::instant(text, zone)) {
             return time;
         }
         with_unit(text).ok_or_else(|| {

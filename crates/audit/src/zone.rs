@@ -3,10 +3,12 @@
 use std::fmt;
 use std::str::FromStr;
 
-use jiff::fmt::strtime::BrokenDownTime;
 use jiff::tz::{self, AmbiguousOffset, TimeZone};
 
 use crate::time::{Nanos, SECOND, civil, timestamp};
+
+/// Some locales write a minus sign or a dash.
+pub(crate) const SIGNS: [char; 4] = ['+', '-', '−', '–'];
 
 /// An offset from UTC, of less than a day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,20 +35,41 @@ impl FromStr for Offset {
     fn from_str(text: &str) -> Result<Offset, String> {
         let upper = text.to_ascii_uppercase();
         let offset = upper.strip_prefix("UTC").or(upper.strip_prefix("GMT"));
-        let offset = match (offset, offset.unwrap_or(&upper).trim_start()) {
-            (Some(""), _) | (_, "Z") => return Ok(Offset::UTC),
-            (_, offset) => offset.replace('−', "-").replace([':', ' '], ""),
-        };
-        // As in `GMT+1`.
-        let offset = match offset.split_at_checked(1) {
-            Some((sign, hour)) if hour.len() == 1 => format!("{sign}0{hour}"),
-            _ => offset,
-        };
-        let read = |format| BrokenDownTime::parse(format, &offset).ok()?.offset();
-        let offset = read("%z").or_else(|| read("%:::z"));
-        offset
-            .and_then(|it| Offset::east(Offset(it).nanos()))
-            .ok_or_else(|| "write the zone as `UTC`, or as an offset such as `+01:00`".to_owned())
+        match (offset, offset.unwrap_or(&upper).trim()) {
+            (Some(""), _) | (_, "Z") => Some(Offset::UTC),
+            (_, offset) => numeric(offset),
+        }
+        .ok_or_else(|| "write the zone as `UTC`, or as an offset such as `+01:00`".to_owned())
+    }
+}
+
+/// Reads `+5`, `+05`, `+5:30`, `+0530` or `+05:30:00`.
+fn numeric(text: &str) -> Option<Offset> {
+    let digits = text.strip_prefix(SIGNS)?.trim_start();
+    let (mut rest, mut seconds) = (digits, 0);
+    let mut width = digits.find(':').unwrap_or(digits.len()).min(2);
+    for unit in [3600, 60, 1] {
+        let (number, after) = rest.split_at_checked(width)?;
+        let is_valid = |it: &Nanos| *it < 60 && !number.starts_with(SIGNS);
+        seconds += unit * number.parse().ok().filter(is_valid)?;
+        if after.is_empty() {
+            return Offset::east(
+                seconds
+                    * if text.starts_with('+') {
+                        SECOND
+                    } else {
+                        -SECOND
+                    },
+            );
+        }
+        (rest, width) = (after.strip_prefix(':').unwrap_or(after), 2);
+    }
+    None
+}
+
+impl From<tz::Offset> for Offset {
+    fn from(offset: tz::Offset) -> Offset {
+        Offset(offset)
     }
 }
 
@@ -91,6 +114,20 @@ impl Zone {
             Rules::Fixed(offset) => offset,
             Rules::Named(zone) => Offset(zone.to_offset(timestamp(time))),
         }
+    }
+
+    /// Its offsets in the year from a time on, except those that have another abbreviation.
+    pub(crate) fn offsets_called(self, name: &str, from: Nanos) -> impl Iterator<Item = Offset> {
+        const SEASON: Nanos = 91 * 24 * 3600 * SECOND;
+        (0..4).filter_map(move |seasons| match self.0 {
+            Rules::Fixed(offset) => Some(offset),
+            Rules::Named(zone) => {
+                let info = zone.to_offset_info(timestamp(from.saturating_add(seasons * SEASON)));
+                let own = info.abbreviation();
+                (own.eq_ignore_ascii_case(name) || own.starts_with(SIGNS))
+                    .then_some(Offset(info.offset()))
+            }
+        })
     }
 
     /// For a local time. They differ if a change of the clocks repeats or skips it, and the earlier one comes first.

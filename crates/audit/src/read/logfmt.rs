@@ -2,10 +2,12 @@
 
 use winnow::ascii::take_escaped;
 use winnow::combinator::{alt, opt, preceded, repeat};
+use winnow::stream::Stream;
 use winnow::token::{any, take_till, take_while};
 use winnow::{Parser, Result};
 
 use super::entries::{Entries, MOST_FIELDS, Scalar};
+use crate::stamp;
 
 /// The pairs of a line. Words before the first are a prefix, such as a time; later ones are keys without a value.
 /// It stops after one pair too many, which the caller refuses.
@@ -37,7 +39,20 @@ fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
             false => Scalar::of_cell(it.strip_suffix(',').unwrap_or(it).into()),
         }
     });
+    if let Some(length) = spaced_time(input) {
+        return Ok(Scalar::Text(input.next_slice(length).into()));
+    }
     alt((quoted('"'), quoted('\''), bare)).parse_next(input)
+}
+
+/// The length of a timestamp that has spaces, but no quotes.
+fn spaced_time(text: &str) -> Option<usize> {
+    let until_key = text
+        .split_once('=')
+        .map_or(Some(text), |it| Some(it.0.rsplit_once(' ')?.0))?;
+    let first_word = until_key.find(' ')?;
+    let (place, _) = stamp::in_text(until_key, None).next()?;
+    (place.start == 0 && place.end > first_word).then_some(place.end)
 }
 
 /// The escapes are those of JSON. A value that has others is kept as it is written.

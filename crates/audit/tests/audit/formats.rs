@@ -294,7 +294,7 @@ fn times_and_durations_have_their_usual_spellings() {
     for time in [
         "03/04/26 10:00:00",
         "2026-03-04 10:00:00 IST",
-        "2026-03-04 10:00:00 PM",
+        "2026-03-04 13:00:00 AM",
         "10:00:00",
     ] {
         assert!(start(time).is_err(), "{time}");

@@ -13,6 +13,7 @@ mod restarts;
 mod rounding;
 mod rules;
 mod search;
+mod stamps;
 mod zones;
 
 use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};

@@ -3,9 +3,9 @@
 use jiff::{Span, Timestamp};
 
 use super::log::{Activity, Log, Mark};
-use super::stamp::Stamp;
 use crate::date::{Calendar, Missing};
 use crate::history::History;
+use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, SECOND, civil, since_1970};
 use crate::zone::{Offset, Zone};
 
@@ -54,6 +54,23 @@ impl Stamp {
             .saturating_sub(collected);
         let offset = nearest(difference, 15 * MINUTE).saturating_mul(15 * MINUTE);
         Offset::east(offset).filter(|_| difference.abs_diff(offset) < MINUTE.unsigned_abs())
+    }
+
+    /// The end of a call, in the zone of its start and with the same parts. `zone` is that of their log.
+    pub(super) fn in_terms_of(self, start: Stamp, zone: Option<Zone>) -> Result<Nanos, String> {
+        let local = match self.missing >= start.missing {
+            true => self.after(self.periods_to(start.local)),
+            false => self.local - (start.after(start.periods_to(self.local)) - start.local),
+        };
+        let offset = |it: Stamp, local| {
+            let dated = || latest_past(Stamp { local, ..start }, now());
+            it.zone.or_else(|| Some(zone?.offsets_of(dated())[0]))
+        };
+        match (offset(start, start.local), offset(self, local)) {
+            (Some(first), Some(last)) => Ok(local.saturating_add(first.nanos() - last.nanos())),
+            (None, Some(_)) => Err("`end` has a zone, but `start` has none; give that of the log, as in `--time-zone UTC`".to_owned()),
+            (_, None) => Ok(local),
+        }
     }
 
     /// The time since 1970, if nothing is missing.

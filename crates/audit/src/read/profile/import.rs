@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 
 use super::log::{Activity, Log, Mark, Shows, StoredTtl};
 use super::source::{Source, header_pid};
-use super::stamp::{Stamp, Stamps};
 use super::{
     EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, processes,
-    restart,
+    restart, times,
 };
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
@@ -17,6 +16,7 @@ use crate::read::dialect::Dialect;
 use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
+use crate::stamp::{NOT_VALID, Refusal, Stamp};
 use crate::time::Nanos;
 use crate::zone::Zone;
 
@@ -29,6 +29,8 @@ struct File {
     matched: Option<(usize, u32)>,
     /// It waits for the end of the file, which may turn out to need no profile.
     error: Option<BadLine>,
+    /// The first line that is no event, and whose zone is unclear. That matters only if events have a zone.
+    unclear_zone: Option<BadLine>,
 }
 
 #[derive(Debug, Default)]
@@ -37,7 +39,6 @@ pub(in crate::read) struct Import {
     marks: Vec<Mark>,
     logs: Vec<Log>,
     file: File,
-    stamps: Stamps,
 }
 
 impl Import {
@@ -141,11 +142,21 @@ impl Import {
             .filter(|(field, _)| *field == START)
             .filter_map(|(_, name)| line.field(name));
         // The fields of a bare line are about its subject, so its own timestamp comes first.
-        let mut texts = mapped
+        let texts = mapped
             .chain([line.text.split('{').next().unwrap_or_default().into()])
             .chain(line.times())
             .chain(line.messages().map(Cow::Borrowed));
-        let Some(time) = texts.find_map(|it| self.stamps.leading(&it)) else {
+        let mut stamps = texts.filter_map(|it| times::leading(&it, dialect.zone));
+        let Some(time) = stamps.find_map(|stamp| {
+            let without_zone = |refusal: Refusal| {
+                let stamp = refusal.without_zone?;
+                self.file
+                    .unclear_zone
+                    .get_or_insert_with(|| (number, refusal.into()));
+                Some(stamp)
+            };
+            stamp.map_or_else(without_zone, Some)
+        }) else {
             return Ok(());
         };
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
@@ -215,11 +226,17 @@ impl Import {
         let [start, end] =
             [START, END].map(|it| std::mem::replace(&mut fields.values[it], Scalar::Integer(0)));
         let (start, stamp) = match start.is_present() {
-            true => self.given_time(&start.text(), history)?,
-            false => self.line_time(found, log).map(|it| (it.local, Some(it)))?,
+            true => given_time(&start.text(), found, history, dialect)?,
+            false => self
+                .line_time(found, log, dialect.zone)
+                .map(|it| (it.local, Some(it)))?,
         };
         let end = if end.is_present() {
-            self.given_time(&end.text(), history)?.0
+            let zone = dialect.zone.or(self.logs[log].zone.map(Zone::fixed));
+            match (stamp, given_time(&end.text(), found, history, dialect)?) {
+                (Some(start), (_, Some(end))) => end.in_terms_of(start, zone)?,
+                (_, (end, _)) => end,
+            }
         } else {
             start
         };
@@ -242,7 +259,11 @@ impl Import {
         };
         history.push(&event, line)?;
         let expiry = found.captures.as_ref().and_then(|it| it.name(EXPIRY));
-        let expiry = expiry.and_then(|it| self.stamps.leading(it.as_str())?.absolute());
+        let expiry = expiry.and_then(|it| {
+            times::of_value(it.as_str(), found, dialect.zone)?
+                .ok()?
+                .absolute()
+        });
         let sign = (meaning == Meaning::Skip).then(|| self.sign(found.line));
         self.marks.push(Mark {
             record: history.len() - 1,
@@ -260,42 +281,32 @@ impl Import {
         Ok(())
     }
 
-    fn given_time(
-        &mut self,
-        text: &str,
-        history: &History,
-    ) -> Result<(Nanos, Option<Stamp>), String> {
-        let mut stamps = Vec::new();
-        self.stamps.find(text, &mut stamps);
-        match stamps.pop() {
-            Some(stamp) => stamp.map(|it| (it.local, Some(it))).map_err(unknown_time),
-            None => history
-                .unit
-                .time(text, None)
-                .map(|it| (it, None))
-                .map_err(|_| unknown_time(text.to_owned())),
-        }
-    }
-
     /// The timestamp that is closest to the message. A collector's is later, but can tell its zone and year.
-    fn line_time(&mut self, found: &Match<'_>, log: usize) -> Result<Stamp, String> {
-        let mut stamps = Vec::new();
-        for text in [Cow::Borrowed(found.prefix)]
-            .into_iter()
-            .chain(found.line.times())
-        {
-            self.stamps.find(&text, &mut stamps);
-        }
-        let mut valid = stamps.iter().flatten();
-        let Some(&own) = valid.next() else {
-            let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
-            return Err(stamps
-                .into_iter()
-                .find_map(Result::err)
-                .map_or(none.to_owned(), unknown_time));
+    fn line_time(
+        &mut self,
+        found: &Match<'_>,
+        log: usize,
+        zone: Option<Zone>,
+    ) -> Result<Stamp, String> {
+        let mut stamps = times::of_match(found, zone).into_iter();
+        let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
+        let own = stamps.next().ok_or(none)?;
+        let mut outer = stamps.flatten();
+        let own = match own {
+            Ok(own) => own,
+            Err(refusal) => match refusal.without_zone {
+                Some(own) => {
+                    let zone = outer.clone().find_map(|it| own.zone_by(it.absolute()?));
+                    Stamp {
+                        zone: Some(zone.ok_or(refusal)?),
+                        ..own
+                    }
+                }
+                None => outer.next().ok_or(refusal)?,
+            },
         };
         let log = &mut self.logs[log];
-        if let Some(collected) = valid.find_map(|it| it.absolute()) {
+        if let Some(collected) = outer.find_map(Stamp::absolute) {
             log.zone = own.zone_by(collected).or(log.zone);
             log.last_collected = log.last_collected.max(Some(collected));
         }
@@ -327,6 +338,10 @@ impl Import {
         }
         let (first_mark, first_record) =
             (self.marks.len() - file.marks, history.len() - file.marks);
+        let has_zone = |it: &Mark| calendar::zone_of(it, &self.logs[it.log]).is_some();
+        let unclear_zone = file
+            .unclear_zone
+            .filter(|_| self.marks.iter().any(has_zone));
         let marks = &mut self.marks[first_mark..];
         if calendar::is_newest_first(marks) {
             history.records[first_record..].reverse();
@@ -336,7 +351,7 @@ impl Import {
                 .zip(first_record..)
                 .for_each(|(mark, record)| mark.record = record);
         }
-        file.error.map_or(Ok(()), Err)?;
+        file.error.or(unclear_zone).map_or(Ok(()), Err)?;
         if let Some(zone) = zone
             && let Err(record) = calendar::resolve_repeated_hours(marks, zone)
         {
@@ -425,8 +440,18 @@ fn fields<'a>(
     Ok(fields)
 }
 
-fn unknown_time(text: String) -> String {
-    format!(
-        "the time `{text:.60}` is ambiguous or not valid; log times such as `2026-03-04 10:00:00.250`"
-    )
+/// A timestamp, or else a number from any origin.
+fn given_time(
+    text: &str,
+    found: &Match<'_>,
+    history: &History,
+    dialect: &Dialect,
+) -> Result<(Nanos, Option<Stamp>), String> {
+    let time = match times::of_value(text, found, dialect.zone) {
+        Some(stamp) => stamp.map(|it| (it.local, Some(it))),
+        None => (history.unit.time(text, None))
+            .map(|it| (it, None))
+            .map_err(|_| Refusal::new(text, NOT_VALID)),
+    };
+    Ok(time?)
 }

@@ -74,7 +74,7 @@ impl<'a> Line<'a> {
             .map(|it| it.1.text())
     }
 
-    /// The texts that may hold the times of the wrappers, from the innermost.
+    /// The fields that may hold the times of the wrappers, from the innermost.
     pub(super) fn times(&self) -> impl Iterator<Item = Cow<'a, str>> {
         let fields = self
             .entries
@@ -82,17 +82,18 @@ impl<'a> Line<'a> {
             .iter()
             .rev()
             .filter(|it| is_named(&it.0, &TIMES));
-        let prefix = self
-            .text
-            .split_once('{')
-            .filter(|_| !self.wrapped.is_empty());
         let log4j = self.field("instant.epochSecond").and_then(|seconds| {
             Some(format!("{seconds}.{:0>9}", self.field("instant.nanoOfSecond")?).into())
         });
-        log4j
-            .into_iter()
-            .chain(fields.map(|it| it.1.text()))
-            .chain(prefix.map(|it| it.0.into()))
+        log4j.into_iter().chain(fields.map(|it| it.1.text()))
+    }
+
+    /// The text before the outermost wrapper.
+    pub(super) fn outer_prefix(&self) -> &'a str {
+        let parts = self.text.split_once('{');
+        parts
+            .filter(|_| !self.wrapped.is_empty())
+            .map_or("", |it| it.0)
     }
 
     /// The process that a collector names. `prefix` is the text before the message.

@@ -2,8 +2,8 @@
 
 use super::Meaning;
 use super::source::Source;
-use super::stamp::Stamp;
 use crate::history::Name;
+use crate::stamp::Stamp;
 use crate::time::{Nanos, SECOND};
 use crate::zone::{Offset, Zone};
 

@@ -12,8 +12,8 @@ mod pattern;
 mod processes;
 mod restart;
 mod source;
-mod stamp;
 mod threads;
+mod times;
 
 use std::borrow::Cow;
 use std::io::{BufReader, Read};
@@ -25,6 +25,7 @@ use regex::{Captures, Regex, RegexSet};
 
 use self::log::Shows;
 use super::encoding;
+use super::names::index_of;
 use crate::error::Error;
 use crate::event::Op;
 use crate::memory::Memory;
@@ -105,6 +106,8 @@ struct Match<'a> {
     captures: Option<Captures<'a>>,
     /// The text of the message before the pattern.
     prefix: &'a str,
+    /// The whole message.
+    message: &'a str,
 }
 
 impl Profile {
@@ -183,10 +186,12 @@ impl Rule {
             line,
             captures: None,
             prefix: line.text,
+            message: line.text,
         };
         if let Some(pattern) = &self.pattern {
             let message = line.messages().find(|it| pattern.is_match(it))?;
             let captures = pattern.captures(message)?;
+            found.message = message;
             (found.prefix, found.captures) = (&message[..captures.get(0)?.start()], Some(captures));
         }
         let holds = |(name, pattern): &(String, Regex)| {
@@ -197,6 +202,14 @@ impl Rule {
 }
 
 impl<'a> Match<'a> {
+    /// The message up to the first group that is a field. The pattern may start within the timestamp.
+    fn before_fields(&self) -> &'a str {
+        let groups = self.rule.pattern.iter().flat_map(Regex::capture_names);
+        let fields = groups.flatten().filter(|it| index_of(it).is_some());
+        let starts = fields.filter_map(|it| Some(self.captures.as_ref()?.name(it)?.start()));
+        &self.message[..starts.min().unwrap_or(self.message.len())]
+    }
+
     /// A group of the pattern, or else a field of the line.
     fn value(&self, name: &str) -> Option<Cow<'a, str>> {
         let group = self.captures.as_ref().and_then(|it| it.name(name));

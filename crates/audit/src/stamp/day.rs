@@ -1,0 +1,127 @@
+//! The date of a timestamp, in the orders in which the day cannot be taken for the month.
+
+use jiff::civil::Date;
+
+use crate::date::Missing;
+
+/// The year of dates that have none, until it is inferred.
+const LEAP_YEAR: i16 = 1972;
+
+const MONTHS: [&str; 12] = [
+    "January",
+    "February",
+    "March",
+    "April",
+    "May",
+    "June",
+    "July",
+    "August",
+    "September",
+    "October",
+    "November",
+    "December",
+];
+const WEEKDAYS: [&str; 7] = [
+    "Monday",
+    "Tuesday",
+    "Wednesday",
+    "Thursday",
+    "Friday",
+    "Saturday",
+    "Sunday",
+];
+
+/// Patterns for the name of a month, and for that of a day of the week.
+pub(super) fn name_patterns() -> [String; 2] {
+    [&MONTHS[..], &WEEKDAYS].map(|names| {
+        let each = names.iter().map(|it| format!("{it}|{it:.4}|{it:.3}"));
+        format!(r"(?i-u:{})\.?", Vec::from_iter(each).join("|"))
+    })
+}
+
+/// The parts that are written.
+#[derive(Default)]
+pub(super) struct Day {
+    pub(super) year: Option<i16>,
+    month_and_day: Option<(i8, i8)>,
+    /// From 1 for Monday.
+    weekday: Option<i8>,
+    /// As in `Mar 4 10:00:00 2026`.
+    pub(super) may_precede_year: bool,
+}
+
+impl Day {
+    /// Nothing, unless every word has a meaning.
+    pub(super) fn parse(text: &str) -> Option<Day> {
+        let (mut words, mut weekday) = (Vec::with_capacity(3), None);
+        for word in text.split(|it: char| !it.is_alphanumeric()) {
+            let letters = word.trim_start_matches(|it: char| it.is_ascii_digit());
+            match letters {
+                _ if matches!(word, "" | "at" | "T") => {}
+                "" | "T" | "t" | "st" | "nd" | "rd" | "th" => {
+                    words.push(word.strip_suffix(letters)?)
+                }
+                _ => match number_of(word, &WEEKDAYS) {
+                    None => words.push(word),
+                    number => weekday = number,
+                },
+            }
+        }
+        let is_month = |word| number_of(word, &MONTHS).is_some();
+        let (year, month, day) = match words[..] {
+            [] => return weekday.is_none().then(Day::default),
+            // klog and glog put the level first.
+            [word] => {
+                let digits = word.strip_prefix(['I', 'W', 'E', 'F']).unwrap_or(word);
+                let (rest, day) = digits.split_at_checked(digits.len().checked_sub(2)?)?;
+                let (year, month) = rest.split_at_checked(rest.len().checked_sub(2)?)?;
+                (year, month, day)
+            }
+            [month, day] | [day, month] if is_month(month) => ("", month, day),
+            [year, month, day] if year.len() == 4 && !is_month(year) => (year, month, day),
+            [month, day, year] | [day, month, year] if is_month(month) => (year, month, day),
+            _ => return None,
+        };
+        let year = match year.len() {
+            0 => None,
+            4 => Some(year.parse().ok()?),
+            // As in RFC 822. With other separators, the year may be first.
+            2 if is_month(month) && !text.contains(['-', '/']) => {
+                Some(1950 + (year.parse::<i16>().ok()? + 50) % 100)
+            }
+            _ => return None,
+        };
+        let number = month.parse().ok().or_else(|| number_of(month, &MONTHS))?;
+        Some(Day {
+            year,
+            month_and_day: Some((number, day.parse().ok()?)),
+            weekday,
+            may_precede_year: words.len() == 2,
+        })
+    }
+
+    /// Nothing if there is no such day, or if it is another day of the week.
+    pub(super) fn date(&self) -> Option<(Date, Missing)> {
+        let (month, day) = self.month_and_day.unwrap_or((1, 1));
+        let date = Date::new(self.year.unwrap_or(LEAP_YEAR), month, day).ok()?;
+        let is_other = |weekday| weekday != date.weekday().to_monday_one_offset();
+        match (self.year, self.month_and_day) {
+            (_, None) => Some((date, Missing::Date)),
+            (None, _) => Some((date, Missing::Year)),
+            _ if self.weekday.is_some_and(is_other) => None,
+            _ => Some((date, Missing::Nothing)),
+        }
+    }
+}
+
+/// The position from 1 of a name, which may be shortened.
+fn number_of(word: &str, names: &[&str]) -> Option<i8> {
+    if word.len() < 3 || word.starts_with(|it: char| it.is_ascii_digit()) {
+        return None;
+    }
+    let fits = |name: &str| {
+        name.get(..word.len())
+            .is_some_and(|it| it.eq_ignore_ascii_case(word))
+    };
+    (1..).zip(names).find(|it| fits(it.1)).map(|it| it.0)
+}

@@ -1,0 +1,208 @@
+//! What follows the time of day: AM or PM, an offset, the name of a zone and the year, in any order.
+
+use std::sync::LazyLock;
+
+use jiff::tz::{AmbiguousOffset, TimeZone};
+use regex::Regex;
+
+use super::abbreviation::Abbreviation;
+use crate::date::Missing;
+use crate::time::{MINUTE, Nanos, civil};
+use crate::zone::{Offset, SIGNS, Zone};
+
+/// The next word, or a name of several words. A number with a sign includes its unit, as in `+5ms`.
+static WORD: LazyLock<Regex> = LazyLock::new(|| {
+    let words = [
+        r"[-+−–] ?[0-9]+(?:[:.][0-9]+)*[a-zµ%]*",
+        r"(?:Africa|America|Antarctica|Arctic|Asia|Atlantic|Australia|Brazil|Canada|Chile|Etc|Europe|Indian|Mexico|Pacific|US)/[A-Z][-+/_A-Za-z0-9]*",
+        r"(?:[A-Z][a-z.]+ ){0,3}(?:Standard|Summer|Daylight|Mean|Universal|European|Eastern|Central|Mountain|Pacific) Time",
+        r"[aApP]\. ?[mM]\.",
+        r"[A-Za-z0-9][A-Za-z0-9_]*",
+    ];
+    Regex::new(&format!("^(?:{})", words.join("|"))).expect("a valid pattern")
+});
+
+enum Name {
+    Short(&'static Abbreviation),
+    Region(TimeZone),
+    /// It is a zone, but only an offset beside it tells which.
+    Unknown,
+}
+
+#[derive(Default)]
+pub(super) struct Suffix<'a> {
+    /// The text after it.
+    pub(super) rest: &'a str,
+    pub(super) is_afternoon: Option<bool>,
+    pub(super) year: Option<i16>,
+    offsets: Vec<Offset>,
+    names: Vec<Name>,
+    /// Whether it has `UTC` or `GMT`, and no offset from that.
+    is_utc: bool,
+    /// Whether it has `Z`, which by RFC 9557 may be followed by any region.
+    is_zulu: bool,
+    /// Whether it has a part without a meaning.
+    is_malformed: bool,
+}
+
+impl<'a> Suffix<'a> {
+    /// Adds the parts at the start of a text. In a field, unlike in free text, no message follows.
+    pub(super) fn read(&mut self, text: &'a str, may_have_year: bool, is_field: bool) {
+        self.rest = text;
+        loop {
+            let is_gap = |it: char| it.is_whitespace() || ",()[]|_".contains(it);
+            let start = self.rest.trim_start_matches(is_gap);
+            let gap = &self.rest[..self.rest.len() - start.len()];
+            let Some(word) = WORD.find(start) else {
+                return;
+            };
+            let (word, after) = start.split_at(word.end());
+            let lacks_year = may_have_year && self.year.is_none();
+            let is_part = if word.starts_with(SIGNS) {
+                self.add_offset(word, gap, is_field)
+            } else if lacks_year
+                && !gap.contains('[')
+                && let Some(year) = year(start)
+            {
+                self.year = Some(year);
+                true
+            } else {
+                let precedes_year = lacks_year && year(after.trim_start()).is_some();
+                self.add_word(word, gap, after, is_field || precedes_year)
+            };
+            if !is_part && (!gap.is_empty() || word.contains(' ')) {
+                return;
+            }
+            self.is_malformed |= !is_part;
+            self.rest = after;
+        }
+    }
+
+    /// Returns whether the number is meant as an offset.
+    fn add_offset(&mut self, word: &str, gap: &str, is_field: bool) -> bool {
+        let digits = word.bytes().filter(u8::is_ascii_digit).count();
+        let is_in_use = |it: &Offset| it.nanos() % (15 * MINUTE) == 0;
+        let offset = word.parse().ok().filter(|it| is_field || is_in_use(it));
+        let is_meant = match gap {
+            _ if word.contains(' ') => self.is_utc && word.contains(['+', ':']),
+            _ if word.ends_with(|it: char| !it.is_ascii_digit()) => false,
+            _ if is_field => true,
+            "" => true,
+            " " if self.is_utc => true,
+            // Go repeats an offset that has no name.
+            _ if self.has_offset() && digits < 4 => offset.is_some_and(|it| self.offsets == [it]),
+            _ if gap.trim().is_empty() => !word.contains('.'),
+            _ if gap.ends_with(['(', '[']) => offset.is_some() && digits > 1,
+            _ => offset.is_some() && digits > 2,
+        };
+        if is_meant {
+            let may_be_a_count = digits == 1 && !(gap.is_empty() || is_field || self.is_utc);
+            self.is_malformed |= offset.is_none() || may_be_a_count;
+            self.offsets.extend(offset);
+            self.is_utc = false;
+        }
+        is_meant
+    }
+
+    /// Returns whether the word belongs to the time. `is_inside` says that its position shows that.
+    fn add_word(&mut self, word: &str, gap: &str, after: &str, is_inside: bool) -> bool {
+        let is_any = |words: &[&str]| words.iter().any(|it| it.eq_ignore_ascii_case(word));
+        let is_adjacent = gap.trim().is_empty();
+        // As in the host `pm-1`.
+        let starts_a_name = after.starts_with(['-', '[', '=']) && !word.ends_with('M');
+        if is_any(&["am", "pm", "a.m.", "p.m.", "a. m.", "p. m."]) && is_adjacent && !starts_a_name
+        {
+            self.is_malformed |= self.is_afternoon.is_some();
+            self.is_afternoon = Some(word.starts_with(['p', 'P']));
+        } else if is_any(&["UTC", "GMT"]) {
+            self.is_utc = true;
+        } else if word == "Z" && is_adjacent || word == "z" && (gap.is_empty() || is_inside) {
+            self.is_zulu = true;
+        } else if let Some(name) = Abbreviation::named(word) {
+            // `[WEST]` is rather a region of a cloud.
+            if !is_inside && (name.is_also_a_word() || word == "WEST" && !is_adjacent) {
+                return false;
+            }
+            self.names.push(Name::Short(name));
+        } else if word.contains(['/', ' ']) || is_any(&["EST5EDT", "CST6CDT", "MST7MDT", "PST8PDT"])
+        {
+            self.names
+                .push(TimeZone::get(word).map_or(Name::Unknown, Name::Region));
+        } else if is_inside && word.ends_with('T') && word.bytes().all(|it| it.is_ascii_uppercase())
+        {
+            self.names.push(Name::Unknown);
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// Takes a zone that is written before the timestamp, unless one follows it.
+    pub(super) fn add_leading_zone(&mut self, before: &str) {
+        if !(self.has_offset() || self.is_utc)
+            && self.names.is_empty()
+            && let Some(word) = before.split_whitespace().next_back()
+            && !word.contains('/')
+        {
+            self.add_word(word.trim_matches(['(', ')', '[', ']']), "[", "", false);
+        }
+    }
+
+    pub(super) fn has_offset(&self) -> bool {
+        self.is_zulu || !self.offsets.is_empty()
+    }
+
+    /// The offset on which all parts agree, if any states one. `given` is the user's zone for the log.
+    pub(super) fn offset(
+        &self,
+        local: Nanos,
+        missing: Missing,
+        given: Option<Zone>,
+    ) -> Result<Option<Offset>, String> {
+        let error = |why: &str| {
+            Err(format!(
+                "{why}; write the zone as one offset, such as `+01:00`"
+            ))
+        };
+        if self.is_malformed {
+            return error("its end is no valid zone");
+        }
+        let utc = (self.is_utc || self.is_zulu).then_some(Offset::UTC);
+        let in_region = |zone: &TimeZone| match zone.to_ambiguous_timestamp(civil(local)).offset() {
+            AmbiguousOffset::Unambiguous { offset } if missing == Missing::Nothing => {
+                Some(Offset::from(offset))
+            }
+            _ => None,
+        };
+        let offset = match (utc.or(self.offsets.first().copied()), self.names.first()) {
+            (None, None) => return Ok(None),
+            (Some(offset), _) => offset,
+            (None, Some(Name::Short(name))) => name.offset(local, given)?,
+            (None, Some(Name::Unknown)) => return error("its zone is not known"),
+            (None, Some(Name::Region(zone))) => match in_region(zone) {
+                Some(offset) => offset,
+                None if missing == Missing::Nothing => {
+                    return error("its zone changes its clocks at this time");
+                }
+                None => return error("the offset of its zone depends on the year"),
+            },
+        };
+        let agrees = |name: &Name| match name {
+            Name::Short(name) => name.may_mean(offset),
+            Name::Region(zone) => self.is_zulu || in_region(zone).is_none_or(|it| it == offset),
+            Name::Unknown => true,
+        };
+        match self.offsets.iter().all(|it| *it == offset) && self.names.iter().all(agrees) {
+            true => Ok(Some(offset)),
+            false => error("its zones contradict each other"),
+        }
+    }
+}
+
+/// The year at the start of a text, unless another date starts with it.
+fn year(text: &str) -> Option<i16> {
+    let (digits, after) = text.split_at_checked(4)?;
+    let next = after.strip_prefix(['-', '/', '.']).unwrap_or(after);
+    let year = digits.parse().ok().filter(|it| (1970..2100).contains(it));
+    year.filter(|_| !next.starts_with(char::is_alphanumeric))
+}
