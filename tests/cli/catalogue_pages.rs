@@ -15,7 +15,7 @@ const MODELS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/models");
 /// The Markdown files of the catalogue's directories, with their text.
 fn pages_in(root: &Path) -> Vec<(String, String)> {
     let mut pages = Vec::new();
-    for directory in ["", "study/", "cases/"] {
+    for directory in ["", "study/", "cases/", "algorithms/"] {
         for entry in fs::read_dir(root.join(directory)).unwrap() {
             let path = entry.unwrap().path();
             if path.extension().is_some_and(|it| it == "md") {

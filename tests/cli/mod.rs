@@ -1,5 +1,7 @@
 //! The `fencepost` command, run as a process.
 
+mod actions;
+mod algorithms;
 mod annotations;
 mod any_clients;
 mod applications;

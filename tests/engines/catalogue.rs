@@ -146,7 +146,12 @@ fn files_in(directory: &str) -> BTreeSet<String> {
 }
 
 /// The directories of the catalogue.
-const DIRECTORIES: [&str; 3] = ["models", "models/study", "models/cases"];
+const DIRECTORIES: [&str; 4] = [
+    "models",
+    "models/study",
+    "models/cases",
+    "models/algorithms",
+];
 
 #[test]
 fn the_catalogue_lists_exactly_the_files_in_its_directories() {
@@ -166,6 +171,12 @@ fn every_system_meets_its_expectations() {
 #[ignore = "exhaustive"]
 fn every_study_model_meets_its_expectations() {
     check_directory("models/study");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn every_algorithm_meets_its_expectations() {
+    check_directory("models/algorithms");
 }
 
 /// Both are optional in a user's model, but required in the catalogue.

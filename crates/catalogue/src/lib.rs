@@ -1,11 +1,11 @@
-//! The built-in models: the files of `models/`, `models/study/` and `models/cases/`, embedded at compile time.
+//! The built-in models: the files of `models/` and its directories, embedded at compile time.
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 use fencepost_loader::origin::BUILT_IN;
 
-/// All entries by directory, in reading order: real systems, study-guide questions, real incidents.
+/// All entries by directory, in reading order: real systems, study-guide questions, real incidents, algorithms.
 macro_rules! catalogue {
     ($with:ident) => {
         $with! {
@@ -87,6 +87,7 @@ macro_rules! catalogue {
                 "writer-beside-a-reader",
                 "zombie-serves-and-fences",
             ],
+            "algorithms/": ["lamport-mutex", "filter-lock", "mcs-lock"],
         }
     };
 }

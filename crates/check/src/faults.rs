@@ -1,13 +1,35 @@
 //! Names the faults that a model allows, and those that it does not.
 
+use fencepost_language::actions::is_optional;
+use fencepost_language::pace::measures_time;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
-use fencepost_language::program::{LossKind, Machine, Program};
+use fencepost_language::program::{LossKind, Machine, Program, Service};
 
 /// A part of the system, and whether a given fault can affect it.
 type Target = (String, bool);
 
+/// The faults that need no client, apart from those of clocks.
+const OF_SERVERS: [&str; 3] = ["crashes", "restarts", "partitions"];
+
+/// Whether a report should speak of faults. Single servers with durable state and nothing but actions have none that matter.
+pub fn are_relevant(program: &Program) -> bool {
+    let is_exposed = |service: &Service| {
+        service.servers > 1
+            || !service.faults.is_empty()
+            || service.state.iter().any(|it| !it.survives)
+            || service.acts.iter().any(|it| !is_optional(program, it))
+    };
+    !program.clients.is_empty()
+        || !are_off(program)
+        || measures_time(program)
+        || program.services.iter().any(is_exposed)
+}
+
 pub fn off(program: &Program) -> Vec<String> {
-    describe(program, false)
+    match are_relevant(program) {
+        true => describe(program, false),
+        false => Vec::new(),
+    }
 }
 
 pub(super) fn are_off(program: &Program) -> bool {
@@ -54,7 +76,10 @@ fn describe(program: &Program, is_on: bool) -> Vec<String> {
         ("reordering", reordering.collect()),
         ("partitions", machines(program, can_be_cut_off)),
     ];
-    let faults = faults.into_iter().chain(clock_faults(program));
+    let faults = faults
+        .into_iter()
+        .filter(|(name, _)| !program.clients.is_empty() || OF_SERVERS.contains(name));
+    let faults = faults.chain(clock_faults(program));
     let built_in = faults.filter_map(|(fault, targets)| with_targets(fault, &targets, is_on));
     let declared = program.services.iter().flat_map(|service| {
         let faults = service

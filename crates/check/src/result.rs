@@ -207,9 +207,12 @@ pub impl CheckResult {
             .fold(Statistics::default(), Statistics::plus)
     }
 
-    /// Whether it passes, and its model allows no fault.
+    /// Whether it passes, and its model allows none of the faults that it could have.
     fn passes_without_faults(&self) -> bool {
-        self.conclusion() == Conclusion::Holds && super::faults::are_off(&self.plan.model.program)
+        let program = &self.plan.model.program;
+        self.conclusion() == Conclusion::Holds
+            && super::faults::are_off(program)
+            && super::faults::are_relevant(program)
     }
 
     /// The bounds of all searches.

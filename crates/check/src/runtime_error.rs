@@ -147,7 +147,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
         EventKind::Serve(rule) => {
             let service = &program.services[usize::from(rule.service)];
             let rule = &service.acts[usize::from(rule.number)];
-            format!("{}: {}", service.name, rule.name)
+            program.codes[usize::from(rule.code)].name.clone()
         }
         EventKind::Fault(fault) => {
             let service = &program.services[usize::from(fault.service)];

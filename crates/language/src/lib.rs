@@ -4,6 +4,7 @@
 //! [`mod@resolve`] checks that code against the declarations of the model file and lowers it to a [`program`].
 //! [`analysis`] answers questions about a program, and [`transform`] changes it.
 
+pub mod actions;
 pub mod analysis;
 pub mod document;
 pub mod pace;

@@ -22,6 +22,16 @@ pub(super) fn is_any(entry: &Entry) -> bool {
 }
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    if short::is_long(root) && root.entry("client").is_none() {
+        let error = SpecError::at(
+            &entry.node.place,
+            "the model has no clients",
+            "nothing to count",
+        );
+        return Err(
+            error.help(["if a parameter gives the number of processes, change it with `--set`"])
+        );
+    }
     if is_any(entry) {
         return Ok(());
     }

@@ -88,7 +88,7 @@ const TABLES: &[Key] = &[
         .about("Servers with the same state and operations.")
         .takes(|| named(service_schema())),
     key("client", "[client.worker]")
-        .about("The kinds of clients and their code.")
+        .about("The kinds of clients and their code. A model with actions needs none.")
         .takes(|| named(table(&client(None), &[]))),
     key("node", "[node.host]")
         .about("Variables that all clients on a node share.")
@@ -292,7 +292,7 @@ pub(super) fn of_component(component: Option<&Component>) -> Vec<Key> {
 }
 
 pub(super) fn schema() -> Value {
-    table(&model(), &["name", "service", "client"])
+    table(&model(), &["name", "service"])
 }
 
 fn named(items: Value) -> Value {

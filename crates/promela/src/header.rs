@@ -147,8 +147,13 @@ fn legend(program: &Program) -> Vec<String> {
     let mut lines = vec![
         "A variable holds its value minus the lowest of its type. If it can be `none`, that is 0 and".into(),
         "the other values start at 1.".into(),
-        format!("Clients: {}.", numbered(program.clients.iter().map(|it| it.name.clone()).collect())),
     ];
+    if !program.clients.is_empty() {
+        lines.push(format!(
+            "Clients: {}.",
+            numbered(program.clients.iter().map(|it| it.name.clone()).collect())
+        ));
+    }
     for thread in (0..).take(program.threads.len()) {
         let steps = program.thread_code(thread).rests.iter();
         let steps = steps.map(|it| {

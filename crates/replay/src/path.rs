@@ -6,7 +6,7 @@ use fencepost_check::{Backend, CheckPlan, PropertyResult, Session};
 use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits};
 use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::interpreter::{Event, EventKind, Observation, Response};
+use fencepost_semantics::interpreter::{Event, EventKind, Observation, Response, runs_rule};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Step, Trace};
 
@@ -89,7 +89,7 @@ pub(crate) fn random(program: &Program, seed: u64, ticks: u16) -> Result<Executi
         loop {
             interrupt::check()?;
             let events = execution.events();
-            let internal = events.iter().find(|it| matches!(it, Event::Serve { .. }));
+            let internal = events.iter().find(|it| runs_rule(program, it));
             let event = internal.or_else(|| random.choice(&events));
             let Some(event) = event.filter(|_| execution.steps.len() < limit) else {
                 return Err(Error::setup(format!(

@@ -4,6 +4,7 @@ use std::fmt;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
+use fencepost_language::actions::has_actions;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::pace::can_step_again;
@@ -74,6 +75,7 @@ impl Assumptions {
                 true => {
                     "time advances and every runnable thread eventually steps; for starvation, a poller eventually wins a lock that is free infinitely often"
                 }
+                false if program.clients.is_empty() => "time advances",
                 false => "time advances and every runnable thread eventually steps",
             },
         }
@@ -90,7 +92,12 @@ pub(super) fn in_brief(check: &CheckResult) -> String {
     let services = (0..).zip(&program.services);
     let delays =
         services.map(|(id, it)| (it.name.as_str(), delay(program, program.network.delay(id))));
-    let mut phrases = vec![clients, grouped(delays), faults::allowed(program)];
+    let mut phrases = match program.clients.is_empty() {
+        true => Vec::new(),
+        false => vec![clients, grouped(delays)],
+    };
+    phrases.extend(has_actions(program).then(|| semantic_rules::ACTIONS.to_owned()));
+    phrases.extend(faults::are_relevant(program).then(|| faults::allowed(program)));
     let steps = semantic_rules::atomic_steps(model).join(", ");
     if !steps.is_empty() {
         phrases.push(format!(
@@ -106,11 +113,15 @@ pub(super) fn in_brief(check: &CheckResult) -> String {
 
 impl fmt::Display for Assumptions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&counted(self.clients, "client"))?;
-        if self.clients_vary {
-            f.write_str(" unless a verdict says otherwise")?;
+        if self.clients == 0 {
+            f.write_str("no clients")?;
+        } else {
+            f.write_str(&counted(self.clients, "client"))?;
+            if self.clients_vary {
+                f.write_str(" unless a verdict says otherwise")?;
+            }
+            write!(f, "; {}; {}", self.pace, self.message_delays)?;
         }
-        write!(f, "; {}; {}", self.pace, self.message_delays)?;
         for rule in self.time.iter().chain(&self.rules) {
             write!(f, "; {rule}")?;
         }

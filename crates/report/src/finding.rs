@@ -195,7 +195,11 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
 
 /// "1 pause, 20 steps"
 fn cost(trace: &Trace) -> String {
-    format!("{}, {}", trace.faults(), counted(trace.steps.len(), "step"))
+    let steps = counted(trace.steps.len(), "step");
+    match fencepost_check::faults::are_relevant(trace.program()) {
+        true => format!("{}, {steps}", trace.faults()),
+        false => steps,
+    }
 }
 
 fn advice_on(row: &PropertyResult) -> String {

@@ -1,5 +1,6 @@
 //! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
 
+use fencepost_language::actions::has_actions;
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
     ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
@@ -9,6 +10,8 @@ use fencepost_semantics::property::Property;
 use indexmap::{IndexMap, IndexSet};
 
 use crate::evidence::line_of;
+
+pub(super) const ACTIONS: &str = "each action is atomic, and may happen at any time or never";
 
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
 pub(super) fn rules(model: &Model) -> Vec<String> {
@@ -41,6 +44,7 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
             .take(program.locks.len())
             .any(|it| program.may_extend(it));
     let rules = [
+        (has_actions(program), ACTIONS),
         (
             renews,
             "acquiring a lock that the client still has is a renewal, which makes no release late",

@@ -16,9 +16,27 @@ pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     table(variants, paint) + &conditions(variants)
 }
 
+/// Without clients, there is no protected data.
+fn has_clients(variants: &[&CheckResult]) -> bool {
+    variants
+        .iter()
+        .any(|it| !it.plan().model.program.clients.is_empty())
+}
+
 fn table(variants: &[&CheckResult], paint: Paint) -> String {
     let names = variants.iter().map(|it| name(it));
     let margin = margin(&Vec::from_iter(names.chain(["variant".to_owned()])));
+    if !has_clients(variants) {
+        let indent = " ".repeat(margin);
+        let row = |it: &&CheckResult| {
+            let verdicts = Some(other_verdicts(it)).filter(|it| !it.is_empty());
+            let verdicts = wrapped(verdicts.as_deref().unwrap_or("none"), &indent, &indent);
+            row_heading(&name(it), margin) + verdicts.trim_start() + "\n"
+        };
+        return row_heading("variant", margin)
+            + "violations\n"
+            + &String::from_iter(variants.iter().map(row));
+    }
     let width = 2 + variants
         .iter()
         .map(|it| harm::in_words(it).len())
@@ -71,10 +89,11 @@ fn conditions(variants: &[&CheckResult]) -> String {
             "    ",
         ) + "\n"
     });
-    format!(
-        "\nWhere no corrupt data was found, the proofs assume:\n{}",
-        lines.collect::<String>()
-    )
+    let heading = match has_clients(variants) {
+        true => "Where no corrupt data was found, the proofs assume",
+        false => "The proofs assume",
+    };
+    format!("\n{heading}:\n{}", lines.collect::<String>())
 }
 
 /// What the proofs of a variant assume, unless it corrupts data or has no proof.

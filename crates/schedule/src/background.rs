@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use fencepost_language::collections::OrderBy;
-use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::{Event, runs_action};
 use fencepost_trace::event_wordings;
 
 use crate::executor::Executor;
@@ -32,7 +32,10 @@ impl Executor<'_> {
                     self.true_time(&enabled)
                 }
                 // Urgent events fire regardless of the schedule.
-                None if !enabled.iter().any(is_not_urgent) => enabled.first().cloned(),
+                None if !enabled.iter().any(is_not_urgent) => enabled
+                    .first()
+                    .filter(|it| !runs_action(&self.model.program, it))
+                    .cloned(),
                 None => None,
             };
             match next {
@@ -137,7 +140,7 @@ impl Executor<'_> {
         })
     }
 
-    /// Runs server actions and secondary threads until time can pass.
+    /// Runs rules and secondary threads until time can pass.
     pub(super) fn run_background(&mut self) {
         let is_planned = |event: &Event| match event {
             Event::Act { thread, .. } => self
@@ -146,7 +149,8 @@ impl Executor<'_> {
                 .clients
                 .iter()
                 .any(|client| client.threads.start == *thread),
-            Event::Proceed { .. } | Event::Handle { .. } | Event::Serve { .. } => false,
+            Event::Proceed { .. } | Event::Handle { .. } => false,
+            Event::Serve { .. } => runs_action(&self.model.program, event),
             _ => true,
         };
         // Bounded, in case the model never lets time pass.

@@ -182,6 +182,7 @@ impl ScheduleFile {
         // Absent clients have no location of their own.
         let nowhere = ClientLocations::new(&self.document.place);
         let mut locations = Locations {
+            file: self.document.place.clone(),
             clients: vec![nowhere; model.program.clients.len()],
             happens: Vec::new(),
         };
@@ -195,7 +196,12 @@ impl ScheduleFile {
                 }
             }
         }
-        let written = errors.take(fields.required("client"));
+        let written = match model.program.clients.is_empty() {
+            true => errors
+                .take(fields.required("happens"))
+                .and(fields.optional("client")),
+            false => errors.take(fields.required("client")),
+        };
         let written = written.map(|field| clients(&field, model, &mut errors));
         for written in written.unwrap_or_default() {
             let client = usize::from(written.client);

@@ -9,6 +9,7 @@ use crate::obstacle::{Obstacle, SchedulePart};
 
 #[derive(Clone, Debug)]
 pub(super) struct Locations {
+    pub file: Location,
     pub clients: Vec<ClientLocations>,
     pub happens: Vec<Location>,
 }
@@ -34,7 +35,7 @@ impl ClientLocations {
 impl Locations {
     pub(super) fn diagnostic(&self, obstacle: &Obstacle, model: &Model) -> SpecError {
         let place = self.place(obstacle.client, obstacle.spot);
-        let diagnostic = SpecError::at(place, obstacle.title(model), obstacle.label());
+        let diagnostic = SpecError::at(place, obstacle.title(model), obstacle.label(model));
         let diagnostic = match &obstacle.last {
             Some(last) => diagnostic.note(format!("its last step: {last}")),
             None => diagnostic,
@@ -43,13 +44,15 @@ impl Locations {
     }
 
     fn place(&self, client: ClientId, spot: SchedulePart) -> &Location {
-        let locations = &self.clients[usize::from(client)];
+        let locations = self.clients.get(usize::from(client));
         let place = match spot {
-            SchedulePart::Pause(position) => locations.pauses.get(position),
-            SchedulePart::Step(position) => locations.steps.get(position),
+            SchedulePart::Pause(position) => locations.and_then(|it| it.pauses.get(position)),
+            SchedulePart::Step(position) => locations.and_then(|it| it.steps.get(position)),
             SchedulePart::Happening(position) => self.happens.get(position),
             SchedulePart::Client => None,
         };
-        place.unwrap_or(&locations.client)
+        place
+            .or(locations.map(|it| &it.client))
+            .unwrap_or(&self.file)
     }
 }

@@ -165,7 +165,7 @@ impl Obstacle {
         }
     }
 
-    pub(super) fn label(&self) -> String {
+    pub(super) fn label(&self, model: &Model) -> String {
         match (&self.reason, self.spot) {
             (Reason::NotNext { next, .. } | Reason::DescriptionMismatch { next, .. }, _) => {
                 format!("`{}` comes first", next)
@@ -185,6 +185,9 @@ impl Obstacle {
             (_, SchedulePart::Pause(_)) => "this pause".to_string(),
             (_, SchedulePart::Step(_)) => "this step".to_string(),
             (_, SchedulePart::Happening(_)) => "not possible then".to_string(),
+            (_, SchedulePart::Client) if model.program.clients.is_empty() => {
+                "this schedule".to_string()
+            }
             (_, SchedulePart::Client) => "this client".to_string(),
         }
     }

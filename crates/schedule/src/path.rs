@@ -125,7 +125,7 @@ impl EventPath {
             return Err(error.help(["to run these events once, move them to `path`"]));
         }
         Execution::of_events(model.clone(), &walk.events, loop_from).map_err(|obstacle| {
-            SpecError::at(&self.place, obstacle.title(&model), obstacle.label())
+            SpecError::at(&self.place, obstacle.title(&model), obstacle.label(&model))
         })
     }
 }

@@ -5,7 +5,7 @@
 
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{Event, EventKind, ThreadStatus, TimeEvent};
+use fencepost_semantics::interpreter::{Event, EventKind, ThreadStatus, TimeEvent, runs_rule};
 
 use crate::deadlines::{awaits_due_timer, due_sites};
 use crate::executor::Executor;
@@ -128,10 +128,9 @@ impl Executor<'_> {
         let (program, state) = (&self.model.program, &self.node.state);
         let due = due_sites(program, state).len();
         let mut candidates = enabled.iter().filter(|it| {
-            matches!(
-                it,
-                Event::Serve { .. } | Event::Deliver { .. } | Event::Heal
-            ) || matches!(it.as_time(), Some(TimeEvent::Expiry(_)))
+            runs_rule(program, it)
+                || matches!(it, Event::Deliver { .. } | Event::Heal)
+                || matches!(it.as_time(), Some(TimeEvent::Expiry(_)))
         });
         let is_urgent = !self.product.untimed_events(&self.node).1;
         let meets_deadline = |event: &Event| {

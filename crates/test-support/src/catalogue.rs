@@ -9,7 +9,7 @@ pub fn entries() -> &'static [(String, String)] {
     static ENTRIES: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
         let models = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../models");
         let mut entries = Vec::new();
-        for directory in ["", "study", "cases"] {
+        for directory in ["", "study", "cases", "algorithms"] {
             for entry in fs::read_dir(models.join(directory)).unwrap() {
                 let entry = entry.unwrap();
                 if let Some(name) = entry.file_name().to_string_lossy().strip_suffix(".toml") {

@@ -74,6 +74,7 @@ const FEATURES: [Feature; 11] = [
             "for any client c, when mark[c] and owner is c within 1\n  mark[c] = no\n  revoke owner",
             "for any client c, when owner is c and not mark[c]\n  mark[c] = yes",
             "for any client c, when owner is nobody and mark[c]\n  owner = c\n  mark[c] = no",
+            "action flip for any client c, when owner is not c\n  mark[c] = not mark[c]",
         ],
         ..NONE
     },
@@ -134,7 +135,10 @@ const FEATURES: [Feature; 11] = [
         state: "count: 0..2",
         statements: &["if count < 2\n  count = count + 1", "count = 0"],
         conditions: &["count is 2", "count is 0"],
-        rules: &["when count is 2 within 1\n  count = 0\n  owner = nobody"],
+        rules: &[
+            "when count is 2 within 1\n  count = 0\n  owner = nobody",
+            "action reset when count is 2\n  count = 0\n  owner = nobody",
+        ],
         ..NONE
     },
     Feature {

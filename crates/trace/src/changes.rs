@@ -148,7 +148,7 @@ pub(crate) fn content<'a>(
     let whole = values.get(usize::from(location.variable))?;
     let value = location.path.iter().fold(whole, |value, at| match value {
         Value::Table(parts) | Value::Record(parts) => &parts[*at],
-        Value::List(members) => members.first().unwrap_or(&Value::None),
+        Value::List(members) => members.get(*at).unwrap_or(&Value::None),
         none => none,
     });
     Some((part(program, location).1, value))
@@ -187,7 +187,10 @@ pub(crate) fn part<'a>(program: &'a Program, location: &Location) -> (String, &'
             (format!("{name}[{index}]"), &**of)
         }
         Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),
-        Type::Queue(member, _) => (format!("(first of {name})"), &**member),
+        Type::Queue(member, _) if at == 0 => (format!("(first of {name})"), &**member),
+        Type::Queue(member, _) | Type::Set(member, _) => {
+            (format!("(member {} of {name})", at + 1), &**member)
+        }
         _ => (name, ty),
     })
 }

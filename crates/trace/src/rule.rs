@@ -1,15 +1,34 @@
-//! The `when` rule or declared fault that an event runs.
+//! The `when` rule, action or declared fault that an event runs.
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::{CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable};
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::{Event, EventKind, Value};
 
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum RuleKind {
+    Rule,
+    Action,
+    Fault,
+}
+
+impl RuleKind {
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
+            RuleKind::Rule => "rule",
+            RuleKind::Action => "action",
+            RuleKind::Fault => "fault",
+        }
+    }
+}
+
 pub(crate) struct Rule<'a> {
+    pub kind: RuleKind,
     pub service: ServiceId,
     /// `None` if it runs once for the whole service.
     pub server: Option<ServerId>,
     pub name: Option<&'a str>,
-    /// The header of a `when` rule; `None` for a fault.
+    /// The header of a `when` rule.
     pub trigger: Option<&'a str>,
     /// The values of its `for any` variables.
     pub bindings: Vec<(&'a Variable, Value)>,
@@ -43,11 +62,17 @@ impl<'a> Rule<'a> {
         };
         Some(if let EventKind::Serve(_) = kind {
             let it = &declared.acts[number];
+            let is_rule = !is_optional(program, it);
             Rule {
+                kind: if is_rule {
+                    RuleKind::Rule
+                } else {
+                    RuleKind::Action
+                },
                 service: instance.service,
                 server: it.of_each_server.then_some(instance.server),
                 name: it.given_name(),
-                trigger: Some(it.trigger()),
+                trigger: is_rule.then(|| it.trigger()),
                 bindings: bindings(it.code, &it.binders),
                 code: it.code,
                 condition: Some(&it.condition),
@@ -56,6 +81,7 @@ impl<'a> Rule<'a> {
         } else {
             let it = &declared.faults[number];
             Rule {
+                kind: RuleKind::Fault,
                 service: instance.service,
                 server: it.of_each_server.then_some(instance.server),
                 name: Some(&it.name),

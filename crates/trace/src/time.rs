@@ -93,6 +93,7 @@ pub fn title(program: &Program) -> &'static str {
 /// The legend's entry for the time column.
 pub(crate) fn legend(program: &Program) -> String {
     match &program.timing {
+        _ if program.clients.is_empty() => "an action takes no time".to_string(),
         Some(timing) => format!("a step takes up to {}", format(timing.step)),
         None => "a running thread takes one step per tick".to_string(),
     }

@@ -1,5 +1,6 @@
 //! Serialisable steps, leases and observations, shared by JSON reports and JSON traces.
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::{ClientId, Machine, Program, ServerId, ThreadId};
 use fencepost_semantics::interpreter::{Observation, Response};
 use serde::Serialize;
@@ -274,7 +275,9 @@ impl<'a> ObservationView<'a> {
             Observation::Rejoined(machine) => of_machine("rejoined", *machine),
             Observation::Acted { service, act, .. } => {
                 let service = &program.services[usize::from(*service)];
-                about(service.acts[usize::from(*act)].trigger(), alone("acted"))
+                let act = &service.acts[usize::from(*act)];
+                let name = act.given_name().filter(|_| is_optional(program, act));
+                about(name.unwrap_or(act.trigger()), alone("acted"))
             }
             Observation::Faulted { service, fault, .. } => {
                 let service = &program.services[usize::from(*service)];

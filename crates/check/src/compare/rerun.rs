@@ -8,7 +8,7 @@ use fencepost_schedule::deadlines::{awaits_due_timer, due_sites};
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{
-    DeliveryStage, Event, EventKind, Product, ProductState, State, TimeEvent,
+    DeliveryStage, Event, EventKind, Product, ProductState, State, TimeEvent, runs_action,
 };
 use fencepost_trace::{Frame, Step, Trace};
 
@@ -222,6 +222,7 @@ impl Rerun {
                 None => return Some(1),
             },
             EventKind::Time(_) => awaits_due_timer(program, state, event)?,
+            EventKind::Serve(_) if runs_action(program, event) => false,
             EventKind::Serve(_)
             | EventKind::Proceed(..)
             | EventKind::Handle { .. }

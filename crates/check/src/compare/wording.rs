@@ -5,7 +5,9 @@
 
 use fencepost_schedule::without_outcome;
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{Event, EventKind, Response, TimeEvent};
+use fencepost_semantics::interpreter::{
+    Event, EventKind, Response, TimeEvent, runs_action, runs_rule,
+};
 use fencepost_trace::Trace;
 use fencepost_trace::requests::{self, Request, Stage, has_quorum, hindrance};
 use fencepost_trace::time::instant;
@@ -63,7 +65,7 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
             let name = without_outcome(&step.event, &before);
             // A fault or a client's step that would end a lease has an obstacle of its own.
             let is_expiry =
-                matches!(step.event, Event::Serve { .. }) || step.event.as_time().is_some();
+                runs_rule(original.program(), &step.event) || step.event.as_time().is_some();
             match expected
                 .iter()
                 .find_map(|it| lasting(replay, length, it).filter(|_| is_expiry))
@@ -224,6 +226,9 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
         }
         EventKind::Deliver(_) | EventKind::Arrive { .. } | EventKind::Handle { .. } => {
             "no such message can arrive then"
+        }
+        EventKind::Serve(_) if runs_action(original.program(), &step.event) => {
+            "the action is not enabled then"
         }
         EventKind::Serve(_) => "no such rule is enabled then",
         EventKind::Resume(_) | EventKind::Recover(_) | EventKind::Heal => {

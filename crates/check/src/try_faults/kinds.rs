@@ -78,8 +78,10 @@ pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
     for (id, service) in (0..).zip(&program.services) {
         let servers = (0..service.servers).map(|it| Machine::Server(id, it));
         all.extend(crashes(&service.name, servers.collect()));
-        all.extend(messages(program, id, &service.name));
-        all.push(delay(program, id, &service.name));
+        if !program.clients.is_empty() {
+            all.extend(messages(program, id, &service.name));
+            all.push(delay(program, id, &service.name));
+        }
     }
     all.push(fault(
         Kind::Partition,

@@ -2,6 +2,7 @@
 //!
 //! The locks of a table of grants are numbered in slot order.
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, ServerId, ServiceId, Type, Variable};
 use fencepost_semantics::next_state::Owner;
@@ -79,6 +80,9 @@ impl Allocator<'_> {
     pub(super) fn actions(&mut self) {
         for (service, declared) in (0..).zip(&self.program.services) {
             for (index, action) in (0..).zip(&declared.acts) {
+                if is_optional(self.program, action) {
+                    continue;
+                }
                 for instance in instances(
                     &self.shapes,
                     service,

@@ -1,8 +1,9 @@
 //! Lowers a service's internal actions and declared faults, with one command per server and binding.
 //!
-//! An action is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
-//! time Petri net, the deadline runs exactly while the condition holds.
+//! A rule is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
+//! time Petri net, the deadline runs exactly while the condition holds. An `action` is never urgent.
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::{
     ClientId, CodeId, Domain, Expr as Source, InternalAction, Machine,
 };
@@ -117,6 +118,40 @@ impl<'a> Builder<'a> {
             .actor = bound_client(instance);
             self.urgent(true, |b| b.is_urgent(action));
         }
+    }
+
+    pub(super) fn optional_action_commands(&mut self) {
+        let program = self.program;
+        for (service, declared) in (0..).zip(&program.services) {
+            for (index, action) in (0..)
+                .zip(&declared.acts)
+                .filter(|it| is_optional(program, it.1))
+            {
+                let shapes = self.layout.shapes(program);
+                for instance in &instances(&shapes, service, action.of_each_server, &action.binders)
+                {
+                    self.optional_action_command(index, action, instance);
+                }
+            }
+        }
+    }
+
+    fn optional_action_command(&mut self, act: u8, action: &InternalAction, instance: &Instance) {
+        let (service, server) = (instance.service, instance.server);
+        let label = self.label(action.given_name().unwrap_or(&action.name), instance);
+        let guard = |b: &mut Self| b.is_enabled(instance, action.code, Some(&action.condition));
+        self.command(label, Priority::Environment, Vec::new(), guard, |b| {
+            b.observe(Observation::Acted {
+                service,
+                server,
+                act,
+            });
+            // A guard that fails counts as true, so its checks are repeated here.
+            guard(b);
+            let actor = Actor::of_server(service, server);
+            b.start(action.code, actor, &arguments(instance), |_| true);
+        })
+        .actor = bound_client(instance);
     }
 
     pub(super) fn declared_fault_commands(&mut self) {

@@ -17,7 +17,7 @@ pub(super) enum Priority {
     Initial,
     /// An internal action of a server. Waits for the initial values.
     Action,
-    /// A delivery or most faults. Also waits for urgent internal actions.
+    /// A delivery, an `action` or most faults. Also waits for urgent internal actions.
     Environment,
     /// Also waits for urgent deliveries.
     Normal,

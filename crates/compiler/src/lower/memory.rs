@@ -120,8 +120,8 @@ impl<'a> Builder<'a> {
             }
             address.shape = match (step, &*address.shape) {
                 // The cells of an absent member are 0, as are those of a record that is `none`.
-                (PathStep::Field(_), Shape::Queue(member, _)) => {
-                    address.offset += 1;
+                (PathStep::Field(at), Shape::Queue(member, _) | Shape::Set(member, _)) => {
+                    address.offset += 1 + u16::from(*at) * member.size();
                     member.clone()
                 }
                 (PathStep::Field(field), shape) => {

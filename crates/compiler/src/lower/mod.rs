@@ -136,6 +136,7 @@ impl Builder<'_> {
             self.acting(Some(client), |b| b.arrival_commands(client));
         }
         self.action_commands();
+        self.optional_action_commands();
         self.declared_fault_commands();
         for machine in self.program.adversary.machines() {
             let actor = match machine {

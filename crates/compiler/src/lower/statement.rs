@@ -126,7 +126,8 @@ impl<'a> Builder<'a> {
     }
 
     fn effect(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
-        let (actor, thread) = (scope.actor, scope.actor.thread(self.program));
+        let (actor, program) = (scope.actor, self.program);
+        let thread = || actor.thread(program);
         match line {
             Instruction::Step => {}
             Instruction::Set(place, to) if matches!(place.ty, Type::Grant(_)) => {
@@ -162,13 +163,13 @@ impl<'a> Builder<'a> {
             }
             Instruction::Read(place) => self.with_data(scope, place, |b, data| {
                 b.set_flag(Flag::Read(data));
-                b.observe(Observation::Read(thread, data));
+                b.observe(Observation::Read(thread(), data));
             }),
             Instruction::Write(place, basis) => {
                 self.with_data(scope, place, |b, data| b.write_data(scope, data, basis));
             }
             Instruction::Serve(Snapshot::LastRead(data)) => {
-                self.observe(Observation::Served(thread, *data, Provenance::LastRead));
+                self.observe(Observation::Served(thread(), *data, Provenance::LastRead));
             }
             Instruction::Serve(Snapshot::Copy(copy)) => {
                 let data = match (copy, type_of(copy)) {
@@ -178,7 +179,7 @@ impl<'a> Builder<'a> {
                 };
                 self.with_snapshot(scope, copy, |b, from| match from {
                     Provenance::Nothing => b.fail("`serve` of a snapshot that is `none`"),
-                    from => b.observe(Observation::Served(thread, data, from)),
+                    from => b.observe(Observation::Served(thread(), data, from)),
                 });
             }
             Instruction::Effect(effect, job) => self.external_effect(scope, *effect, job.as_ref()),

@@ -40,3 +40,15 @@ fn pauses_after_a_test_and_on_a_shared_node_match_the_interpreter() {
         assert!(states.unwrap_or_else(|it| panic!("{it}")) > 20, "{text}");
     }
 }
+
+#[test]
+fn actions_and_quantifiers_match_the_interpreter() {
+    for seed in seeds(5, 60) {
+        let text = fencepost_test_support::random_actions::text(seed);
+        let states = lockstep(&load(&text).expect(&text), all(), whole(), 100);
+        assert!(
+            states.unwrap_or_else(|it| panic!("{it}\n{text}")) > 3,
+            "{text}"
+        );
+    }
+}

@@ -47,6 +47,8 @@ pub struct Annotations {
     pub(crate) lockstep: BTreeSet<String>,
     /// Whether the threads of the other clients can take several steps in one tick. See [`crate::pace`].
     pub(crate) has_fast_steps: bool,
+    /// The body of each `action`. See [`crate::actions`].
+    pub(crate) optional_actions: BTreeSet<CodeId>,
 }
 
 /// What a contender's next `hold` and `drop` mean.

@@ -188,7 +188,7 @@ pub struct Service {
     pub shared: Vec<Variable>,
     /// The operations, in the order of the text.
     pub operations: Vec<Operation>,
-    /// The internal actions (`when`).
+    /// The internal actions: `when` rules, then [optional ones](crate::actions).
     pub acts: Vec<InternalAction>,
     /// All declared faults. Disallowed ones have budget zero, so coverage can distinguish "not
     /// allowed" from "never happened".
@@ -362,7 +362,7 @@ pub struct Operation {
     pub can_clear: Vec<LockId>,
 }
 
-/// A guarded action that a server takes by itself (`when`).
+/// A guarded action that a server takes by itself: a `when` rule or an [`action`](crate::actions).
 #[derive(Clone, Debug, PartialEq)]
 pub struct InternalAction {
     /// Its header text, such as `when silent[c] is over`.
@@ -373,7 +373,7 @@ pub struct InternalAction {
     pub of_each_server: bool,
     /// The guard.
     pub condition: Expr,
-    /// The maximum delay in ticks.
+    /// The maximum delay of a rule, in ticks.
     pub within: Ticks,
     /// The body.
     pub code: CodeId,
@@ -382,13 +382,13 @@ pub struct InternalAction {
 }
 
 impl InternalAction {
-    /// The name in a header that starts with `rule NAME`.
+    /// The name in a header that starts with `rule NAME` or `action NAME`.
     #[must_use]
     pub fn given_name(&self) -> Option<&str> {
         self.split_header().map(|(name, _)| name)
     }
 
-    /// The header without `rule NAME`.
+    /// The header without that beginning.
     #[must_use]
     pub fn trigger(&self) -> &str {
         self.split_header()
@@ -396,7 +396,9 @@ impl InternalAction {
     }
 
     fn split_header(&self) -> Option<(&str, &str)> {
-        self.name.strip_prefix("rule ")?.split_once([' ', ','])
+        let (keyword, rest) = self.name.split_once(' ')?;
+        matches!(keyword, "rule" | "action")
+            .then(|| rest.split_once([' ', ',']).unwrap_or((rest, "")))
     }
 }
 
@@ -846,8 +848,8 @@ pub struct Place {
 pub enum PathStep {
     /// The index of a table.
     Index(Expr, Domain),
-    /// A field of a record. Field 0 of a queue is its first member, which is only read. If the queue is empty, the
-    /// parts of that member have their initial values.
+    /// A part by its position: a field of a record, or a member of a queue or set, which is only read. The parts of a
+    /// member past the end have their initial values.
     Field(u8),
 }
 

@@ -19,6 +19,7 @@ use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing,
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, StateKind};
 use crate::syntax::limits;
+use crate::syntax::parse::parse_actions;
 
 pub(super) fn declare<'p>(
     decl: &'p ModelDecl,
@@ -90,6 +91,7 @@ pub(super) fn declare<'p>(
             state: Vec::new(),
             shared: Vec::new(),
             operations: Vec::new(),
+            actions: actions(decl, service.source).into(),
         });
     }
     clients(&mut env, decl, report);
@@ -255,7 +257,7 @@ fn kind<'p>(
             _ => {}
         }
     }
-    if threads.is_empty() {
+    if !reject_actions(decl, client.source, report) && threads.is_empty() {
         let title = format!("the client {} does nothing", quoted(&client.name));
         report
             .error(&(0..0), title)
@@ -269,6 +271,22 @@ fn kind<'p>(
         node: None,
         any_pace: client.any_pace,
     }
+}
+
+fn actions(decl: &ModelDecl, source: u16) -> Vec<ast::Action> {
+    let source = decl.sources.get(usize::from(source));
+    source.map_or_else(Vec::new, |it| parse_actions(&it.text))
+}
+
+/// Reports the actions in the code of a client or node. Returns whether there are any.
+fn reject_actions(decl: &ModelDecl, source: u16, report: &mut Diagnostics) -> bool {
+    let actions = actions(decl, source);
+    for action in &actions {
+        report
+            .error(&action.header, "an action belongs to a service")
+            .help("in a client, write a thread with `wait any` in a `loop`");
+    }
+    !actions.is_empty()
 }
 
 fn misplaced(item: &ast::Spanned<Item>, why: &str, report: &mut Diagnostics) {
@@ -756,6 +774,7 @@ fn node_state(
         return;
     };
     let decl = env.decl;
+    reject_actions(decl, node.source, report);
     for item in decl.items(node.source) {
         if !matches!(item.node, Item::State { .. }) {
             misplaced(

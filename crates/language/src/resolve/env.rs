@@ -1,6 +1,7 @@
 //! The resolver's symbol table and inferred types. Counter classes are tracked by union-find.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::rc::Rc;
 
 use super::annotation_sites::Sites;
 use super::constant::Parameters;
@@ -106,6 +107,7 @@ pub(super) struct ServiceEnv<'p> {
     pub state: Vec<VariableEnv>,
     pub shared: Vec<VariableEnv>,
     pub operations: Vec<OperationEnv<'p>>,
+    pub actions: Rc<[ast::Action]>,
 }
 
 pub(super) struct OperationEnv<'p> {

@@ -251,7 +251,7 @@ impl Lower<'_, '_> {
                 self.reads(&self.found(base));
                 Typed::none()
             }
-            Some(Symbol::Variable(_)) => self.loaded(expr),
+            Some(Symbol::Variable(_) | Symbol::Member(_)) => self.loaded(expr),
             None => {
                 if let Some(Type::Choice { words, .. }) = expected
                     && let Some(position) = words.iter().position(|word| word == name)

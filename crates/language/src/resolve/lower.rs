@@ -92,6 +92,8 @@ pub(super) enum Symbol<'p> {
     Parameter(&'p Parameter),
     /// An argument of a procedure that is a constant.
     Constant(Literal, Type),
+    /// See [`Binding::Member`].
+    Member(ResolvedPlace),
 }
 
 pub(super) struct Lower<'a, 'p> {
@@ -153,8 +155,11 @@ pub(super) struct Named {
 pub(super) enum Binding {
     Local(u16),
     Constant(Literal, Type),
+    /// The variable of a quantifier, which stands for one position of a collection.
+    Member(ResolvedPlace),
 }
 
+#[derive(Clone, Debug)]
 pub(super) struct ResolvedPlace {
     pub place: Place,
     pub ty: Ty,
@@ -294,6 +299,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             return Some(match bound {
                 Binding::Local(local) => Symbol::Variable(Base::Local(*local)),
                 Binding::Constant(value, ty) => Symbol::Constant(value.clone(), ty.clone()),
+                Binding::Member(member) => Symbol::Member(member.clone()),
             });
         }
         if let Some(base) = self.declared_variable(name) {

@@ -73,7 +73,7 @@ impl Lower<'_, '_> {
                 self.assigns(name, &found, &expr.span);
                 Some(found)
             }
-            Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
+            Some(Symbol::Parameter(_) | Symbol::Constant(..) | Symbol::Member(_)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))
                     .note("parameters cannot be assigned");
@@ -159,6 +159,7 @@ impl Lower<'_, '_> {
                 }
                 Some(self.of_each(found))
             }
+            Some(Symbol::Member(member)) => Some(member),
             Some(Symbol::Parameter(_) | Symbol::Constant(..)) => {
                 self.report
                     .error(&expr.span, format!("{} is a constant", quoted(name)))

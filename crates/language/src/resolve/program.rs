@@ -23,6 +23,9 @@ use crate::syntax::ast::{self, Item, Spanned};
 use crate::syntax::extensions::StmtKind;
 use crate::syntax::limits;
 
+/// The domains, the guard and the maximum delay of a rule, action or fault.
+type Header = (Vec<Domain>, Expr, u16);
+
 struct ProgramBuilder<'e, 'p, 'r> {
     env: &'e mut Env<'p>,
     report: &'r mut Diagnostics,
@@ -209,6 +212,15 @@ impl ProgramBuilder<'_, '_, '_> {
                 break;
             }
         }
+        for action in &*self.env.services[service].actions.clone() {
+            self.optional_action(service, &mut built, action);
+            if !self
+                .report
+                .within(limits::DECLARATIONS, built.acts.len(), &action.header)
+            {
+                break;
+            }
+        }
         self.check_single_restart(items, source);
         let known = &self.env.services[service];
         built.state = known.state.iter().map(variable).collect();
@@ -297,20 +309,49 @@ impl ProgramBuilder<'_, '_, '_> {
             return;
         };
         let within = within.as_ref();
-        let source = self.env.services[service].text.source;
         let end = within.map_or(condition.span.end, |within| within.span.end);
-        let mut name = words(self.env, source, item.span.start, end);
+        self.add_action(service, built, item.span.start..end, body, &|lower| {
+            lower.action_header(binders, Some(condition), within)
+        });
+    }
+
+    fn optional_action(&mut self, service: usize, built: &mut Service, action: &ast::Action) {
+        let code = self.add_action(
+            service,
+            built,
+            action.header.clone(),
+            &action.body,
+            &|lower| {
+                // The place of a run-time error in the guard.
+                lower.emit.placeholder(&action.header);
+                lower.action_header(&action.binders, action.condition.as_ref(), None)
+            },
+        );
+        self.codes[usize::from(code)].name = format!("{}: action {}", built.name, action.name.node);
+        self.env.annotations.optional_actions.push(code);
+    }
+
+    fn add_action(
+        &mut self,
+        service: usize,
+        built: &mut Service,
+        span: ast::Span,
+        body: &ast::Block,
+        header: &dyn Fn(&mut Lower<'_, '_>) -> Header,
+    ) -> CodeId {
+        let source = self.env.services[service].text.source;
+        let mut name = words(self.env, source, span.start, span.end);
         if name.is_empty() {
             name = "when".to_string();
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: {name}", built.name);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
-            head = lower.action_header(binders, Some(condition), within);
+            head = header(lower);
             lower.block(body);
         });
         let (domains, condition, within) = head;
-        self.check_bindings(&domains, &item.span);
+        self.check_bindings(&domains, &span);
         let routine = &self.codes[usize::from(code)];
         let known = &self.env.services[service];
         let action = InternalAction {
@@ -320,16 +361,20 @@ impl ProgramBuilder<'_, '_, '_> {
             condition,
             within,
             code,
-            span: item.span.start..end,
+            span,
         };
         if let Some(name) = action.given_name()
             && built.acts.iter().any(|it| it.given_name() == Some(name))
         {
             self.report
-                .error(&action.span, format!("two rules are named `{name}`"))
+                .error(
+                    &action.span,
+                    format!("two rules or actions are named `{name}`"),
+                )
                 .help("rename one of them");
         }
         built.acts.push(action);
+        code
     }
 
     fn check_bindings(&mut self, domains: &[Domain], span: &ast::Span) {
@@ -673,13 +718,12 @@ impl Lower<'_, '_> {
         typed.expr
     }
 
-    /// Lowers an action's header to its domains, guard and maximum delay.
     fn action_header(
         &mut self,
         binders: &[ast::Binder],
         condition: Option<&ast::SpannedExpr>,
         within: Option<&ast::SpannedExpr>,
-    ) -> (Vec<Domain>, Expr, u16) {
+    ) -> Header {
         let saved = self
             .no_calls
             .replace("calls are not allowed in this condition");
@@ -698,14 +742,7 @@ impl Lower<'_, '_> {
                 }
                 ast::Domain::Members(of) => match self.collection(of) {
                     Some((place, member, _)) => {
-                        let domain = self.domain_of(
-                            (
-                                "`for any`",
-                                "pick a member in the body: `any p in … where …`",
-                            ),
-                            &member,
-                            of,
-                        );
+                        let domain = self.domain_of(&member, of);
                         (domain, Some(member), Some(place))
                     }
                     None => (None, None, None),
@@ -734,23 +771,18 @@ impl Lower<'_, '_> {
         (domains, condition, self.max_delay(within))
     }
 
-    /// The domain of a collection's members. `what` names the construct in errors.
-    pub(super) fn domain_of(
-        &mut self,
-        (what, help): (&str, &str),
-        ty: &Type,
-        of: &ast::SpannedExpr,
-    ) -> Option<Domain> {
+    /// The domain of a collection's members.
+    fn domain_of(&mut self, ty: &Type, of: &ast::SpannedExpr) -> Option<Domain> {
         let domain = as_domain(ty);
         if domain.is_none() {
             let title = format!(
-                "{what} cannot range over this collection ({} each)",
+                "`for any` cannot range over this collection ({} each)",
                 type_name(ty)
             );
             self.report
                 .error(&of.span, title)
                 .note("it ranges over clients, servers, numbers and choices")
-                .help(help);
+                .help("pick a member in the body: `any p in … where …`");
         }
         domain
     }

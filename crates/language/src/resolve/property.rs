@@ -5,6 +5,7 @@ mod global;
 
 use std::collections::BTreeMap;
 
+use self::formula::Range;
 use super::diagnostics::Diagnostics;
 use super::env::{Env, ThreadNames};
 use super::lower::{Binding, Context, GlobalScope, Lower, Named};
@@ -90,29 +91,31 @@ impl<'p> Resolver<'_, 'p> {
         let Some((source, binder)) = &self.decl.for_each else {
             return Some(vec![Default::default()]);
         };
-        let range = self.lower(*source).range(binder)?;
-        if let Some(collection) = range.collection {
-            self.report
-                .error(
-                    &collection.span,
-                    "`for-each` needs a range that does not change",
-                )
-                .help("range over all values, and test membership in `whenever`");
-            return None;
-        }
+        let (values, ty) = match self.lower(*source).range(binder)? {
+            Range::Values(values, ty) => (values, ty),
+            Range::Collection(collection) => {
+                self.report
+                    .error(
+                        &collection.span,
+                        "`for-each` needs a range that does not change",
+                    )
+                    .help("range over all values, and test membership in `whenever`");
+                return None;
+            }
+        };
         if !self
             .report
-            .within(limits::INSTANCES, range.values.len(), &binder.name.span)
+            .within(limits::INSTANCES, values.len(), &binder.name.span)
         {
             return None;
         }
-        if let Type::Server(service) = range.ty {
+        if let Type::Server(service) = ty {
             // The liveness search supports acceptance conditions per client, but not per server.
             self.named.servers.insert(service);
         }
         let name = &binder.name.node;
         let instance = |value: Literal| {
-            let (text, client) = match (&value, &range.ty) {
+            let (text, client) = match (&value, &ty) {
                 (Literal::Client(client), _) => (
                     self.program.clients[usize::from(*client)].name.clone(),
                     Some(*client),
@@ -132,10 +135,10 @@ impl<'p> Resolver<'_, 'p> {
                     binding: Some((name.clone(), text)),
                     client,
                 },
-                vec![(name.clone(), Binding::Constant(value, range.ty.clone()))],
+                vec![(name.clone(), Binding::Constant(value, ty.clone()))],
             )
         };
-        Some(range.values.into_iter().map(instance).collect())
+        Some(values.into_iter().map(instance).collect())
     }
 
     fn condition(&mut self, (source, expr): &(u16, SpannedExpr), scopes: &[Scope]) -> Condition {

@@ -61,7 +61,10 @@ fn rules_can_have_unique_names() {
         [(Some("reset"), "when x"), (Some("late"), "when x within 1")]
     );
     let errors = with("rule reset").unwrap_err();
-    assert_eq!(errors[0].diagnostic.title, "two rules are named `reset`");
+    assert_eq!(
+        errors[0].diagnostic.title,
+        "two rules or actions are named `reset`"
+    );
     assert_eq!(crate::parse("rule when x\n  x = no").1.len(), 1);
 }
 

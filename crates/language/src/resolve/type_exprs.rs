@@ -120,6 +120,14 @@ pub(super) fn type_of(
                 optional: false,
             })
         }
+        TypeExpr::Client
+            if env.clients.is_empty() && env.services.iter().any(|it| !it.actions.is_empty()) =>
+        {
+            report
+                .error(&ty.span, "the model has no clients")
+                .help("number the processes, as in `1..3`, or add a `[client.NAME]` table");
+            None
+        }
         TypeExpr::Client => Some(Type::Client),
         TypeExpr::Server(service) => server(env, owner, ty, service.as_ref(), report),
         TypeExpr::Id => Some(Type::Id),

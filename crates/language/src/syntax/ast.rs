@@ -115,6 +115,19 @@ pub enum Item {
     OnRestart(Block),
 }
 
+/// `action collect [for any n in 0..3,] [when C]`. The released [`Item`] has no variant for it, so the parser lists
+/// actions beside the [`Code`].
+#[derive(Debug)]
+pub(crate) struct Action {
+    pub name: Name,
+    pub binders: Vec<Binder>,
+    /// The guard; always enabled if absent.
+    pub condition: Option<SpannedExpr>,
+    pub body: Block,
+    /// Its first line.
+    pub header: Span,
+}
+
 /// The storage class of a block of variables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateKind {

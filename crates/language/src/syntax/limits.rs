@@ -190,7 +190,7 @@ pub(crate) const ARGUMENTS: Limit = Limit {
 
 pub(crate) const DECLARATIONS: Limit = Limit {
     max: 254,
-    what: "operations, `when` rules or faults (each) in one service",
+    what: "operations, rules and actions, or faults (each) in one service",
     help: "merge similar ones with an argument or `for any`",
 };
 

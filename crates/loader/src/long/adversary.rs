@@ -184,11 +184,13 @@ fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
 fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let decl = &reader.decl.services[service];
     let name = decl.name.clone();
-    let code = &reader.decl.sources[usize::from(decl.source)].code;
-    let declared: Vec<&str> = program_text::declared_faults(code).collect();
+    let source = &reader.decl.sources[usize::from(decl.source)];
+    let declared: Vec<&str> = program_text::declared_faults(&source.code).collect();
     if !declared.contains(&entry.key.as_str()) {
         let title = format!("{} declares no fault {}", quoted(&name), quoted(&entry.key));
-        let label = if declared.is_empty() {
+        let label = if program_text::actions(&source.text).contains(&entry.key) {
+            "this is an action, which needs no entry here".to_string()
+        } else if declared.is_empty() {
             "it declares none; `crash` and `restart` are built in".to_string()
         } else {
             let declared = listed(&declared, "and");

@@ -8,11 +8,14 @@ use fencepost_language::document::{Location, SpecError};
 use fencepost_language::resolve::declaration::{ClientDecl, CopyDecl, Parameter};
 
 use super::reader::Reader;
-use super::{parameter, program_text};
+use super::{parameter, program_text, without_clients};
 use crate::keys;
 use crate::pace::Pace;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    if fields.optional("client").is_none() && without_clients::is_allowed(&reader.decl) {
+        return;
+    }
     let Some(field) = reader.errors.take(fields.required("client")) else {
         reader.broken.lacks_code = true;
         return;

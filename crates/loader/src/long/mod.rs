@@ -19,6 +19,7 @@ mod rate;
 mod reader;
 mod service;
 mod summary;
+mod without_clients;
 
 use std::collections::BTreeSet;
 
@@ -107,6 +108,7 @@ pub(super) fn read(
         adversary::read(&mut reader, &fields);
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
+        without_clients::check(&mut reader, &fields);
         properties = property::read_all(&mut reader, &fields);
         broken_limits = limit::read_all(&mut reader, &fields);
     }

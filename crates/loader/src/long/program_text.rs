@@ -141,6 +141,15 @@ pub(super) fn declared_faults(code: &Code) -> impl Iterator<Item = &str> {
     })
 }
 
+/// The names of the actions, including those with a syntax error.
+pub(super) fn actions(code: &str) -> Vec<String> {
+    let lines = fencepost_language::syntax::tokens::lines(code);
+    let heads = lines
+        .iter()
+        .filter(|it| it.indent <= lines[0].indent && it.text(0) == "action");
+    heads.map(|it| it.text(1).to_owned()).collect()
+}
+
 pub(super) fn threads(code: &Code) -> impl Iterator<Item = &str> {
     code.items.iter().filter_map(|item| match &item.node {
         Item::Thread { name, .. } => name.as_ref().map(|name| name.node.as_str()),

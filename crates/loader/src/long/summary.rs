@@ -17,7 +17,10 @@ pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
         each("client", "clients", decl.clients.iter().map(client)),
         all(decl.parameters.iter().map(setting)),
         times.summary().unwrap_or_default(),
-        pauses(adversary, times),
+        match decl.clients.is_empty() {
+            true => String::new(),
+            false => pauses(adversary, times),
+        },
         all(adversary.faults.iter().filter_map(fault)),
     ];
     let parts = parts.into_iter().filter(|part| !part.is_empty());
@@ -38,7 +41,10 @@ pub(super) fn environment(decl: &ModelDecl, times: &Times) -> Vec<String> {
             .clocks
             .iter()
             .flat_map(|it| bounds::clocks(it, times))),
-        network(&decl.services, times),
+        match decl.clients.is_empty() {
+            true => String::new(),
+            false => network(&decl.services, times),
+        },
         all(decl.services.iter().filter_map(bounds::in_flight)),
     ];
     parts.into_iter().filter(|part| !part.is_empty()).collect()
@@ -87,8 +93,11 @@ fn all(parts: impl Iterator<Item = String>) -> String {
 
 fn each(one: &str, several: &str, parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.collect();
-    let noun = if parts.len() == 1 { one } else { several };
-    format!("{noun} {}", parts.join(", "))
+    match parts.len() {
+        0 => String::new(),
+        1 => format!("{one} {}", parts[0]),
+        _ => format!("{several} {}", parts.join(", ")),
+    }
 }
 
 fn setting(Parameter { name, value, .. }: &Parameter) -> String {

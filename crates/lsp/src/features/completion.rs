@@ -57,7 +57,9 @@ fn of_symbol(symbol: &Symbol) -> CompletionItem {
     let kind = match symbol.kind {
         Kind::Argument | Kind::Local | Kind::Variable => CompletionItemKind::Variable,
         Kind::Parameter => CompletionItemKind::Constant,
-        Kind::Procedure | Kind::Thread | Kind::Rule | Kind::Fault => CompletionItemKind::Function,
+        Kind::Procedure | Kind::Thread | Kind::Rule | Kind::Action | Kind::Fault => {
+            CompletionItemKind::Function
+        }
         Kind::Operation => CompletionItemKind::Method,
         Kind::Record => CompletionItemKind::Struct,
         Kind::Field => CompletionItemKind::Field,

@@ -83,7 +83,7 @@ fn token_type(cursor: &Cursor<'_>) -> &'static str {
             Kind::Local => "variable",
             Kind::Variable | Kind::Field | Kind::Property => "property",
             Kind::Parameter => "macro",
-            Kind::Procedure | Kind::Thread | Kind::Rule | Kind::Fault => "function",
+            Kind::Procedure | Kind::Thread | Kind::Rule | Kind::Action | Kind::Fault => "function",
             Kind::Operation => "method",
             Kind::Record => "type",
             Kind::Word => "enumMember",

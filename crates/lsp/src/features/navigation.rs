@@ -47,6 +47,7 @@ fn target(analysis: &Analysis, offset: usize) -> Option<(Range<usize>, Target<'_
                 Kind::Parameter
                     | Kind::Property
                     | Kind::Word
+                    | Kind::Action
                     | Kind::Fault
                     | Kind::Operation
                     | Kind::Thread
@@ -184,6 +185,7 @@ fn noun(kind: Kind) -> &'static str {
         Kind::Label => "Label",
         Kind::Notice => "Notice",
         Kind::Rule => "Rule",
+        Kind::Action => "Action",
         Kind::Fault => "Fault",
         Kind::Effect => "Effect",
         Kind::Property => "Property",

@@ -7,7 +7,7 @@ use fencepost_language::syntax::tokens::{self, Line};
 use super::{Kind, Outline, Role, Symbol};
 
 /// The words that begin a declaration, and the kind of the name after them.
-const HEADS: [(&str, Option<Kind>); 12] = [
+const HEADS: [(&str, Option<Kind>); 13] = [
     ("state", None),
     ("volatile", None),
     ("durable", None),
@@ -19,6 +19,7 @@ const HEADS: [(&str, Option<Kind>); 12] = [
     ("procedure", Some(Kind::Procedure)),
     ("thread", Some(Kind::Thread)),
     ("rule", Some(Kind::Rule)),
+    ("action", Some(Kind::Action)),
     ("fault", Some(Kind::Fault)),
 ];
 
@@ -45,6 +46,7 @@ pub(super) fn is_head(line: &Line<'_>) -> bool {
     let is_rule = [line.text(0), line.text(1)] == ["for", "any"];
     (is_rule || HEADS.iter().any(|(word, _)| *word == line.text(0)))
         && !matches!(line.text(1), "=" | ":" | "." | "[" | ",")
+        && !matches!([line.text(0), line.text(1)], ["action", "" | "("])
 }
 
 /// Splits code into items.

@@ -73,6 +73,7 @@ impl Outline {
             Kind::Field
             | Kind::Notice
             | Kind::Rule
+            | Kind::Action
             | Kind::Fault
             | Kind::Effect
             | Kind::Property => false,

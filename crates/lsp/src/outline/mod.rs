@@ -74,6 +74,7 @@ pub(crate) enum Kind {
     Label,
     Notice,
     Rule,
+    Action,
     Fault,
     Effect,
     Property,

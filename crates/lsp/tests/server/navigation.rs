@@ -91,3 +91,18 @@ fn hover_explains_properties_in_the_words_of_reports() {
     );
     assert!(hover(&mut client, "one-holder| =").contains("nobody saves alone"));
 }
+
+#[test]
+fn an_action_and_a_quantifier_bind_their_variables() {
+    let text = "name = 'm'\n[service.s]\ncode = '''\nstate\n  on: yes/no per 1..2\n\
+                action turn for any p in 1..2, when all q in 1..2: not on[q]\n  on[p] = yes\n'''\n";
+    let mut client = Client::with(text);
+    for (from, to) in [
+        ("on[|p]", "p in"),
+        ("on[|q]", "q in"),
+        ("action |turn", "turn"),
+    ] {
+        let found = client.ask_at("definition", from);
+        assert_eq!(Some(client.offset(&found["range"]["start"])), text.find(to));
+    }
+}

@@ -1,5 +1,6 @@
 //! Metamorphic laws: changes to a model whose effect on the verdicts is known without knowing the verdicts.
 
+mod actions;
 mod front_end;
 mod refactoring;
 mod threads;

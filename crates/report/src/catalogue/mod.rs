@@ -30,6 +30,7 @@ pub fn list(models: &[ModelFile]) -> String {
     let heading = |model: &ModelFile| match Path::new(path_of(&model.origin)).parent() {
         Some(it) if it.ends_with("study") => "Questions of the study guide",
         Some(it) if it.ends_with("cases") => "Bugs and their fixes",
+        Some(it) if it.ends_with("algorithms") => "Published algorithms",
         _ => "Systems",
     };
     let mut text = String::new();

@@ -9,10 +9,11 @@ use super::{comparison, overview, replayed};
 use crate::symbol_table::{self, legend, symbol};
 
 /// The directory under `models/` and the heading of each group of models.
-const GROUPS: [(&str, &str); 3] = [
+const GROUPS: [(&str, &str); 4] = [
     ("", "Systems"),
     ("study/", "Variations on the study guide's lock"),
     ("cases/", "Reported bugs and their fixes"),
+    ("algorithms/", "Published algorithms"),
 ];
 
 const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\n\n";

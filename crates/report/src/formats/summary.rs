@@ -66,7 +66,13 @@ pub(crate) fn block(
         block.fix = fixes(&variants);
     }
     if !verbose && !variants.is_empty() {
-        block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
+        let has_faults = variants
+            .iter()
+            .any(|it| fencepost_check::faults::are_relevant(&it.plan().model.program));
+        block.scope.push(String::from(match has_faults {
+            true => "Each variant has its own faults. --verbose describes them, with all verdicts and bounds.",
+            false => "--verbose describes each variant, with all verdicts and bounds.",
+        }));
     }
     let unrecorded = checks.iter().find(|it| lacks_expect(it));
     block

@@ -198,6 +198,9 @@ fn writes(case: &Replayed<'_>) -> String {
 }
 
 fn leases(case: &Replayed<'_>) -> String {
+    if case.trace.program().clients.is_empty() {
+        return String::new();
+    }
     let rows: Vec<_> = audit::rows(&case.trace)
         .into_iter()
         .map(|[client, interval, token, end, servers]| {

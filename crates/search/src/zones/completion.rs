@@ -117,7 +117,7 @@ fn moves(
     let (mut moves, unchosen) = (Vec::new(), next.map(|it| it.event.without_choices()));
     for number in 0..automaton.actions(at).len() {
         let action = &automaton.actions(at)[number];
-        let may_move = action.guard.is_some() || is_automatic(&action.event);
+        let may_move = action.guard.is_some() || is_automatic(automaton, &action.event);
         if (may_move || Some(&action.event) == unchosen.as_ref())
             && let Some(enabled) = abstraction.enable(automaton, at, action.guard, zone)
         {

@@ -1,6 +1,6 @@
 //! The outline of a path: its events without expiries, wake-ups and `when` rules.
 
-use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::{Event, runs_rule};
 
 use super::automaton::Automaton;
 use super::edge::EdgeId;
@@ -20,9 +20,11 @@ impl Outline {
 /// Whether an edge is only an expiry, a wake-up or a run of a `when` rule.
 pub(super) fn is_movable(automaton: &Automaton, edge: EdgeId) -> bool {
     let edge = &automaton.edges[edge];
-    (edge.wakes.is_some() || is_automatic(&edge.event)) && edge.then.is_none() && edge.faults == 0
+    (edge.wakes.is_some() || is_automatic(automaton, &edge.event))
+        && edge.then.is_none()
+        && edge.faults == 0
 }
 
-pub(super) fn is_automatic(event: &Event) -> bool {
-    event.as_time().is_some() || matches!(event, Event::Serve { .. })
+pub(super) fn is_automatic(automaton: &Automaton, event: &Event) -> bool {
+    event.as_time().is_some() || runs_rule(automaton.program(), event)
 }

@@ -264,7 +264,7 @@ impl<'a> Run<'a> {
         for step in &path {
             stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &parts[*step],
-                Value::List(members) if !members.is_empty() => &members[0],
+                Value::List(members) if *step < members.len() => &members[*step],
                 _ => return Ok(unset(self.program(), &place.ty)),
             };
         }

@@ -4,7 +4,7 @@
 //! module knows that. Other code matches on [`EventKind`].
 
 use fencepost_language::program::timing::Nanos;
-use fencepost_language::program::{ClientId, Machine, PauseTarget, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, Machine, PauseTarget, Program, ServerId, ThreadId};
 
 use super::event::{Choices, Event};
 use super::instance::Instance;
@@ -165,4 +165,16 @@ impl Event {
         }
         self
     }
+}
+
+/// Whether an event runs a `when` rule, which must happen by its deadline.
+#[must_use]
+pub fn runs_rule(program: &Program, event: &Event) -> bool {
+    matches!(EventKind::of(event), EventKind::Serve(it) if !it.is_optional(program))
+}
+
+/// Whether an event runs an `action`, which need never happen.
+#[must_use]
+pub fn runs_action(program: &Program, event: &Event) -> bool {
+    matches!(EventKind::of(event), EventKind::Serve(it) if it.is_optional(program))
 }

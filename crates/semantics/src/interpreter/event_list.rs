@@ -3,6 +3,7 @@
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
+use fencepost_language::actions::has_actions;
 use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId, ThreadId};
 
 use super::Interpreter;
@@ -19,7 +20,7 @@ impl Interpreter {
     /// The enabled events, in a fixed order.
     ///
     /// The first of these that applies excludes the others: initialisation; urgent internal
-    /// actions; urgent deliveries, with the faults that can occur between them. Otherwise the list
+    /// actions; urgent deliveries, with the `action`s and faults that can occur between them. Otherwise the list
     /// has, per client: resumptions, thread steps, handlers, blocked operations, deliveries and
     /// pauses. Then follow delayed notifications and internal actions, declared faults, crashes,
     /// partitions, clock jumps, and the tick if nothing is urgent.
@@ -113,6 +114,7 @@ impl<'a> EventList<'a> {
             (0..)
                 .take(self.program().clients.len())
                 .for_each(|client| self.deliveries(client));
+            self.optional_actions();
             self.faults();
             self.crashes();
             self.partitions();
@@ -121,6 +123,7 @@ impl<'a> EventList<'a> {
             self.clients();
             self.late_notices();
             self.late_actions();
+            self.optional_actions();
             self.faults();
             self.crashes();
             self.partitions();
@@ -181,7 +184,10 @@ impl<'a> EventList<'a> {
     fn is_due(&self, at: usize, instance: &Instance) -> bool {
         let service = &self.program().services[usize::from(instance.service)];
         match service.acts[usize::from(instance.number)].within {
-            0 => self.is_true(|run| run.is_action_enabled(instance)),
+            0 => {
+                !instance.is_optional(self.program())
+                    && self.is_true(|run| run.is_action_enabled(instance))
+            }
             _ => self.countdown(at, instance) == Some(0),
         }
     }
@@ -330,6 +336,17 @@ impl<'a> EventList<'a> {
     fn late_actions(&mut self) {
         for instance in self.instances(actions, |at, it| self.countdown(at, it).is_some()) {
             self.serve(&instance);
+        }
+    }
+
+    fn optional_actions(&mut self) {
+        if !has_actions(self.program()) {
+            return;
+        }
+        for instance in self.instances(actions, |_, it| it.is_optional(self.program())) {
+            if self.is_true(|run| run.is_action_enabled(&instance)) {
+                self.serve(&instance);
+            }
         }
     }
 

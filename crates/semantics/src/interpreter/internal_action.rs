@@ -71,11 +71,16 @@ impl Run<'_> {
             .stamps()
             .is_some_and(|it| !it.sources.is_empty())
         {
-            self.scratch.at = Some((frame.code, 0));
-            return self.is_true(frame, guard).map(|_| ());
+            return self.check_guard(frame, guard);
         }
         self.record_guard(frame, guard);
         Ok(())
+    }
+
+    /// Evaluates a guard again, to report its error.
+    fn check_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
+        self.scratch.at = Some((frame.code, 0));
+        self.is_true(frame, guard).map(|_| ())
     }
 
     pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
@@ -94,7 +99,10 @@ impl Run<'_> {
             act: instance.number,
         });
         let mut frame = self.frame(instance, act.code, &act.binders);
-        self.pass_guard(&mut frame, &act.condition)?;
+        match instance.is_optional(self.program()) {
+            true => self.check_guard(&mut frame, &act.condition)?,
+            false => self.pass_guard(&mut frame, &act.condition)?,
+        }
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 

@@ -58,7 +58,7 @@ mod zeno;
 pub use clock_state::{ClockState, ClocksState};
 pub use context::Interpreter;
 pub use event::{Choices, Event};
-pub use event_kind::{EventKind, TimeEvent};
+pub use event_kind::{EventKind, TimeEvent, runs_action, runs_rule};
 pub use evidence::Evidence;
 pub use execute::Workspace;
 pub use instance::Instance;

@@ -86,7 +86,7 @@ impl Run<'_> {
                     name += &format!(".{}", field.0);
                     ty = &field.1;
                 }
-                (PathStep::Field(_), Type::Queue(member, _)) => {
+                (PathStep::Field(0), Type::Queue(member, _)) => {
                     name = format!("(first of {name})");
                     ty = member;
                 }

@@ -1,6 +1,7 @@
 //! Zeno detection for the interpreter: a static test for cycles within a tick, and the error and
 //! path for a state in a [trap](crate::trap).
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 use indexmap::IndexSet;
 
@@ -15,12 +16,13 @@ use crate::trap::{MESSAGE, Traps};
 const REMEDY: &str =
     "make one of the repeated steps end the cycle, or let the cycle wait for at least one tick";
 
-/// Whether a program can have a fault-free cycle without a tick.
+/// Whether a program can have a fault-free cycle that holds up the tick. A cycle of `action`s does not.
 ///
-/// A thread need not step twice in a tick, and a message travels for at least one. That leaves `when` actions, handlers
+/// A thread need not step twice in a tick, and a message travels for at least one. That leaves `when` rules, handlers
 /// that can cause another notification, and operations that wait in a loop.
 pub fn may_stop_time(program: &Program) -> bool {
-    program.services.iter().any(|it| !it.acts.is_empty())
+    let mut internal = program.services.iter().flat_map(|it| &it.acts);
+    internal.any(|it| !is_optional(program, it))
         || handler_lines(program).any(|it| matches!(it, Instruction::Notify { .. }))
         || !only_rules_can_stop_time(program)
 }

@@ -35,6 +35,14 @@ pub(super) const GRANTS: &[&str] = &[
     "owner = caller for 2",
 ];
 
+/// Actions of the service `lock`.
+pub(super) const ACTIONS: &[&str] = &[
+    "action collect when owner is not nobody\n  revoke owner",
+    "action extend for any client c, when owner is c\n  owner = c for 2",
+    "action forget\n  owner = nobody",
+    "action offer for any client c, when all v in client: owner is not v\n  owner = c for 1",
+];
+
 /// The lock. Every model has it.
 pub(super) const OWNER: Fragment = Fragment {
     variable: "owner: grant",
@@ -109,7 +117,7 @@ pub(super) const SERVICE: &[Fragment] = &[
             "remove 1 from seen",
             "for each k in seen\n  remove k from seen",
         ],
-        conditions: &["1 in seen", "length of seen is 2"],
+        conditions: &["1 in seen", "length of seen is 2", "(all v in seen: v > 0)"],
         ..EMPTY
     },
     Fragment {
@@ -151,6 +159,7 @@ pub(super) const SERVICE: &[Fragment] = &[
             "(first of book).who is caller",
             "first of book.kind is 0",
             "book is empty",
+            "(count v in book: v.kind is 1) is 1",
         ],
         ..EMPTY
     },
@@ -450,7 +459,7 @@ pub(super) const CLIENT: &[Fragment] = &[
             "retried = any n in tried where n < 1\nif retried is none\n  push 1 to tried",
             "push 0 to tried",
         ],
-        conditions: &["0 in tried"],
+        conditions: &["0 in tried", "(some v in 0..1: v in tried)"],
         ..EMPTY
     },
     Fragment {

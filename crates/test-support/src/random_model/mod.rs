@@ -150,6 +150,10 @@ impl Generator {
         let (lock, interface) = self.lock(&of_lock);
         let mut worker = self.worker(&of_client, &interface);
         let store = self.store();
+        if self.seed % 7 == 3 {
+            self.lock_items
+                .push(self.in_turn(fragments::ACTIONS, 7).to_owned());
+        }
 
         let mut text = format!("name = \"random-{}\"\n", self.seed);
         // The other files have an older format, without annotations.

@@ -180,7 +180,7 @@ impl<'a> Context<'a> {
                 Some(server) => phrase::server(program, rule.service, server),
                 None => phrase::service(program, rule.service),
             };
-            let kind = rule.trigger.map_or("fault", |_| "rule");
+            let kind = rule.kind.keyword();
             let name = plain(rule.name.or(rule.trigger).unwrap_or_default());
             return format!("{owner}'s {kind} `{name}`");
         }

@@ -1,5 +1,6 @@
 //! For a violation of progress: who waits, at which statement, and for what.
 
+use fencepost_language::actions::is_optional;
 use fencepost_language::program::{Base, ClientId, Instruction, LockId, Machine, Place, ThreadId};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
@@ -139,7 +140,11 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
             .any(is_tested);
         let name = rule.given_name().map(|it| format!(" `{}`", plain(it)));
         let line = context.cite_span(code.source, &rule.span)?;
-        let text = format!("The rule{}{line} does not run", name.unwrap_or_default());
+        let name = name.unwrap_or_default();
+        let text = match is_optional(program, rule) {
+            true => format!("The action{name}{line} need never happen"),
+            false => format!("The rule{name}{line} does not run"),
+        };
         (can_help && run.all(|(code, _)| *code != rule.code))
             .then(|| Fact::new(Rank::Reason, context.slice.length, text))
     })

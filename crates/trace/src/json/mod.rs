@@ -11,7 +11,7 @@ use fencepost_semantics::property::Property;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
-use super::rule::Rule;
+use super::rule::{Rule, RuleKind};
 use super::snapshot::{ClientState, ResourceState, ServerView};
 use super::view::{self, LeaseView, ObservationView, StepWithTime};
 use super::{Metadata, Trace, calls, time};
@@ -113,6 +113,8 @@ struct FullStep<'a> {
     seen: Vec<ObservationView<'a>>,
     calls: Json,
     rule: Option<Json>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    action: Option<Json>,
     accesses: Json,
     state: State,
 }
@@ -146,7 +148,12 @@ fn steps(trace: &Trace, after: impl Iterator<Item = State>) -> Vec<FullStep<'_>>
             step: view,
             seen: seen.map(|it| ObservationView::of(program, it)).collect(),
             calls: calls.map(|it| typed::call(program, it)).collect(),
-            rule: Rule::of(program, &step.event).map(|it| typed::rule(program, &it)),
+            rule: Rule::of(program, &step.event)
+                .filter(|it| it.kind != RuleKind::Action)
+                .map(|it| typed::rule(program, &it)),
+            action: Rule::of(program, &step.event)
+                .filter(|it| it.kind == RuleKind::Action)
+                .map(|it| typed::rule(program, &it)),
             accesses: (0..step.seen.len())
                 .filter_map(|at| access(trace, position, at))
                 .collect(),

@@ -64,7 +64,7 @@ pub(super) fn rule(program: &Program, rule: &Rule<'_>) -> Json {
         .iter()
         .map(|(name, value)| named(program, name, value));
     json!({
-        "kind": rule.trigger.map_or("fault", |_| "rule"),
+        "kind": rule.kind.keyword(),
         "service": program.services[usize::from(rule.service)].name,
         "server": rule.server.map(|it| u16::from(it) + 1),
         "name": rule.name,

@@ -1,8 +1,8 @@
-//! Narrates a `when` rule or declared fault by its name and by what it changed.
+//! Narrates a `when` rule, action or declared fault by its name and by what it changed.
 
 use super::{Narration, Narrator};
 use crate::phrase::{self, bracketed, plain, prefixed};
-use crate::rule::Rule;
+use crate::rule::{Rule, RuleKind};
 
 impl Narrator<'_> {
     pub(super) fn rule(&self, out: &mut Narration) {
@@ -22,6 +22,7 @@ impl Narrator<'_> {
         let name = plain(rule.name.unwrap_or("a rule"));
         let (title, head) = match rule.trigger {
             Some(trigger) => (format!("runs {name}"), plain(rule.name.unwrap_or(trigger))),
+            None if rule.kind == RuleKind::Action => (name.clone(), name),
             None => (
                 format!("fault: {name}"),
                 format!("fault, {}", name.replace('-', " ")),
@@ -41,11 +42,13 @@ impl Narrator<'_> {
         .concat();
         effects.extend(leases);
         let subject_name = phrase::server(program, service, rule.server.unwrap_or(0));
-        let summary = |head: &str| {
-            format!(
-                "{subject_name}: {head}{}{bindings}",
-                prefixed(": ", &effects.join(", "))
-            )
+        let effects = prefixed(": ", &effects.join(", "));
+        let summary = |head: &str| match rule.kind {
+            // A schedule names an action with its bindings, and may leave out the effects.
+            RuleKind::Action => format!("{subject_name}: {head}{bindings}{effects}"),
+            RuleKind::Rule | RuleKind::Fault => {
+                format!("{subject_name}: {head}{effects}{bindings}")
+            }
         };
         out.summary.push(summary(&head));
         out.aliases.extend(rule.trigger.map(summary));

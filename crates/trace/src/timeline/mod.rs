@@ -122,8 +122,10 @@ impl View<'_> {
                 textwrap::Options::new(width).subsequent_indent("  "),
             ) + "\n");
         }
-        text.push('\n');
-        text.push_str(&audit::draw(trace, &rounding, width));
+        if !trace.program().clients.is_empty() {
+            text.push('\n');
+            text.push_str(&audit::draw(trace, &rounding, width));
+        }
         if style.legend {
             text.push('\n');
             text.push_str(&legend::draw(

@@ -2,32 +2,47 @@
 //!
 //! A quantifier becomes a sum over all values. Unlike a chain of `and` or `or`, a sum evaluates
 //! every operand, so even its run-time errors do not depend on the order of clients or servers.
+//! Ids, counters and records have too many values, so their sum is over the positions of the collection.
 
 use crate::document::wording::{listed, quoted};
 use crate::program::call_failure::Failure;
-use crate::program::{Domain, Expr, Literal, Type};
-use crate::resolve::env::member_at;
+use crate::program::{Domain, Expr, Literal, PathStep, Type};
+use crate::resolve::env::{Part, member_at};
 use crate::resolve::expr::negated;
 use crate::resolve::lower::{Binding, Context, Lower, Symbol, Typed};
 use crate::resolve::number::to_id;
 use crate::resolve::type_exprs;
-use crate::resolve::types::number;
-use crate::syntax::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr, at};
+use crate::resolve::types::{as_domain, can_be_none, number};
+use crate::syntax::ast::{self, Binder, Formula, Quantifier, Span, SpannedExpr};
 use crate::syntax::limits;
 
-/// The values of a bound variable.
-pub(super) struct Range<'e> {
-    pub values: Vec<Literal>,
-    pub ty: Type,
-    /// If present, only the values in this queue or set count.
-    pub collection: Option<&'e SpannedExpr>,
+/// What a bound variable ranges over.
+pub(super) enum Range<'e> {
+    Values(Vec<Literal>, Type),
+    /// The distinct members of a queue or set, other than `none`.
+    Collection(&'e SpannedExpr),
 }
+
+/// A meaning of the bound variable, and the condition under which it is in the range.
+type Case = (Binding, Option<Expr>);
 
 impl Lower<'_, '_> {
     pub(in crate::resolve) fn formula(&mut self, formula: &Formula, span: &Span) -> Typed {
         let typed = match formula {
             Formula::Quantified(quantifier, binder, body) => {
-                self.quantified(*quantifier, binder, body)
+                let outer = self.no_calls;
+                self.no_calls = outer.or(Some(
+                    "a quantifier cannot call an operation; assign the reply to a variable first",
+                ));
+                let typed = self.quantified(*quantifier, binder, body);
+                self.no_calls = outer;
+                if typed.as_ref().is_some_and(|it| !it.expr.is_deterministic()) {
+                    self.report
+                        .error(span, "a quantifier cannot use `any` or `fresh id`")
+                        .help("assign that value to a variable first");
+                    return Typed::unknown();
+                }
+                typed
             }
             Formula::Implies(premise, conclusion) => {
                 let unless = negated(self.yes_no(premise)).expr;
@@ -40,8 +55,8 @@ impl Lower<'_, '_> {
             Formula::CallTimedOut => Some(self.has_call_failed(Failure::TimedOut, span)),
             _ if self.context != Context::Property => {
                 self.report
-                    .error(span, "an `assert` cannot use `holds` or `at`")
-                    .note("it sees only the variables of its own code")
+                    .error(span, "code cannot use `holds` or `at`")
+                    .note("it sees only its own variables")
                     .help("state the condition as `always` in a `[property.NAME]` table");
                 None
             }
@@ -61,18 +76,17 @@ impl Lower<'_, '_> {
         binder: &Binder,
         body: &SpannedExpr,
     ) -> Option<Typed> {
-        let range = self.range(binder)?;
+        let cases = match self.range(binder)? {
+            Range::Values(values, ty) => Vec::from_iter(
+                values
+                    .into_iter()
+                    .map(|it| (Binding::Constant(it, ty.clone()), None)),
+            ),
+            Range::Collection(of) => self.member_cases(quantifier, of)?,
+        };
         let (name, span) = (&binder.name.node, &binder.name.span);
-        let spanned = |node| Box::new(at(node, span.clone()));
-        let is_member = range.collection.map(|it| {
-            spanned(ast::Expr::In(
-                spanned(ast::Expr::Name(name.clone())),
-                Box::new(it.clone()),
-                false,
-            ))
-        });
         let mut terms = Vec::new();
-        for value in range.values {
+        for (binding, is_member) in cases {
             self.quantified += 1;
             self.report
                 .within(limits::QUANTIFIED, self.quantified, span);
@@ -81,10 +95,8 @@ impl Lower<'_, '_> {
             if self.report.has_exceeded_limit() {
                 return None;
             }
-            self.scope
-                .push((name.clone(), Binding::Constant(value, range.ty.clone())));
+            self.scope.push((name.clone(), binding));
             let errors = self.report.count();
-            let is_member = is_member.as_ref().map(|it| self.yes_no(it).expr);
             let body = self.yes_no(body);
             self.scope.pop();
             if self.report.count() > errors {
@@ -116,31 +128,70 @@ impl Lower<'_, '_> {
         if !self.may_declare(&binder.name) {
             return None;
         }
-        let (domain, ty, collection) = match &binder.over {
+        match &binder.over {
             ast::Domain::Type(ty) => {
                 let owner = self.context.owner();
                 let (domain, member) = type_exprs::domain(self.env, &owner, ty, self.report)?;
-                (domain, member, None)
+                Some(Range::Values(self.values(&domain), member))
             }
             ast::Domain::Members(of) => {
                 if let ast::Expr::Name(name) = &of.node
-                    && !matches!(self.lookup(name), Some(Symbol::Variable(_)))
+                    && !matches!(
+                        self.lookup(name),
+                        Some(Symbol::Variable(_) | Symbol::Member(_))
+                    )
                 {
                     return self.named_range(name, &of.span);
                 }
-                let (_, member, _) = self.collection(of)?;
-                let wording = (
-                    "a quantifier",
-                    "use `in`, `length of` or `first p in … where …`",
-                );
-                (self.domain_of(wording, &member, of)?, member, Some(of))
+                Some(Range::Collection(of))
             }
+        }
+    }
+
+    /// One case for each value that a member can have, or else for each position.
+    fn member_cases(&mut self, quantifier: Quantifier, of: &SpannedExpr) -> Option<Vec<Case>> {
+        let (place, ty, capacity) = self.collection(of)?;
+        let length = Expr::LengthOf(place.clone());
+        let size = length.subexpressions().count();
+        if let Some(domain) = as_domain(&ty) {
+            self.charge(size * self.members(&domain), &of.span)?;
+            let case = |value: Literal| {
+                let is_member = Expr::In(Expr::Value(value.clone()).into(), place.clone());
+                (Binding::Constant(value, ty.clone()), Some(is_member))
+            };
+            return Some(self.values(&domain).into_iter().map(case).collect());
+        }
+        self.check_comparable(&ty, &of.span);
+        let skips_repeats = quantifier == Quantifier::Count && matches!(place.ty, Type::Queue(..));
+        if skips_repeats && self.context == Context::Property {
+            self.require_exact(&ty, &of.span)?;
+        }
+        let whole = self.place_to_read(of)?;
+        let member = |at| {
+            whole
+                .clone()
+                .narrowed(PathStep::Field(at), Part::Member, ty.clone())
         };
-        Some(Range {
-            values: self.values(&domain),
-            ty,
-            collection,
-        })
+        let load = |at| Expr::Load(member(at).place);
+        let mut cases = Vec::new();
+        for at in 0..capacity {
+            let earlier = (0..at).filter(|_| skips_repeats).map(load);
+            let excluded = earlier.chain(can_be_none(&ty).then_some(Expr::Value(Literal::None)));
+            let excluded = Vec::from_iter(excluded.map(|it| Expr::Is(load(at).into(), it.into())));
+            self.charge(size * (1 + excluded.len()), &of.span)?;
+            let exists = Expr::Less(constant(at.into()), length.clone().into());
+            let is_member = Expr::And(exists.into(), negated(any(excluded)).expr.into());
+            cases.push((Binding::Member(member(at)), Some(is_member)));
+        }
+        Some(cases)
+    }
+
+    /// Counts generated expressions against the size limit.
+    fn charge(&mut self, size: usize, span: &Span) -> Option<()> {
+        self.env.code_size += size;
+        self.report
+            .within(limits::CODE_SIZE, self.env.code_size, span)
+            .then_some(())
     }
 
     /// The copies of a client kind, or the servers of a service.
@@ -150,9 +201,10 @@ impl Lower<'_, '_> {
             .zip(&env.clients)
             .filter(|(_, it)| env.kinds[it.kind].name == name);
         let copies: Vec<_> = copies.map(|(client, _)| Literal::Client(client)).collect();
+        let own = self.context.service().filter(|_| name == "server");
         let (values, ty) = if !copies.is_empty() {
             (copies, Type::Client)
-        } else if let Some(service) = env.service(name) {
+        } else if let Some(service) = env.service(name).or(own.map(to_id)) {
             (self.values(&Domain::Server(service)), Type::Server(service))
         } else {
             let kinds = env.decl.clients.iter().map(|it| it.name.as_str());
@@ -173,11 +225,7 @@ impl Lower<'_, '_> {
                 ));
             return None;
         };
-        Some(Range {
-            values,
-            ty,
-            collection: None,
-        })
+        Some(Range::Values(values, ty))
     }
 
     pub(super) fn values(&self, domain: &Domain) -> Vec<Literal> {

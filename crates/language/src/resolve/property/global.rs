@@ -67,6 +67,15 @@ impl<'a> Lower<'a, '_> {
         Typed::unknown()
     }
 
+    /// Rejects a type whose values a property cannot compare.
+    pub(super) fn require_exact(&mut self, ty: &Type, span: &Span) -> Option<()> {
+        if is_abstracted(ty) {
+            self.reject(span, ABSTRACTED);
+            return None;
+        }
+        Some(())
+    }
+
     fn reject(&mut self, span: &Span, (what, help): (&str, &str)) {
         self.report
             .error(span, format!("a property cannot use {what}"))
@@ -96,8 +105,12 @@ impl<'a> Lower<'a, '_> {
     /// Whether `base.x` selects a variable of a client, node or service, and not a field of a record.
     pub(in crate::resolve) fn is_owner(&mut self, base: &SpannedExpr) -> bool {
         self.context == Context::Property
-            && name_and_index(base)
-                .is_some_and(|(name, _)| !matches!(self.lookup(name), Some(Symbol::Variable(_))))
+            && name_and_index(base).is_some_and(|(name, _)| {
+                !matches!(
+                    self.lookup(name),
+                    Some(Symbol::Variable(_) | Symbol::Member(_))
+                )
+            })
     }
 
     fn subject(&mut self, base: &SpannedExpr) -> Option<Subject> {

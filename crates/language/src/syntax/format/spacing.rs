@@ -75,7 +75,9 @@ fn joins(lexemes: &[Lexeme], at: usize) -> bool {
     let Some(word_here) = word(&lexemes[at]) else {
         return false;
     };
-    if (at == 0 || word_here == "implies") && is_assertion(lexemes) {
+    if (at == 0 || word_here == "implies") && is_assertion(lexemes)
+        || word_here == "implies" && has_quantifier(&lexemes[..at])
+    {
         return true;
     }
     match at.checked_sub(1).map(|before| &lexemes[before].token) {
@@ -84,6 +86,15 @@ fn joins(lexemes: &[Lexeme], at: usize) -> bool {
         Some(Token::Word(first)) if at == 1 && BEFORE_NAME.contains(&first.as_str()) => false,
         Some(_) => INFIX.contains(&word_here),
     }
+}
+
+fn has_quantifier(lexemes: &[Lexeme]) -> bool {
+    lexemes.windows(3).any(|it| {
+        matches!(
+            (word(&it[0]), word(&it[2])),
+            (Some("all" | "some" | "count"), Some("in"))
+        )
+    })
 }
 
 fn word(lexeme: &Lexeme) -> Option<&str> {

@@ -50,6 +50,15 @@ fn spaces_between_tokens_are_normalised() {
             "x = lock.take from (n) within (d)",
         ),
         ("x = 999999999999", "x = 999999999999"),
+        (
+            "x=all v in 0 .. 2:v>0 implies(a)",
+            "x = all v in 0..2: v > 0 implies (a)",
+        ),
+        (
+            "action go  for any n in 0..1 ,when(a)\n      x=n",
+            "action go for any n in 0..1, when (a)\n  x = n",
+        ),
+        ("action (a)", "action(a)"),
         ("x = 007", "x = 007"),
     ];
     for (written, expected) in cases {

@@ -1,4 +1,4 @@
-//! Parses `assert` and the conditions of properties. Their keywords are names everywhere else.
+//! Parses quantifiers, `assert` and the conditions of properties. Their keywords are names everywhere else.
 
 use super::cursor::{Cursor, ParseResult};
 use super::expr::into_call;
@@ -107,19 +107,13 @@ impl Cursor<'_> {
             Some("count") if has_binder => Quantifier::Count,
             _ => return Ok(None),
         };
-        if !self.in_formula {
-            let title = "a quantifier works only in a property or an `assert`";
-            let help = "compute the result in a variable, with a loop such as `for each x in …`; to wait for it, \
-                        keep that variable in `state`";
-            return Err(
-                Diagnostic::new(self.here(), title, "not allowed in code").help([help.into()])
-            );
-        }
         let start = self.start();
         self.advance();
+        let outer = std::mem::replace(&mut self.in_formula, true);
         let binder = self.nested(Cursor::quantifier_binder)?;
         self.expect_symbol(":")?;
         let body = self.expr()?;
+        self.in_formula = outer;
         if ["<", "<=", ">", ">="]
             .iter()
             .any(|it| self.is_at_symbol(it))

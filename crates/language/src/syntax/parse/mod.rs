@@ -23,7 +23,7 @@ use self::stmt::Parser;
 use self::token::{Line, Token};
 use crate::collections::OrderBy;
 use crate::syntax::ast::{
-    Binder, Code, Declaration, Domain, Formula, Item, Spanned, StateKind, at,
+    Action, Binder, Block, Code, Declaration, Domain, Formula, Item, Spanned, StateKind, at,
 };
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::extensions::annotation;
@@ -33,7 +33,7 @@ use crate::syntax::extensions::annotation;
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let (lines, errors) = token::lines(text);
     let mut parser = Parser::default();
-    let code = items(&lines, &mut parser);
+    let (code, _) = items(&lines, &mut parser);
     let mut all = errors;
     all.extend(parser.errors);
     all.extend(parser.increments.into_iter().map(|it| it.error(&code)));
@@ -42,15 +42,26 @@ pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     (code, all)
 }
 
-fn items(lines: &[Line], parser: &mut Parser) -> Code {
+/// The actions of code, which its [`Code`] leaves out. [`parse`] reports their syntax errors.
+pub(crate) fn parse_actions(text: &str) -> Vec<Action> {
+    if !text.contains("action") {
+        return Vec::new();
+    }
+    items(&token::lines(text).0, &mut Parser::default()).1
+}
+
+fn items(lines: &[Line], parser: &mut Parser) -> (Code, Vec<Action>) {
     let trees = trees(lines, &mut parser.errors);
-    let mut code = Code::default();
+    let (mut code, mut actions) = (Code::default(), Vec::new());
     let mut next = 0;
     while next < trees.len() {
         let tree = &trees[next];
         let begins_item = begins_item(tree);
         if begins_item {
-            code.items.extend(item(tree, parser));
+            match is_action(tree) {
+                true => actions.extend(action(tree, parser)),
+                false => code.items.extend(item(tree, parser)),
+            }
             next += 1;
             continue;
         }
@@ -78,7 +89,7 @@ fn items(lines: &[Line], parser: &mut Parser) -> Code {
         code.items.push(at(thread, span));
         next = end;
     }
-    code
+    (code, actions)
 }
 
 fn lines_of(lines: &[Line], tree: &Tree<'_>) -> usize {
@@ -104,9 +115,60 @@ fn begins_item(tree: &Tree<'_>) -> bool {
         &["on", "restart"],
     ];
     let is_rule = line.is_at(&["rule"]) && line.word_ahead(1).is_some();
-    let is_head = is_rule || heads.iter().any(|head| line.is_at(head));
+    let is_head = is_rule || is_action(tree) || heads.iter().any(|head| line.is_at(head));
     // `state = 3` or `record: …` are statements of a client that has such names.
     is_head && !matches!(line.ahead(1), Some(Token::Symbol("=" | ":" | ".")))
+}
+
+/// Without a name after it, `action` is a variable, a label or a procedure.
+fn is_action(tree: &Tree<'_>) -> bool {
+    let line = Cursor::new(tree.lexemes);
+    line.is_at(&["action"]) && line.word_ahead(1).is_some()
+}
+
+fn action(tree: &Tree<'_>, parser: &mut Parser) -> Option<Action> {
+    let head = action_head(&mut Cursor::new(tree.lexemes));
+    let head = head.map_err(|error| parser.errors.push(error)).ok();
+    let body = body_of(tree, head.is_none(), parser);
+    Some(Action { body, ..head? })
+}
+
+fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
+    let start = line.start();
+    line.advance();
+    if line.is_at(&["when"]) || line.is_at(&["for", "any"]) {
+        return Err(line.unexpected("the name of the action"));
+    }
+    let name = line.name("the name of the action")?;
+    if line.is_at_symbol("(") {
+        let help = "bind a variable instead: `action NAME for any p in 1..3`";
+        return Err(Diagnostic::new(
+            line.here(),
+            "an action takes no arguments",
+            "nothing calls it",
+        )
+        .help([help.into()]));
+    }
+    line.eat_symbol(",");
+    let binders = binders(line)?;
+    let condition = line.with_before_clause(true, |it| it.after("when", Cursor::or))?;
+    if line.is_at(&["within"]) {
+        let help = "for a step that must happen in time, write `rule NAME when … within …`";
+        return Err(Diagnostic::new(
+            line.here(),
+            "an action has no deadline",
+            "it may never happen",
+        )
+        .help([help.into()]));
+    }
+    line.end()?;
+    Ok(Action {
+        name,
+        binders,
+        condition,
+        body: Vec::new(),
+        header: line.since(start),
+    })
 }
 
 fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
@@ -279,6 +341,11 @@ fn with_body(mut item: Item, tree: &Tree<'_>, parser: &mut Parser) -> Item {
         | Item::Fault { body, .. }
         | Item::When { body, .. } => body,
     };
+    body.extend(body_of(tree, can_be_empty, parser));
+    item
+}
+
+fn body_of(tree: &Tree<'_>, can_be_empty: bool, parser: &mut Parser) -> Block {
     if tree.below.is_empty() && !can_be_empty {
         let span = tree.lexemes[0].span.clone();
         parser.errors.push(
@@ -290,8 +357,7 @@ fn with_body(mut item: Item, tree: &Tree<'_>, parser: &mut Parser) -> Item {
             .help(["indent its body by two spaces".into()]),
         );
     }
-    body.extend(parser.block(tree.below));
-    item
+    parser.block(tree.below)
 }
 
 fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {

@@ -66,7 +66,7 @@ pub(super) const TYPE_WORDS: [&str; 12] = [
 
 /// The keywords that no other table has.
 const CONTEXTUAL: &str = "\
-    answer assert at background blind by call count doubling down durable each empty every excluding fault first fresh from \
+    action answer assert at background blind by call count doubling down durable each empty every excluding fault first fresh from \
     guarded highest holds implies indefinitely left length lowest max min most notice of on others out over per \
     promised record refused restart rule running same shared some state stopped that those timed to under until up \
     version volatile was when where with within";

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fencepost_language::collections::OrderBy;
 use fencepost_language::program::ThreadId;
-use fencepost_semantics::interpreter::EventKind;
+use fencepost_semantics::interpreter::{EventKind, runs_action};
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
 use crate::hints::Loops;
@@ -192,7 +192,7 @@ impl<'a> Replay<'a> {
                 | EventKind::Crash(_)
                 | EventKind::Part
                 | EventKind::Begin => false,
-                _ => true,
+                _ => !runs_action(automaton.program(), &action.event),
             };
             let cost = match thread == entry.thread {
                 true => 1,

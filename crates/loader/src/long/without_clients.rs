@@ -1,0 +1,82 @@
+//! A model with actions needs no client. It then cannot have what only clients use.
+
+use fencepost_language::document::fields::Fields;
+use fencepost_language::document::{Location, SpecError};
+use fencepost_language::resolve::declaration::ModelDecl;
+use fencepost_language::syntax::ast::{Item, TypeExpr};
+
+use super::program_text;
+use super::reader::Reader;
+
+pub(super) fn is_allowed(decl: &ModelDecl) -> bool {
+    let mut sources = decl
+        .services
+        .iter()
+        .map(|it| &decl.sources[usize::from(it.source)]);
+    sources.any(|it| !program_text::actions(&it.text).is_empty())
+}
+
+/// Reports code and settings that would silently have no effect.
+pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
+    let decl = &reader.decl;
+    if fields.optional("client").is_some() || !is_allowed(decl) {
+        return;
+    }
+    let mut reject = |place: &Location, label: &str, instead: &str| {
+        let help = format!("{instead}, or add a `[client.NAME]` table");
+        reader
+            .errors
+            .push(SpecError::at(place, "the model has no clients", label).help([help]));
+        // The resolver's errors would only follow from this one.
+        (reader.broken.lacks_code, reader.broken.lacks_service) = (true, true);
+    };
+    for source in decl.services.iter().map(|it| usize::from(it.source)) {
+        let place = |span| reader.sources[source].place(span);
+        for item in &decl.sources[source].code.items {
+            match &item.node {
+                Item::Operation { name, .. } => reject(
+                    &place(&name.span),
+                    "nothing can call this operation",
+                    "make it an `action`",
+                ),
+                Item::State { fields, .. } => {
+                    for field in fields.iter().filter(|it| is_monitored(&it.ty.node)) {
+                        reject(
+                            &place(&field.ty.span),
+                            "only clients hold locks and write data",
+                            "use an ordinary variable and a `[property.NAME]`",
+                        );
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+    if let Some(field) = fields.optional("adversary")
+        && !decl.adversary.pauses.is_empty()
+    {
+        let node = field.node.get("pauses").unwrap_or(field.node);
+        reject(
+            &node.place,
+            "only clients pause; an action can be late anyway",
+            "leave the pauses out",
+        );
+    }
+    let network = fields
+        .optional("network")
+        .map_or(&[][..], |it| it.node.entries());
+    for entry in network.iter().filter(|it| it.key != super::partition::KEY) {
+        reject(
+            &entry.key_place,
+            "only the calls of clients use the network",
+            "keep the messages in a queue of the service",
+        );
+    }
+}
+
+fn is_monitored(ty: &TypeExpr) -> bool {
+    matches!(
+        ty,
+        TypeExpr::Grant | TypeExpr::SharedGrant { .. } | TypeExpr::Data
+    )
+}

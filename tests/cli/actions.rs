@@ -1,0 +1,201 @@
+//! Actions, models without clients, and quantifiers in code.
+
+use super::format_6::{assert_check, model};
+use crate::process::{check_text, directory_with, run, run_in, shows};
+use crate::server::{browse, request};
+
+/// A service with this code, whose `n` must stay below 2.
+fn with_code(code: &str, tables: &str) -> String {
+    format!(
+        "format = 7\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..2\n{code}\n'''\n\
+         [property.small]\nalways = 's.n < 2'\n{tables}\n"
+    )
+}
+
+const TOGGLE: &str = "action toggle\n  n = 1 - n";
+
+#[test]
+fn a_report_without_clients_mentions_nothing_that_the_model_lacks() {
+    for (options, code) in [
+        ("", 0),
+        ("--variant as-published", 0),
+        ("--variant split-swap", 1),
+    ] {
+        let text = shows(
+            &run(&format!("check mcs-lock {options}")),
+            code,
+            &["each action is atomic"],
+        );
+        for word in [
+            "fault", "client", "pause", "lease", "message", "data", "vacuous",
+        ] {
+            assert!(!text.contains(word), "{word}: {text}");
+        }
+    }
+    let verbose = shows(
+        &run("check mcs-lock --variant as-published --verbose"),
+        0,
+        &["no clients"],
+    );
+    assert!(
+        !verbose.contains("lockstep") && !verbose.contains("pause"),
+        "{verbose}"
+    );
+}
+
+#[test]
+fn only_the_faults_of_servers_are_tried() {
+    let text = with_code(
+        "volatile state\n  done: yes/no\naction once when not done and n < 2\n  done = yes\n  n = n + 1",
+        "",
+    );
+    let text = shows(
+        &check_text(&text, &["--try-faults"]),
+        0,
+        &["without faults", "adversary.s.restart=1"],
+    );
+    assert!(!text.contains("pauses") && !text.contains("lost"), "{text}");
+}
+
+#[test]
+fn what_needs_a_client_is_an_error_without_one() {
+    for (code, tables) in [
+        ("operation get\n  return n", ""),
+        ("state\n  owner: grant", ""),
+        ("state\n  seen: yes/no per client", ""),
+        ("", "[adversary]\npauses = 'any'"),
+        ("", "[network]\ndelay = 1"),
+    ] {
+        assert_check(
+            &with_code(&format!("{TOGGLE}\n{code}"), tables),
+            2,
+            &["the model has no clients"],
+        );
+    }
+    shows(
+        &run("check mcs-lock --clients any"),
+        2,
+        &["the model has no clients"],
+    );
+    assert_check(&with_code("when n is 0\n  n = 1", ""), 2, &["`client`"]);
+}
+
+#[test]
+fn a_wrong_action_or_quantifier_gets_one_error() {
+    for (code, tables, error) in [
+        (
+            "action go when n is 0 within 2\n  n = 1",
+            "",
+            "has no deadline",
+        ),
+        ("action when n is 0\n  n = 1", "", "the name of the action"),
+        ("action go(k: 0..1)\n  n = k", "", "takes no arguments"),
+        (
+            "action go\n  n = 1\naction go\n  n = 0",
+            "",
+            "are named `go`",
+        ),
+        (TOGGLE, "[adversary]\ns.toggle = 1", "this is an action"),
+        (
+            TOGGLE,
+            "[client.c]\ncode = \"action go\\n  stop\"",
+            "belongs to a service",
+        ),
+        (
+            "action go\n  n = count k in 0..1: k is (any j in 0..1)",
+            "",
+            "cannot use `any`",
+        ),
+        (
+            "operation get\n  refuse if n is 0",
+            "[client.c]\ncode = \"if all k in 0..1: s.get\\n  stop\"",
+            "cannot call",
+        ),
+    ] {
+        let text = shows(&check_text(&with_code(code, tables), &[]), 2, &[error]);
+        assert_eq!(text.matches("error:").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn an_undefined_guard_is_an_error_at_its_line() {
+    let text = with_code("  on: yes/no per 1..2\naction go when on[n]\n  n = 1", "");
+    for engine in ["fast", "stateright"] {
+        shows(
+            &check_text(&text, &["--engine", engine]),
+            2,
+            &["outside its bounds", "| action go when on[n]"],
+        );
+    }
+}
+
+#[test]
+fn the_new_words_are_still_names() {
+    let service = "operation action(count: 0..1, some: yes/no)\n  n = count if some else 0";
+    for client in [
+        "action = 1\naction: s.action(action, yes)",
+        "procedure action\n  s.action(1, yes)\naction",
+        "procedure action(implies: 0..1)\n  s.action(implies, yes)\naction(1)",
+    ] {
+        assert_check(
+            &with_code(service, &format!("[client.c]\ncode = {client:?}")),
+            0,
+            &["proved"],
+        );
+    }
+}
+
+#[test]
+fn a_cause_names_the_action_that_need_not_happen() {
+    let output = check_text(
+        &model("soundness/action-never-happens"),
+        &["--property", "stuck-lock"],
+    );
+    shows(
+        &output,
+        1,
+        &["no fault", "The action `collect`", "need never happen"],
+    );
+}
+
+#[test]
+fn a_schedule_runs_only_the_actions_that_it_lists() {
+    let code = "action add for any k in 1..2, when n + k < 3\n  n = n + k";
+    for (time, unit) in [("", ""), ("[time]\nstep = '1s'", "s")] {
+        let schedule = |k| format!("model = 'm.toml'\nhappens = ['3{unit} s: add (k = {k})']");
+        let directory = directory_with(&[
+            ("m.toml", &with_code(code, time)),
+            ("1.toml", &schedule(1)),
+            ("2.toml", &schedule(2)),
+            ("3.toml", &schedule(3)),
+        ]);
+        shows(&run_in(&directory, "run 1.toml"), 0, &["add (k = 1)"]);
+        shows(&run_in(&directory, "run 2.toml"), 1, &["small"]);
+        shows(&run_in(&directory, "run 3.toml"), 2, &["s: add (k = 2)"]);
+        run_in(
+            &directory,
+            "check m.toml --property small --trace-format schedule --trace-out s.toml",
+        );
+        shows(&run_in(&directory, "run s.toml"), 1, &["small"]);
+    }
+}
+
+#[test]
+fn every_format_of_traces_names_the_actions() {
+    let directory = directory_with(&[]);
+    for format in ["json", "itf", "svg", "mermaid", "html"] {
+        let line = format!(
+            "check mcs-lock --variant split-swap --property mutex --trace-format {format} --trace-out trace"
+        );
+        shows(&run_in(&directory, &line), 1, &[]);
+        let trace = std::fs::read_to_string(directory.path().join("trace")).unwrap();
+        assert!(trace.contains("swap-tail"), "{trace}");
+    }
+}
+
+#[test]
+fn the_explorer_offers_the_actions() {
+    let (server, _) = browse("mcs-lock --variant split-swap");
+    let states = request(server.addr, "GET", "/.states/0");
+    assert!(states.contains("prepare (p = 2)"), "{states}");
+}
