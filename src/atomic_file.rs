@@ -1,9 +1,10 @@
 //! Atomic file output: writes a temporary file beside the destination, then renames it.
 //!
 //! A replaced file keeps its Unix permissions, and a symlink to it stays one. A pipe or a device is written directly.
+//! A read-only file is refused.
 
 use std::fs::{self, File, Metadata};
-use std::io::{self, Write};
+use std::io::{self, Seek, Write};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
@@ -13,12 +14,25 @@ use tempfile::NamedTempFile;
 pub(crate) struct Staged {
     file: NamedTempFile,
     destination: PathBuf,
+    /// The old file, if renaming would change its owner or leave its hard links behind. It is overwritten instead.
+    in_place: Option<File>,
 }
 
 impl Staged {
-    pub(crate) fn commit(self) -> io::Result<()> {
-        self.file.persist(self.destination)?;
-        Ok(())
+    pub(crate) fn commit(mut self) -> io::Result<()> {
+        let Some(mut old) = self.in_place else {
+            self.file.persist(self.destination)?;
+            return Ok(());
+        };
+        self.file.rewind()?;
+        let copied = io::copy(&mut self.file, &mut old).and_then(|length| old.set_len(length));
+        copied.and_then(|()| old.sync_all()).or_else(|error| {
+            let (_, path) = self.file.keep()?;
+            Err(io::Error::other(format!(
+                "{error}; its new content is in {}",
+                path.display()
+            )))
+        })
     }
 }
 
@@ -52,7 +66,12 @@ pub(crate) fn directory_of(file: &Path) -> &Path {
 fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
     let destination = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     let old = match fs::metadata(&destination) {
-        Ok(old) if old.is_file() => Some(old),
+        Ok(old) if old.is_file() && old.permissions().readonly() => {
+            let why = "it is read-only; make it writable first";
+            return Err(io::Error::new(io::ErrorKind::PermissionDenied, why));
+        }
+        // Renaming needs only the right to write to the directory.
+        Ok(old) if old.is_file() => Some((old, File::options().write(true).open(&destination)?)),
         Ok(old) if old.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
         Ok(_) => return Ok(None),
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
@@ -66,15 +85,19 @@ fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
         builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     }
     let file = builder.tempfile_in(directory_of(&destination))?;
-    if let Some(old) = old {
-        copy_permissions(&old, file.as_file());
-    }
-    Ok(Some(Staged { file, destination }))
+    let in_place = old.and_then(|(old, open)| (!take_over(&old, file.as_file())).then_some(open));
+    Ok(Some(Staged {
+        file,
+        destination,
+        in_place,
+    }))
 }
 
+/// Copies the permissions, and returns whether the new file can stand for the old one.
+///
 /// Some file systems have no owners or modes. After a failure, the file is never more open than the old one.
 #[cfg(unix)]
-fn copy_permissions(old: &Metadata, new: &File) {
+fn take_over(old: &Metadata, new: &File) -> bool {
     use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
 
     const GROUP: u32 = 0o070;
@@ -86,8 +109,11 @@ fn copy_permissions(old: &Metadata, new: &File) {
     let _ = new.set_permissions(PermissionsExt::from_mode(mode));
     // Only root can give a file away.
     let _ = fchown(new, Some(old.uid()), None);
+    old.nlink() <= 1 && new.metadata().is_ok_and(|it| it.uid() == old.uid())
 }
 
 /// The file inherits the access rights of its directory.
 #[cfg(not(unix))]
-fn copy_permissions(_: &Metadata, _: &File) {}
+fn take_over(_: &Metadata, _: &File) -> bool {
+    true
+}

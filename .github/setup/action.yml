@@ -3,8 +3,8 @@ description: Adds what .ci/run needs to a Rust container, and caches the tools a
 
 inputs:
   part:
-    description: The part of .ci/full that the job runs, or `run`
-    default: run
+    description: The part of .ci/full that the job runs, or `run` for the one job that saves the caches
+    required: true
 
 runs:
   using: composite

@@ -22,6 +22,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/setup
+        with:
+          part: run
       - run: .ci/run
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}

@@ -1,3 +1,4 @@
+# Needs "GitHub Actions" as the source under Settings > Pages.
 name: Site
 
 on:
@@ -18,6 +19,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/setup
+        with:
+          part: site # Only reads the caches of the CI job
       - run: .ci/full --force site
       - uses: actions/upload-pages-artifact@v4
         with:

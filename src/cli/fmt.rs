@@ -132,7 +132,9 @@ fn unchanged(text: &str) -> Result<Sanitised, CliError> {
 fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
     let encoded = |(path, text): &(&Path, Formatted)| {
         let (_, encoding) = read::text_and_encoding(path, "the file").map_err(spec_error)?;
-        Ok((path.to_path_buf(), encoding.encode(&text.after)))
+        let content = encoding.encode(&text.after);
+        read::check_length(path, &content).map_err(spec_error)?;
+        Ok((path.to_path_buf(), content))
     };
     let files: Result<Vec<_>, CliError> = texts.iter().map(encoded).collect();
     write::replace(&files?)?;

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use fencepost_check::expectations::{Change, Recording, Update, recorded_word};
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Waiver};
+use fencepost_language::document::read;
 use fencepost_language::document::wording::{counted, for_a_shell};
 use fencepost_loader::SpecError;
 use fencepost_report::block::Block;
@@ -12,7 +13,7 @@ use fencepost_report::{InvocationExt, verdict, warning};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
-use super::errors::spec_errors;
+use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
 use super::output::{emit, painted};
 use super::watch::is_on_disk;
@@ -64,6 +65,7 @@ pub(super) fn save(
         let Some(update) = recording.update(model).map_err(not_saved)? else {
             continue;
         };
+        read::check_length(&recording.path, &update.content).map_err(spec_error)?;
         if !recording.is_current() {
             return Err(CliError::invalid(format!(
                 "{} changed during the check, so nothing was saved; run the command again",

@@ -8,7 +8,7 @@ use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{counted, for_a_shell, joined};
 use fencepost_trace::escape::printable;
 
-use super::file_kind::FileKind;
+use super::file_kind::{FileKind, is_hidden};
 use super::unreadable;
 
 /// The `.toml` files of a directory and the subdirectories that were not entered, in the order of their paths.
@@ -46,8 +46,11 @@ fn sorted_entries(directory: &Path) -> io::Result<BTreeSet<PathBuf>> {
 }
 
 fn is_entered(directory: &Path) -> bool {
-    let name = directory.file_name().unwrap_or_default();
-    !name.as_encoded_bytes().starts_with(b".") && !directory.is_symlink()
+    !is_hidden(directory) && !directory.is_symlink()
+}
+
+fn is_among(file: &Path, canonical: &BTreeSet<PathBuf>) -> bool {
+    file.canonicalize().is_ok_and(|it| canonical.contains(&it))
 }
 
 /// Whether it has a model that is not among the canonical paths `checked`. If it cannot be read, it may have one.
@@ -55,9 +58,8 @@ fn has_unchecked_model(directory: &Path, checked: &BTreeSet<PathBuf>) -> bool {
     let Ok(listing) = Listing::of(directory, false) else {
         return true;
     };
-    let is_checked = |file: &Path| file.canonicalize().is_ok_and(|it| checked.contains(&it));
     let (mut files, mut others) = (listing.files.iter(), listing.subdirectories.iter());
-    files.any(|it| !is_checked(it) && FileKind::of(it) == FileKind::Model)
+    files.any(|it| !is_among(it, checked) && FileKind::of(it) == FileKind::Model)
         || others.any(|it| !it.is_symlink() && has_unchecked_model(it, checked))
 }
 
@@ -111,9 +113,12 @@ impl Skipped {
         let checked = checked.collect();
         let shown = |path: &PathBuf| printable(&path.display().to_string());
         let (mut counts, mut unrelated) = (BTreeMap::<_, usize>::new(), Vec::new());
+        let mut hidden = Vec::new();
         for (path, kind) in &self.files {
             match kind {
                 FileKind::Other(noun) => *counts.entry(noun).or_default() += 1,
+                FileKind::Hidden if is_among(path, &checked) => {}
+                FileKind::Hidden => hidden.push(shown(path)),
                 FileKind::Model | FileKind::Unrelated => unrelated.push(shown(path)),
             }
         }
@@ -125,6 +130,7 @@ impl Skipped {
         let notes = [
             ("", counts, ", which other commands read"),
             ("the TOML of other tools: ", unrelated, ""),
+            ("hidden files: ", hidden, ""),
             (
                 "the models in ",
                 names(plain),

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use fencepost_harness::is_expectations;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{SourceText, read, toml};
 
@@ -18,9 +19,6 @@ const MODEL_TABLES: [&str; 9] = [
     "clock",
 ];
 
-/// What `test --save-expect` writes first.
-const EXPECTATIONS_HEADER: &str = "# The findings that `fencepost test --expect` accepts";
-
 /// What a `.toml` file is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum FileKind {
@@ -29,12 +27,18 @@ pub(super) enum FileKind {
     Other(&'static str),
     /// The file of another tool.
     Unrelated,
+    Hidden,
 }
 
 impl FileKind {
     pub(super) fn of(path: &Path) -> FileKind {
+        if is_hidden(path) {
+            return FileKind::Hidden;
+        }
         // Reading a pipe would drain it.
-        let text = path.is_file().then(|| read::text(path, "the file").ok());
+        let text = path
+            .is_file()
+            .then(|| read::long_text(path, "the file").ok());
         let text = text.flatten().map(|it| SourceText::file("", it));
         match text.and_then(|it| toml::parse(&it).ok()) {
             Some(root) => FileKind::of_document(&root),
@@ -56,7 +60,10 @@ impl FileKind {
         };
         let has_text = |key| root.entry(key).is_some_and(|it| it.node.text().is_some());
         let mut tables = entries.iter().flat_map(|it| children(&it.node));
-        if has_table(&MODEL_TABLES) || tables.any(|it| it.node.entry("code").is_some()) {
+        // A blank file may be a model that has lost its text.
+        if is_expectations(root) && !root.place.text().content.trim().is_empty() {
+            FileKind::Other("expectations file")
+        } else if has_table(&MODEL_TABLES) || tables.any(|it| it.node.entry("code").is_some()) {
             FileKind::Model
         } else if has_text("model") && has_any(&["client", "path"]) && !has_any(&["name"]) {
             FileKind::Other("schedule")
@@ -71,8 +78,6 @@ impl FileKind {
             FileKind::Other("application file")
         } else if has_text("start") {
             FileKind::Other("server file")
-        } else if is_expectations(root) && !has_any(&["require", "bound"]) {
-            FileKind::Other("expectations file")
         } else if entries.is_empty()
             || has_any(&["name", "format", "summary"])
             || has_any(&MODEL_TABLES)
@@ -84,13 +89,9 @@ impl FileKind {
     }
 }
 
-/// Whether it has the header, or else a `format` and nothing but lists.
-fn is_expectations(root: &Node) -> bool {
-    let (format, others): (Vec<_>, Vec<_>) =
-        children(root).iter().partition(|it| it.key == "format");
-    let has_header = root.place.text().content.starts_with(EXPECTATIONS_HEADER);
-    others.iter().all(|it| it.node.list().is_some())
-        && (has_header || !format.is_empty() && !others.is_empty())
+pub(super) fn is_hidden(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default();
+    name.as_encoded_bytes().starts_with(b".")
 }
 
 /// Whether it is a table or a list of them.
@@ -115,7 +116,7 @@ mod tests {
         for text in [
             "",
             "name = 'a'",
-            "format = 6",
+            "format = 99",
             "format = 6\nrequire = ['lost-update']",
             "title = 'a'\n[Services.lock]\nuse = 'library/lock'",
             "[servce.lock]\ncode = 'state'",
@@ -141,7 +142,13 @@ mod tests {
             kinds.dedup();
             assert_eq!(kinds, [FileKind::Other(noun)], "{directory}");
         }
-        for text in ["format = 4\ndefects = []", EXPECTATIONS_HEADER] {
+        for text in [
+            "format = 4\ndefects = []",
+            "# No findings.",
+            "format = 5",
+            "format = 5\ndefects = ['late-grant']\nlost-update = 'violated'",
+            "name = 'not found'\nlock = ['pause+crash', 'none']",
+        ] {
             assert_eq!(kind(text), FileKind::Other("expectations file"), "{text}");
         }
         for file in ["Cargo.toml", "clippy.toml", ".cargo/config.toml"] {

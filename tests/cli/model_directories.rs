@@ -4,7 +4,7 @@ use std::fs;
 
 use tempfile::TempDir;
 
-use crate::process::{directory_with, run_in, shows, stderr};
+use crate::process::{directory_with, run_in, shows};
 
 const SAFE: &str = include_str!("models/plain-lock.toml");
 const APPLICATION: &str = "format = 1\nrun = 'job'\n[checks.once]\nrun = 'true'\n";
@@ -28,7 +28,7 @@ fn all_that_is_skipped_is_named_or_counted() {
     let output = run_in(&directory, "check locks");
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(
-        stderr(&output),
+        crate::process::stderr(&output),
         "note: skipped 1 application file and 1 server file, which other commands read\n\
          note: skipped the TOML of other tools: locks/Cargo.toml\n\
          note: skipped the models in locks/billing; `check --recursive` includes subdirectories\n\
@@ -59,6 +59,21 @@ fn a_link_is_not_followed_and_is_named_if_it_hides_a_model() {
     }
     let output = run_in(&directory, "check locks --recursive");
     shows(&output, 0, &["skipped the models in locks/linked; name"]);
+}
+
+#[test]
+fn hidden_files_and_expectations_are_skipped_unless_they_are_named() {
+    let directory = directory_with(&[
+        ("a.toml", SAFE),
+        ("._a.toml", "\0\u{5}"),
+        (".b.toml", &SAFE.replace("retry ", "")),
+        ("findings.toml", "format = 5\nlost-update = 'violated'"),
+    ]);
+    #[cfg(unix)]
+    std::os::unix::fs::symlink("me@host.7", directory.path().join(".#a.toml")).unwrap();
+    let parts = ["1 expectations file", "skipped hidden files:", ".b.toml"];
+    shows(&run_in(&directory, "check ."), 0, &parts);
+    shows(&run_in(&directory, "check . .b.toml"), 1, &["1 of 2"]);
 }
 
 #[test]

@@ -159,7 +159,9 @@ fn injection(text: &str) -> Option<String> {
     }
     let is_command = |line: &&str| {
         let line = line.trim_start();
-        let ours = line.starts_with("::error file=") || line.starts_with("::warning file=");
+        let ours = ["::error file=", "::warning file=", "::notice file="]
+            .iter()
+            .any(|it| line.starts_with(it));
         line.starts_with("::") && !ours && !line.starts_with(":: ")
             || line.contains("##[")
             || line.contains("##vso[")

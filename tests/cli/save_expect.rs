@@ -176,3 +176,73 @@ fn a_variant_without_expect_says_so() {
     );
     assert!(report.contains("Next    fencepost check model.toml --variant v --save-expect\n"));
 }
+
+#[test]
+fn several_entries_are_removed_from_each_of_several_variants() {
+    let expect =
+        "expect = { lost-update = 'proved', stale-read = 'proved', stuck-lock = 'violated' }";
+    let variants = ["a", "b", "c"].map(|it| format!("[[variant]]\nname = '{it}'\n{expect}\n"));
+    let after = saved(&(MODEL.to_owned() + &variants.concat()), &[]);
+    assert_eq!(
+        after.matches("expect = { stuck-lock = 'proved', ").count(),
+        3,
+        "{after}"
+    );
+}
+
+#[test]
+fn a_read_only_file_is_refused_and_no_other_changes() {
+    let directory = directory_with(&[("a.toml", MODEL), ("b.toml", MODEL)]);
+    let path = directory.path().join("b.toml");
+    let mut permissions = fs::metadata(&path).unwrap().permissions();
+    permissions.set_readonly(true);
+    fs::set_permissions(&path, permissions).unwrap();
+    shows(
+        &run_in(&directory, "check . --save-expect"),
+        2,
+        &["b.toml: it is read-only"],
+    );
+    assert_eq!(
+        [text(&directory), fs::read_to_string(path).unwrap()],
+        [MODEL; 2]
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn a_hard_link_gets_the_new_text() {
+    let directory = directory_with(&[("a.toml", MODEL)]);
+    let [path, link] = ["a.toml", "link"].map(|it| directory.path().join(it));
+    fs::hard_link(path, &link).unwrap();
+    shows(&run_in(&directory, "check a.toml --save-expect"), 0, &[]);
+    assert_eq!(fs::read_to_string(link).unwrap(), saved(MODEL, &[]));
+}
+
+#[test]
+fn a_file_that_would_be_too_long_to_load_is_not_saved() {
+    let model = format!("{MODEL}#{}\n", "x".repeat((1 << 20) - 20 - MODEL.len()));
+    let directory = directory_with(&[("a.toml", &model)]);
+    shows(
+        &run_in(&directory, "check a.toml --save-expect"),
+        2,
+        &["would become longer than 1 MiB"],
+    );
+    assert_eq!(text(&directory).len(), model.len());
+}
+
+#[test]
+fn a_model_that_loses_data_in_every_variant_keeps_a_notice() {
+    let directory = directory_with(&[]);
+    shows(&run_in(&directory, "new a"), 0, &[]);
+    let line = "check a.toml --deny-warnings --format github";
+    assert_eq!(shows(&run_in(&directory, line), 0, &[]), "");
+    let model = text(&directory);
+    let (unfenced, _) = model.split_once("\n[[variant]]").unwrap();
+    fs::write(directory.path().join("a.toml"), saved(unfenced, &[])).unwrap();
+    let parts = [
+        "::notice file=a.toml,",
+        "the file expects lost updates",
+        "--property lost-update",
+    ];
+    shows(&run_in(&directory, line), 0, &parts);
+}

@@ -41,6 +41,20 @@ pub fn long_text(path: &Path, what: &str) -> Result<String, SpecError> {
     decoded(&bytes, &origin, what).map(|(text, _)| text)
 }
 
+/// Checks that [`text`] could read a file back with this content.
+///
+/// # Errors
+/// If it is longer than 1 MiB.
+pub fn check_length(path: &Path, content: &[u8]) -> Result<(), SpecError> {
+    if content.len() as u64 <= MAX_FILE_BYTES {
+        return Ok(());
+    }
+    let error = SpecError::new("the file would become longer than 1 MiB, and no longer load");
+    Err(error
+        .in_file(path.display().to_string())
+        .help(["nothing was written; shorten or split the file"]))
+}
+
 /// Reads standard input.
 ///
 /// # Errors

@@ -16,24 +16,28 @@ pub struct SourceText {
     pub content: String,
     /// Whether it comes from the command line.
     pub is_argument: bool,
+    /// The offset of each newline.
+    newlines: Vec<usize>,
 }
 
 impl SourceText {
     /// The text of a file.
     pub fn file(origin: impl Into<String>, content: impl Into<String>) -> Arc<SourceText> {
-        Arc::new(SourceText {
-            origin: origin.into(),
-            content: content.into(),
-            is_argument: false,
-        })
+        SourceText::new(origin.into(), content.into(), false)
     }
 
     /// The argument of an option.
     pub fn argument(option: &str, content: impl Into<String>) -> Arc<SourceText> {
+        SourceText::new(option.into(), content.into(), true)
+    }
+
+    fn new(origin: String, content: String, is_argument: bool) -> Arc<SourceText> {
+        let newlines = content.match_indices('\n').map(|it| it.0).collect();
         Arc::new(SourceText {
-            origin: option.into(),
-            content: content.into(),
-            is_argument: true,
+            origin,
+            content,
+            is_argument,
+            newlines,
         })
     }
 }
@@ -89,7 +93,7 @@ impl Location {
     pub fn line_and_column(&self) -> (usize, usize) {
         let before = &self.text.content[..self.span.start];
         let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
-        let line = before.bytes().filter(|it| *it == b'\n').count() + 1;
+        let line = self.text.newlines.partition_point(|it| *it < before.len()) + 1;
         let column = before[line_start..].chars().count() + 1;
         (line, column)
     }

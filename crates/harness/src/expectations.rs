@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use fencepost_document::collections::IntoTree;
 use fencepost_document::fields::{Field, must_be};
 use fencepost_document::keys::key;
-use fencepost_document::node::{Node, Value};
+use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::wording::did_you_mean;
 use fencepost_document::{Errors, SourceText, SpecError, toml};
 
@@ -70,6 +70,23 @@ pub(crate) fn parse(
     };
     let result = errors.unless(|| (policy, expectations));
     result.map_err(|errors| Vec::from_iter(errors.into_iter().map(with_defect_hint)).into())
+}
+
+/// Whether a document is an expectations file. Any key may be a check of an application, so its values must show that.
+pub fn is_expectations(root: &Node) -> bool {
+    let is_valid = |entry: &Entry| {
+        let value = Field {
+            path: entry.key.clone(),
+            node: &entry.node,
+        };
+        match &*entry.key {
+            "format" => policy(&value).is_ok(),
+            "defects" => entry.node.list().is_some(),
+            _ => expected(&value).is_ok(),
+        }
+    };
+    root.table()
+        .is_some_and(|it| it.entries.iter().all(is_valid))
 }
 
 /// Adds the fix for a defect that is written as a key.

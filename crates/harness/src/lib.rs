@@ -37,6 +37,7 @@ use std::sync::atomic::AtomicBool;
 pub use application::APPLICATION_TEMPLATE;
 pub use defect::{DefectText, defects};
 pub use error::{Error, Result};
+pub use expectations::is_expectations;
 pub use findings::{Action, Progress, Update};
 pub use options::Options;
 pub use report::closing::Diagnosis;

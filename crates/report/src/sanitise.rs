@@ -10,7 +10,7 @@ use fencepost_language::document::text::is_harmful;
 
 const REPLACEMENT: char = '\u{fffd}';
 /// Prefixes of the annotations that Fencepost emits.
-const ANNOTATIONS: [&str; 2] = ["::error file=", "::warning file="];
+const ANNOTATIONS: [&str; 3] = ["::error file=", "::warning file=", "::notice file="];
 
 /// Text that is safe to print to a terminal or a CI log.
 #[derive(Clone, Debug, PartialEq, Eq)]

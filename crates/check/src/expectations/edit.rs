@@ -5,10 +5,14 @@
 
 use std::ops::Range;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{SourceText, SpecError, toml};
 
-/// A text and its tree. Variants are given by their index. Each edit parses the text again.
+/// A part of the text, and what replaces it.
+pub(super) struct Edit(Range<usize>, String);
+
+/// A text and its tree. Variants are given by their index.
 pub(super) struct Document(Node);
 
 impl Document {
@@ -26,15 +30,8 @@ impl Document {
     }
 
     /// Changes an entry. It keeps its kind of quotes, and an aligned comment keeps its column if it can.
-    pub(super) fn replace(
-        &mut self,
-        variant: usize,
-        key: &str,
-        word: &str,
-    ) -> Result<(), SpecError> {
-        let Some(mut span) = self.entry(variant, key).map(|it| it.node.place.span()) else {
-            return Ok(());
-        };
+    pub(super) fn replace(&self, variant: usize, key: &str, word: &str) -> Option<Edit> {
+        let mut span = self.entry(variant, key)?.node.place.span();
         let quote = &self.text()[span.start..=span.start];
         let mut value = format!("{quote}{word}{quote}");
         let rest = &self.text()[span.end..];
@@ -43,14 +40,12 @@ impl Document {
             span.end = self.text().len() - comment.len();
             value = format!("{value:width$} ", width = span.len() - 1);
         }
-        self.splice(span, &value)
+        Some(Edit(span, value))
     }
 
     /// Removes an entry, but not the comment beside it.
-    pub(super) fn remove(&mut self, variant: usize, key: &str) -> Result<(), SpecError> {
-        let (Some(entry), text) = (self.entry(variant, key), self.text()) else {
-            return Ok(());
-        };
+    pub(super) fn remove(&self, variant: usize, key: &str) -> Option<Edit> {
+        let (entry, text) = (self.entry(variant, key)?, self.text());
         let (key, value) = (entry.key_place.span().start, entry.node.place.span().end);
         // A dotted key starts before its last part.
         let before = text[..key].rfind(['\n', ',', '{']).map_or(0, |it| it + 1);
@@ -67,43 +62,43 @@ impl Document {
         } else {
             start..end
         };
-        self.splice(span, "")
+        Some(Edit(span, String::new()))
+    }
+
+    /// Gives a variant an empty `expect`, unless it has one.
+    pub(super) fn add_table(&self, variant: usize) -> Option<Edit> {
+        let node = self
+            .variant(variant)
+            .filter(|it| it.entry("expect").is_none())?;
+        let end = end_of_entries(node);
+        if self.is_inline(node) {
+            return Some(Edit(end..end, ", expect = {}".to_owned()));
+        }
+        let (at, indent) = (
+            self.line_end(end),
+            self.start_of_line(node.place.span().start),
+        );
+        Some(Edit(at..at, format!("\n{indent}[variant.expect]")))
     }
 
     /// Appends entries to the `expect` of a variant, in the style of those that it has.
-    pub(super) fn add(&mut self, variant: usize, new: &[(&str, &str)]) -> Result<(), SpecError> {
-        let Some(node) = self.variant(variant) else {
-            return Ok(());
-        };
-        let expect = node.entry("expect").map(|it| &it.node);
+    pub(super) fn add(&self, variant: usize, new: &[(&str, &str)]) -> Option<Edit> {
+        let node = self.variant(variant)?;
+        let table = &node.entry("expect")?.node;
         let pairs = |prefix: &str, width: usize| {
             let pair = |(key, word): &(&str, &str)| format!("{prefix}{key:width$} = \"{word}\"");
             Vec::from_iter(new.iter().map(pair))
-        };
-        let Some(table) = expect else {
-            let (at, empty) = match self.is_inline(node) {
-                true => (end_of_entries(node), ", expect = {}".to_owned()),
-                false => {
-                    let indent = self.start_of_line(node.place.span().start);
-                    (
-                        self.line_end(end_of_entries(node)),
-                        format!("\n{indent}[variant.expect]"),
-                    )
-                }
-            };
-            self.splice(at..at, &empty)?;
-            return self.add(variant, new);
         };
         let is_inline = self.is_inline(table) || self.is_inline(node);
         let Some(last) = entries(table).last() else {
             let span = table.place.span();
             if is_inline {
                 let (at, entries) = (span.start + 1, pairs("", 0).join(", "));
-                return self.splice(at..at, &format!(" {entries} "));
+                return Some(Edit(at..at, format!(" {entries} ")));
             }
             let (at, indent) = (self.line_end(span.end), self.start_of_line(span.start));
             let width = new.iter().map(|it| it.0.len()).fold(0, usize::max);
-            return self.splice(at..at, &pairs(&format!("\n{indent}"), width).concat());
+            return Some(Edit(at..at, pairs(&format!("\n{indent}"), width).concat()));
         };
         let (end, line_end) = (
             last.node.place.span().end,
@@ -121,45 +116,53 @@ impl Document {
             } else {
                 ", expect."
             };
-            return self.splice(end..end, &pairs(prefix, 0).concat());
+            return Some(Edit(end..end, pairs(prefix, 0).concat()));
         }
         let comma = if is_inline { "," } else { "" };
         let lines = pairs(&format!("\n{prefix}"), self.key_width(table)).join(comma);
         let separator = if rest.is_empty() { comma } else { "" };
         let after = &self.text()[end..line_end];
-        self.splice(end..line_end, &format!("{separator}{after}{lines}{comma}"))
+        Some(Edit(
+            end..line_end,
+            format!("{separator}{after}{lines}{comma}"),
+        ))
     }
 
     /// Appends a variant to a file that has none.
-    pub(super) fn add_variant(&mut self, name: &str) -> Result<(), SpecError> {
+    pub(super) fn add_variant(&self, name: &str) -> Edit {
         let end = self.text().len();
         let gap = if self.text().ends_with('\n') {
             "\n"
         } else {
             "\n\n"
         };
-        self.splice(end..end, &format!("{gap}[[variant]]\nname = \"{name}\"\n"))
+        Edit(end..end, format!("{gap}[[variant]]\nname = \"{name}\"\n"))
     }
 
     /// Inserts `format` before the first key or table.
-    pub(super) fn declare_format(&mut self, number: u16) -> Result<(), SpecError> {
+    pub(super) fn declare_format(&self, number: u16) -> Edit {
         let first = entries(&self.0)
             .first()
             .map_or(0, |it| it.key_place.span().start);
         let at = first - self.start_of_line(first).len();
-        self.splice(at..at, &format!("format = {number}\n"))
+        Edit(at..at, format!("format = {number}\n"))
     }
 
-    /// Newlines in `new` become those of the file.
-    fn splice(&mut self, span: Range<usize>, new: &str) -> Result<(), SpecError> {
-        let mut text = self.text().to_owned();
-        let is_crlf = text[self.line_end(0)..].starts_with('\r');
-        text.replace_range(
-            span,
-            &new.replace('\n', if is_crlf { "\r\n" } else { "\n" }),
-        );
-        *self = Document::new(text)?;
-        Ok(())
+    /// Makes edits that do not overlap, and parses the text again. Their newlines become those of the file.
+    pub(super) fn with(
+        &self,
+        edits: impl IntoIterator<Item = Edit>,
+    ) -> Result<Document, SpecError> {
+        let mut edits = Vec::from_iter(edits);
+        edits.order_by(|it| it.0.start);
+        let is_crlf = self.text()[self.line_end(0)..].starts_with('\r');
+        let (mut text, mut end) = (String::new(), 0);
+        for Edit(span, new) in edits {
+            text += &self.text()[end..span.start];
+            text += &new.replace('\n', if is_crlf { "\r\n" } else { "\n" });
+            end = span.end;
+        }
+        Document::new(text + &self.text()[end..])
     }
 
     fn variant(&self, index: usize) -> Option<&Node> {
@@ -224,18 +227,15 @@ mod tests {
 
     /// Edits the first variant, with both kinds of line ending.
     #[track_caller]
-    fn assert_edit(
-        before: &str,
-        edit: impl Fn(&mut Document) -> Result<(), SpecError>,
-        after: &str,
-    ) {
+    fn assert_edit(before: &str, edit: impl Fn(&Document) -> Option<Edit>, after: &str) {
         for newline in ["\n", "\r\n"] {
             let file = |text: &str| match text.starts_with("variant") {
                 true => text.replace('\n', newline),
                 false => format!("[[variant]]\nname = 'v'\n{text}").replace('\n', newline),
             };
-            let mut document = Document::new(file(before)).unwrap();
-            edit(&mut document).unwrap();
+            let document = Document::new(file(before)).unwrap();
+            let document = document.with(document.add_table(0)).unwrap();
+            let document = document.with(edit(&document)).unwrap();
             assert_eq!(document.text(), file(after));
         }
     }

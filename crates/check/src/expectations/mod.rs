@@ -85,11 +85,12 @@ impl Recording {
     /// # Errors
     /// If the file would not load afterwards.
     pub fn update(&self, checks: &[CheckResult]) -> Result<Option<Update>, Vec<SpecError>> {
-        let mut document = Document::new(self.text.clone()).map_err(|it| vec![it])?;
-        let (mut changes, mut additions) = (Vec::new(), Vec::new());
-        for check in checks.iter().filter(|it| it.empty_check().is_none()) {
-            changes.extend(self.record(check, &mut document).map_err(|it| vec![it])?);
-        }
+        let old = Document::new(self.text.clone()).map_err(|it| vec![it])?;
+        let recorded = checks.iter().filter(|it| it.empty_check().is_none());
+        let variants = Vec::from_iter(recorded.map(|it| self.changes(it, &old)));
+        let mut document = self.edited(&old, &variants).map_err(|it| vec![it])?;
+        let changes = Vec::from_iter(variants.into_iter().flat_map(|it| it.1));
+        let mut additions = Vec::new();
         let saved = load(&self.path, &parse(&self.path, document.text())?)?;
         if changes.is_empty() {
             return Ok(None);
@@ -101,9 +102,9 @@ impl Recording {
         let format = checks[0].plan.model.format;
         let first = saved.variants.first().map(|it| &*it.name);
         if saved.model(first, &[]).is_ok_and(|it| it.format != format) {
-            document
-                .declare_format(format.number)
-                .map_err(|it| vec![it])?;
+            let declared = document.with([document.declare_format(format.number)]);
+            document = declared.map_err(|it| vec![it])?;
+            load(&self.path, &parse(&self.path, document.text())?)?;
             additions.push(format!(
                 "`format = {}`, so that the file keeps its rules",
                 format.number
@@ -116,15 +117,12 @@ impl Recording {
         }))
     }
 
-    fn record(
-        &self,
-        check: &CheckResult,
-        document: &mut Document,
-    ) -> Result<Vec<Change>, SpecError> {
+    /// The index of a check's variant, and what changes in it.
+    fn changes(&self, check: &CheckResult, document: &Document) -> (usize, Vec<Change>) {
         let name = check.plan.variant.as_deref().unwrap_or(NEW_VARIANT);
         let position = self.file.variants.iter().position(|it| it.name == name);
         let variant = position.unwrap_or_default();
-        let (mut changes, mut missing) = (Vec::new(), Vec::new());
+        let mut changes = Vec::new();
         let mut note = |property: &str, old, new| {
             changes.push(Change {
                 variant: name.to_owned(),
@@ -137,26 +135,53 @@ impl Recording {
             let (key, old) = (row.name(), document.expectation(variant, row.name()));
             let is_new =
                 |word: &&str| !old.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word));
-            let Some(word) = recorded_word(row).filter(is_new) else {
-                continue;
-            };
-            match old {
-                Some(_) => document.replace(variant, key, word)?,
-                None => missing.push((key, word)),
+            if let Some(word) = recorded_word(row).filter(is_new) {
+                note(key, old, Some(word));
             }
-            note(key, old, Some(word));
-        }
-        if !missing.is_empty() {
-            if position.is_none() {
-                document.add_variant(name)?;
-            }
-            document.add(variant, &missing)?;
         }
         for (_, key) in self.obsolete.iter().filter(|it| it.0 == variant) {
             note(key, document.expectation(variant, key), None);
-            document.remove(variant, key)?;
         }
-        Ok(changes)
+        (variant, changes)
+    }
+
+    /// Each step edits all variants at once, because it parses the whole file.
+    fn edited(
+        &self,
+        old: &Document,
+        variants: &[(usize, Vec<Change>)],
+    ) -> Result<Document, SpecError> {
+        let (mut replaced, mut missing) = (Vec::new(), Vec::new());
+        for (variant, changes) in variants {
+            let mut entries = Vec::new();
+            for change in changes {
+                match (&change.old, change.new) {
+                    (Some(_), Some(word)) => {
+                        replaced.extend(old.replace(*variant, &change.property, word))
+                    }
+                    (None, Some(word)) => entries.push((&*change.property, word)),
+                    (_, None) => {}
+                }
+            }
+            missing.extend((!entries.is_empty()).then_some((*variant, entries)));
+        }
+        let mut new = old.with(replaced)?;
+        if self.file.variants.is_empty() && !missing.is_empty() {
+            new = new.with([new.add_variant(NEW_VARIANT)])?;
+        }
+        new = new.with(missing.iter().filter_map(|it| new.add_table(it.0)))?;
+        new = new.with(missing.iter().filter_map(|it| new.add(it.0, &it.1)))?;
+        // One entry of each table at a time, since neighbours share a comma.
+        loop {
+            let removals = Vec::from_iter(variants.iter().filter_map(|(variant, changes)| {
+                let mut obsolete = changes.iter().filter(|it| it.new.is_none());
+                obsolete.find_map(|it| new.remove(*variant, &it.property))
+            }));
+            if removals.is_empty() {
+                return Ok(new);
+            }
+            new = new.with(removals)?;
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! Takes candidates for a fix from the variants of a model, and applies them to the user's configuration.
 
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -49,24 +50,34 @@ pub(super) struct Configuration<'a> {
     pub settings: Settings,
     file: &'a ModelFile,
     /// Each variant with its settings, and the changes that lead to them.
-    variants: Vec<(&'a Variant, Settings, Vec<Change>)>,
+    variants: Vec<(&'a Variant, Arc<Settings>, Vec<Change>)>,
 }
+
+/// The settings of each variant of a file, computed once for all its configurations.
+pub(super) type VariantSettings = OnceCell<Vec<Option<Arc<Settings>>>>;
 
 impl<'a> Configuration<'a> {
     pub(super) fn of(
         check: &'a CheckResult,
         file: &'a ModelFile,
         violated: &[PropertyId],
+        known: &VariantSettings,
     ) -> Option<Self> {
         let plan = &check.plan;
         let own = file.settings(plan.variant.as_deref(), &plan.overrides);
         let own = own.ok()?;
-        let variants = file.variants.iter().filter_map(|variant| {
-            let settings = file.settings(Some(&variant.name), &[]).ok()?;
-            let mut changes = own.changes_to(&settings);
-            changes.retain(|it| !DESCRIPTIONS.contains(&it.key.as_str()));
-            Some((variant, settings, changes))
-        });
+        let settings = |it: &Variant| file.settings(Some(&it.name), &[]).ok().map(Arc::new);
+        let known = known.get_or_init(|| file.variants.iter().map(settings).collect());
+        let variants = file
+            .variants
+            .iter()
+            .zip(known)
+            .filter_map(|(variant, settings)| {
+                let settings = settings.clone()?;
+                let mut changes = own.changes_to(&settings);
+                changes.retain(|it| !DESCRIPTIONS.contains(&it.key.as_str()));
+                Some((variant, settings, changes))
+            });
         Some(Configuration {
             check,
             goal: Goal::new(&plan.model, violated),
@@ -87,6 +98,11 @@ impl<'a> Configuration<'a> {
             .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
         for (variant, settings, all) in &self.variants {
+            if variant.kind == Some(VariantKind::Historical)
+                || self.expects_violation(variant, settings)
+            {
+                continue;
+            }
             let is_repair = |it: &&Change| {
                 is_of_system(&it.key, &self.settings) && !is_used_by_faults(&it.key, settings)
             };
@@ -96,11 +112,6 @@ impl<'a> Configuration<'a> {
             let is_new = |id: &PropertyId| self.assessments.get(*id) != Assessment::Violated;
             let is_ruled_out =
                 |id| self.goal.forbids(id) && self.assessments.get(id) == Assessment::Holds;
-            if variant.kind == Some(VariantKind::Historical)
-                || self.expects_violation(variant, settings)
-            {
-                continue;
-            }
             let is_eligible = !changes.is_empty()
                 && !expected.violated().any(is_ruled_out)
                 && (distance == 0 || !self.check.plan.checks_expectations());
@@ -270,7 +281,7 @@ pub fn promising_variants<'a>(
     file: &'a ModelFile,
     violated: &[PropertyId],
 ) -> Vec<&'a Variant> {
-    let own = Configuration::of(check, file, violated);
+    let own = Configuration::of(check, file, violated, &OnceCell::new());
     let variants = own
         .iter()
         .flat_map(Configuration::sources)

@@ -21,7 +21,7 @@ use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::session::Session;
 use crate::status::{Conclusion, Status, Waiver};
 use assessor::{Assessor, weight};
-use candidates::Configuration;
+use candidates::{Configuration, VariantSettings};
 
 pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub(crate) use candidates::DESCRIPTIONS;
@@ -95,8 +95,9 @@ pub fn advise(
         )
     };
     let mut assessor = Assessor::new(checks, Trials::new(&mut search, effort));
-    let all = checks.iter().zip(violations);
-    let all = Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &mut assessor)));
+    let (all, known) = (checks.iter().zip(violations), VariantSettings::new());
+    let all =
+        Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &known, &mut assessor)));
     for (check, advice) in checks.iter_mut().zip(all) {
         check.advice = advice;
     }
@@ -148,9 +149,14 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
     variants.iter().map(|it| violations(it, is_meant)).collect()
 }
 
-fn advice(check: &CheckResult, violated: Vec<PropertyId>, assessor: &mut Assessor) -> Advice {
+fn advice(
+    check: &CheckResult,
+    violated: Vec<PropertyId>,
+    known: &VariantSettings,
+    assessor: &mut Assessor,
+) -> Advice {
     let file = check.plan.file.as_deref().filter(|_| !violated.is_empty());
-    let Some(own) = file.and_then(|it| Configuration::of(check, it, &violated)) else {
+    let Some(own) = file.and_then(|it| Configuration::of(check, it, &violated, known)) else {
         return Advice::default();
     };
     let mut unchecked = None;

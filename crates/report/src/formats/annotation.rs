@@ -58,14 +58,25 @@ impl<'a> Annotation<'a> {
             Severity::Error => "error",
             Severity::Warning => "warning",
         };
-        let (origin, line, column) = self.place;
-        format!(
-            "::{severity} file={},line={line},col={column},title={}::{}\n",
-            value(&path_from(base, path_of(origin))),
-            value(&self.title),
-            data(&with_command(&self.message, self.command.as_deref()))
-        )
+        let message = with_command(&self.message, self.command.as_deref());
+        workflow_command(severity, self.place, &self.title, &message, base)
     }
+}
+
+/// `name` is `error`, `warning` or `notice`.
+pub(super) fn workflow_command(
+    name: &str,
+    (origin, line, column): (&str, usize, usize),
+    title: &str,
+    message: &str,
+    base: &Path,
+) -> String {
+    format!(
+        "::{name} file={},line={line},col={column},title={}::{}\n",
+        value(&path_from(base, path_of(origin))),
+        value(title),
+        data(message)
+    )
 }
 
 /// Whether an origin is a command-line option, such as `--set`, and not a file.
@@ -74,7 +85,7 @@ pub(crate) fn is_option(origin: &str) -> bool {
 }
 
 /// Appends the command, and shortens the text so that both fit. The command is never cut.
-fn with_command(text: &str, command: Option<&str>) -> String {
+pub(super) fn with_command(text: &str, command: Option<&str>) -> String {
     const ELLIPSIS: &str = " […]";
     let length = |text: &str| text.encode_utf16().count();
     let ending = command.map_or_else(String::new, |it| format!("\n\nShow it again:  {it}"));

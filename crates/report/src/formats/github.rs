@@ -7,15 +7,17 @@ use fencepost_check::{
     CheckPlan, CheckResult, Conclusion, LoadError, PropertyResult, Status, Warning,
 };
 use fencepost_trace::Trace;
+use indexmap::IndexSet;
 
-use super::annotation::{Annotation, Severity, is_option};
+use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
 use crate::warning::WarningText as _;
-use crate::{Invocation, closing, explanation, threads, warning};
+use crate::{Invocation, InvocationExt, closing, explanation, harm, threads, warning};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
 
-/// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks.
+/// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks. A model that
+/// passes, although every variant harms the data, gets a notice.
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
@@ -33,7 +35,36 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let warnings = warning::distinct(checks).into_iter();
     let warnings = warnings.map(|(check, it)| of_warning(check, it, invocation));
     let all = errors.chain(empty).chain(rows).chain(warnings);
-    all.map(|it| it.render(base)).collect()
+    let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
+    let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
+    all.map(|it| it.render(base)).chain(notices).collect()
+}
+
+fn harm_in_every_variant(
+    variants: &[CheckResult],
+    base: &Path,
+    invocation: &Invocation,
+) -> Option<String> {
+    let expected_harm = |it: &CheckResult| {
+        let is_as_expected =
+            it.plan().checks_expectations() && it.conclusion() == Conclusion::Holds;
+        harm::found(it).next().filter(|_| is_as_expected)
+    };
+    let harms: IndexSet<_> = variants.iter().map(expected_harm).collect::<Option<_>>()?;
+    let (plan, row) = (variants[0].plan(), &variants[0].properties()[&harms[0].0]);
+    let message = format!(
+        "The check passes only because the file expects {}. Fix the model, or add a variant with the fix.",
+        Vec::from_iter(harms.iter().map(|it| it.1)).join(" or ")
+    );
+    let message = with_command(&message, Some(&invocation.recheck(&row.plan, row.id)));
+    let title = format!("{}: no variant keeps the data safe", plan.name);
+    Some(workflow_command(
+        "notice",
+        variant_place(plan),
+        &title,
+        &message,
+        base,
+    ))
 }
 
 /// Emits each error of the inputs that could not be loaded.
