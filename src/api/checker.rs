@@ -169,7 +169,7 @@ impl Checker {
             ..Options::default()
         };
         let (reports, _) =
-            fencepost_pipeline::check(&[&self.file], &options, |_| self.session(), |_| Ok(()))
+            fencepost_pipeline::check(&[&self.file], &options, |_| self.session(), |_, _| Ok(()))
                 .map_err(Error::pipeline)?;
         reports.checks.into_iter().map(Report::new).collect()
     }

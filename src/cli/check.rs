@@ -9,7 +9,7 @@ use fencepost_check::{
     Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
 };
 use fencepost_loader::{ModelFile, Override};
-use fencepost_pipeline::Error;
+use fencepost_pipeline::{Error, Stage};
 use fencepost_report::formats::files::place;
 use fencepost_report::formats::text;
 use fencepost_semantics::property::PropertyId;
@@ -154,7 +154,7 @@ impl Check {
         };
         let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
-        let show = |model: &[CheckResult]| {
+        let show = |stage, model: &[CheckResult]| {
             if is_outdated() {
                 // Ends the check. Nothing is printed, and `--watch` starts it again.
                 return Err(CliError::invalid("a model has changed"));
@@ -163,8 +163,9 @@ impl Check {
                 return Ok(());
             }
             let gap = std::mem::replace(&mut gap, "\n");
-            emit(painted(|style| {
-                gap.to_owned() + &text::models(model, style, self.verbose)
+            emit(painted(|style| match stage {
+                Stage::Verdicts => gap.to_owned() + &text::verdicts(model, style, self.verbose),
+                Stage::Advice => text::advice(model, style, self.verbose),
             }))
         };
         let result = fencepost_pipeline::check(&files, &options, start, show);
@@ -202,7 +203,7 @@ impl Check {
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
         let options = self.options(Mode::Expectations, Vec::new(), WantedFixes::None);
         let start = |plans: &[_]| self.session(plans, begin, None);
-        let (reports, session) = fencepost_pipeline::check(&files, &options, start, |_| Ok(()))
+        let (reports, session) = fencepost_pipeline::check(&files, &options, start, |_, _| Ok(()))
             .map_err(|error| self.failure(error, &files))?;
         if session.is_worker() {
             return finish(session, Conclusion::Unknown);

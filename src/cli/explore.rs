@@ -176,7 +176,7 @@ impl Explore {
             warn_about_limits(&plans[0].model);
             Ok(session)
         };
-        let (mut reports, _) = fencepost_pipeline::check(&[&file], &options, start, |_| Ok(()))?;
+        let (mut reports, _) = fencepost_pipeline::check(&[&file], &options, start, |_, _| Ok(()))?;
         let check = reports.checks.remove(0);
         match check.model_error() {
             Some(error) => Err(CliError::InvalidInput(error.render(false))),

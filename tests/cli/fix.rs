@@ -1,6 +1,13 @@
 //! `Fix` is checked in the user's own configuration.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use fencepost_check::prelude::*;
+use fencepost_check::{Backend, Conclusion, Options, Session};
 use fencepost_loader::template;
+use fencepost_pipeline::Stage;
+use fencepost_search::{Fast, Limits};
 use fencepost_test_support::manual;
 
 use crate::process::{check_text, field, run, run_in, shows, stdout, with_file, words};
@@ -282,4 +289,32 @@ fn the_summary_of_all_variants_has_checked_fixes() {
     let text = check(&template::text("t"), "");
     let fix = field(&text, "Fix").unwrap();
     assert!(fix.starts_with("unfenced: `--set fenced=true` (checked)"));
+}
+
+#[test]
+fn the_verdicts_come_before_the_search_for_a_fix_and_outlast_its_interruption() {
+    let file = fencepost_catalogue::get("study-guide").unwrap();
+    let options = Options {
+        variant: Some("unfenced".to_owned()),
+        ..Options::default()
+    };
+    let stop = Arc::new(AtomicBool::new(false));
+    let limits = Limits {
+        interrupt: Some(Arc::clone(&stop)),
+        ..Limits::default()
+    };
+    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+    let mut stages = Vec::new();
+    let result = fencepost_pipeline::check::<()>(&[&file], &options, start, |stage, checks| {
+        stop.store(true, Ordering::Relaxed);
+        stages.push((stage, checks[0].conclusion()));
+        Ok(())
+    });
+    assert_eq!(
+        stages,
+        [Stage::Verdicts, Stage::Advice].map(|it| (it, Conclusion::Fails))
+    );
+    let (reports, _) = result.unwrap();
+    let advice = reports.checks[0].advice();
+    assert!(advice.fix.is_none() && advice.unchecked.is_some());
 }

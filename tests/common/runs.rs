@@ -36,7 +36,8 @@ pub(crate) fn asked(model: &str, settings: &[&str], properties: &[Property]) -> 
 /// Checks one configuration, without a search for a fix.
 pub(crate) fn check(file: &ModelFile, mut options: Options) -> CheckResult {
     (options.mode, options.fixes) = (Mode::FixedClients, WantedFixes::None);
-    let result = fencepost_pipeline::check::<()>(&[file], &options, |_| Ok(session()), |_| Ok(()));
+    let result =
+        fencepost_pipeline::check::<()>(&[file], &options, |_| Ok(session()), |_, _| Ok(()));
     result.expect("no error").0.checks.remove(0)
 }
 

@@ -25,26 +25,39 @@ pub enum Error<E> {
     Caller(E),
 }
 
+/// What has become final in the results of a model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    /// The verdicts and the counterexamples.
+    Verdicts,
+    /// Also the fix, the comparison and the faults that were tried.
+    Advice,
+}
+
 /// Checks models, whose text [`ModelFile::parse`] has read.
 ///
-/// `start` gets the plans before any search, and chooses the engine and the limits. `show` gets the results of each model as
-/// soon as they are final. The session is returned, because a cluster stays connected until the reports are written.
+/// `start` gets the plans before any search, and chooses the engine and the limits. `show` gets the results at each
+/// [`Stage`], model by model. The session is returned, because a cluster stays connected until the reports are written.
 pub fn check<E>(
     files: &[&ModelFile],
     options: &Options,
     start: impl FnOnce(&[Arc<CheckPlan>]) -> Result<Session, E>,
-    mut show: impl FnMut(&[CheckResult]) -> Result<(), E>,
+    mut show: impl FnMut(Stage, &[CheckResult]) -> Result<(), E>,
 ) -> Result<(Reports, Session), Error<E>> {
     let mut plans = options.plan(files).map_err(Error::Plan)?;
     let mut session = start(&plans.all).map_err(Error::Caller)?;
     session.budget.reserve_for(&plans.all);
 
-    let mut models = Vec::new();
+    let mut models = Vec::<Vec<_>>::new();
     for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
         // Search, confirm, decide, and pass or fail. The later steps change no verdict.
         let mut checks = session.check(model).map_err(Error::Search)?;
         if session.is_worker() {
             continue;
+        }
+        // With `try_faults`, later models wait for the advice on the first.
+        if !options.try_faults || models.is_empty() {
+            show(Stage::Verdicts, &checks).map_err(Error::Caller)?;
         }
         let is_only_model = model.len() == plans.all.len();
         advise(&mut checks, options.fixes, is_only_model, &mut session);
@@ -52,16 +65,19 @@ pub fn check<E>(
             check_compared(&mut checks[0], variant, &mut session).map_err(Error::Search)?;
         }
         if !options.try_faults {
-            show(&checks).map_err(Error::Caller)?;
+            show(Stage::Advice, &checks).map_err(Error::Caller)?;
         }
         models.push(checks);
     }
 
     // After all checks, so that it takes nothing of the limits that a verdict needs.
     if options.try_faults {
-        for checks in &mut models {
+        for (index, checks) in models.iter_mut().enumerate() {
+            if index > 0 {
+                show(Stage::Verdicts, checks).map_err(Error::Caller)?;
+            }
             try_faults(checks, &mut session);
-            show(checks).map_err(Error::Caller)?;
+            show(Stage::Advice, checks).map_err(Error::Caller)?;
         }
     }
 

@@ -31,21 +31,11 @@ pub use super::summary::{summary, summary_in_detail};
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
 pub(crate) fn configuration(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
-    let has_block = !check.plan().checks_expectations();
-    let detail = match (verbose, has_block) {
-        (true, _) => Detail::Verbose,
-        (false, true) => Detail::BeforeBlock,
-        (false, false) => Detail::Standalone,
-    };
-    let mut text = body(check, options, detail);
-    if has_block {
-        if let Some(table) = Table::of(check, &options.invocation) {
-            let _ = write!(text, "\n{}", table.text(options));
-        }
-        let block = closing::of_configuration(check, &options.invocation, verbose);
-        let _ = write!(text, "\n{}", block.text(options.color, verbose));
+    match check.plan().checks_expectations() {
+        true if verbose => body(check, options, Detail::Verbose),
+        true => body(check, options, Detail::Standalone),
+        false => models(std::slice::from_ref(check), options, verbose),
     }
-    text
 }
 
 /// [`configuration`] without its closing block.
@@ -73,17 +63,35 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
 /// Renders the checks model by model, without the summary.
 #[must_use]
 pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
-    let all: Vec<_> = checks.iter().collect();
-    let models = all.chunk_by(|one, next| {
+    let models = checks.chunk_by(|one, next| {
         one.plan().origin == next.plan().origin
             && one.plan().checks_expectations()
             && next.plan().checks_expectations()
     });
-    let reports = models.map(|model| match model[0].plan().checks_expectations() {
-        true => variants(model, options, verbose),
-        false => configuration(model[0], options, verbose),
-    });
+    let reports = models.map(|it| verdicts(it, options, verbose) + &advice(it, options, verbose));
     reports.collect::<Vec<_>>().join("\n")
+}
+
+/// The first part of a model's report, with its counterexamples. It does not depend on the searches for advice.
+pub fn verdicts(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    match model[0].plan().checks_expectations() {
+        true => variants(&Vec::from_iter(model), options, verbose),
+        false if verbose => body(&model[0], options, Detail::Verbose),
+        false => body(&model[0], options, Detail::BeforeBlock),
+    }
+}
+
+/// The rest: the faults that were tried, and the closing block of a single configuration.
+pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    let tables = model
+        .iter()
+        .filter_map(|it| Table::of(it, &options.invocation));
+    let tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
+    if model[0].plan().checks_expectations() {
+        return tables;
+    }
+    let block = closing::of_configuration(&model[0], &options.invocation, verbose);
+    format!("\n{tables}{}", block.text(options.color, verbose))
 }
 
 /// The result, the table, and details of the variants that need attention.
@@ -144,10 +152,6 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     if text.len() > table_end && !text.ends_with("\n\n") {
         text.push('\n');
     }
-    let tables = variants
-        .iter()
-        .filter_map(|it| Table::of(it, &options.invocation));
-    text.extend(tables.map(|it| it.text(options) + "\n"));
     text
 }
 
