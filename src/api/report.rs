@@ -4,9 +4,9 @@ use std::fmt;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, ClientScope, Conclusion};
-use fencepost_report::formats::{json, junit, text};
+use fencepost_pipeline::Reports;
 use fencepost_report::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed, ReportOptions, clients, html};
+use fencepost_report::{Invocation, Replayed, clients};
 use fencepost_search::Verdict as SearchVerdict;
 
 use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
@@ -19,7 +19,8 @@ use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 #[must_use = "a violation is not an error; assert on the report"]
 #[non_exhaustive]
 pub struct Report {
-    check: CheckResult,
+    /// Of one check.
+    reports: Reports,
     invocation: Invocation,
 }
 
@@ -32,7 +33,12 @@ impl Report {
             program: "fencepost".to_owned(),
             explorer: ([127, 0, 0, 1], 3000).into(),
         };
-        Ok(Report { check, invocation })
+        let (checks, notes) = (vec![check], Vec::new());
+        let reports = Reports { checks, notes };
+        Ok(Report {
+            reports,
+            invocation,
+        })
     }
 
     /// Panics unless the verdict is [`Verdict::Proved`].
@@ -63,7 +69,7 @@ impl Report {
         assert!(
             self.passed(),
             "the check failed or has an unknown verdict\n\n{}",
-            self.in_full()
+            self.reports.text(&self.invocation, true).as_str()
         );
     }
 
@@ -73,7 +79,7 @@ impl Report {
     /// require. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.check.conclusion() == Conclusion::Holds
+        self.check().conclusion() == Conclusion::Holds
             && !self
                 .verdicts()
                 .any(|(_, it)| matches!(it, Verdict::Unknown(_)))
@@ -83,8 +89,8 @@ impl Report {
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
         let id = property.into();
-        let Some(row) = self.check.properties().get(&id) else {
-            let reason = self.check.plan().model.why_inapplicable(id);
+        let Some(row) = self.check().properties().get(&id) else {
+            let reason = self.check().plan().model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
         if let Some(reason) = row.vacuity() {
@@ -108,7 +114,7 @@ impl Report {
     /// The number of clients that the verdict on a property is about, if it was checked.
     #[must_use]
     pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
-        let row = self.check.properties().get(&property.into())?;
+        let row = self.check().properties().get(&property.into())?;
         Some(match row.clients {
             Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
             _ => Clients::Exactly(row.model().program.clients.len()),
@@ -117,14 +123,17 @@ impl Report {
 
     /// Every property that was checked, with its verdict.
     pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
-        let ids = self.check.properties().keys();
+        let ids = self.check().properties().keys();
         ids.map(|id| (*id, self.verdict(*id)))
     }
 
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let case = Replayed::of(&self.check, self.check.properties().get(&property.into())?)?;
+        let case = Replayed::of(
+            self.check(),
+            self.check().properties().get(&property.into())?,
+        )?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -134,19 +143,19 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.check.plan().variant.as_deref()
+        self.check().plan().variant.as_deref()
     }
 
     /// The number of distinct states explored, summed over the searches.
     #[must_use]
     pub fn states(&self) -> usize {
-        self.check.statistics().states
+        self.check().statistics().states
     }
 
     /// The number of transitions explored, summed over the searches.
     #[must_use]
     pub fn transitions(&self) -> usize {
-        self.check.statistics().transitions
+        self.check().statistics().transitions
     }
 
     /// The report in the format of `--format json`.
@@ -154,8 +163,7 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_json(&self) -> Result<String, Error> {
-        json::report(self.checks(), self.check.conclusion(), &self.invocation)
-            .map_err(Error::serialisation)
+        rendered(self.reports.json(&self.invocation))
     }
 
     /// The report as JUnit XML.
@@ -163,7 +171,7 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_junit(&self) -> Result<String, Error> {
-        junit::report(self.checks(), &self.invocation).map_err(Error::serialisation)
+        rendered(self.reports.junit(&self.invocation))
     }
 
     /// The report as a self-contained HTML page.
@@ -171,19 +179,11 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_html(&self) -> Result<String, Error> {
-        html::page::render(self.checks(), &self.invocation).map_err(Error::serialisation)
+        rendered(self.reports.html(&self.invocation))
     }
 
-    fn checks(&self) -> &[CheckResult] {
-        std::slice::from_ref(&self.check)
-    }
-
-    /// The report of `--verbose`, which has every counterexample.
-    fn in_full(&self) -> String {
-        let options = ReportOptions::plain(self.invocation.clone());
-        Sanitised::plain(&text::models(self.checks(), &options, true))
-            .as_str()
-            .to_owned()
+    fn check(&self) -> &CheckResult {
+        &self.reports.checks[0]
     }
 
     #[track_caller]
@@ -194,15 +194,17 @@ impl Report {
             "expected {} to {expected}, but it is {}\n\n{}",
             property.name(),
             Sanitised::plain(&verdict.to_string()).as_str(),
-            self.in_full()
+            self.reports.text(&self.invocation, true).as_str()
         );
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let options = ReportOptions::plain(self.invocation.clone());
-        let text = text::report(self.checks(), &options);
-        f.write_str(Sanitised::plain(&text).as_str())
+        f.write_str(self.reports.text(&self.invocation, false).as_str())
     }
+}
+
+fn rendered(text: Result<Sanitised, impl fmt::Display>) -> Result<String, Error> {
+    Ok(text.map_err(Error::serialisation)?.as_str().to_owned())
 }

@@ -23,7 +23,7 @@ pub struct Session {
     pub budget: Budget,
     /// Called as each search begins. What it returns is dropped when the search ends.
     pub show_progress: ShowProgress,
-    /// If present, each check gets these limits anew, and each search the whole limit on states.
+    /// If present, each check gets these limits anew, and each search the whole limit on states. No check follows a model error.
     pub limits_per_check: Option<Limits>,
 }
 
@@ -43,19 +43,30 @@ pub enum Backend {
 pub type SearchError = Box<(Failure, Model)>;
 
 impl Backend {
-    fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
+    fn answer(
+        &self,
+        query: &Query,
+        limits: &Limits,
+        show: ShowProgress,
+    ) -> Result<Answer, SearchError> {
         match self {
-            Backend::Fast(engine) => answer(engine, query, limits),
-            Backend::Interpreted(engine) => answer(&**engine, query, limits),
+            Backend::Fast(engine) => answer(engine, query, limits, show),
+            Backend::Interpreted(engine) => answer(&**engine, query, limits, show),
             &Backend::Cluster(engine, ref session) => {
-                answer(&Distributed { engine, session }, query, limits)
+                answer(&Distributed { engine, session }, query, limits, show)
             }
         }
     }
 }
 
 /// Keeps a model error as the answer, so that other checks still run. A cluster aborts instead.
-fn answer(engine: &dyn Engine, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
+fn answer(
+    engine: &dyn Engine,
+    query: &Query,
+    limits: &Limits,
+    show: ShowProgress,
+) -> Result<Answer, SearchError> {
+    let _progress = show(limits);
     query.search(engine, limits).map(Ok).or_else(|failure| {
         match RuntimeError::of(&failure, &query.model) {
             Some(error) if !engine.is_distributed() => Ok(Err(error)),
@@ -77,9 +88,8 @@ impl SharedThreads {
             watch: Some(Arc::default()),
             ..limits.clone()
         };
-        let _progress = (self.show_progress)(&limits);
         self.queries.fetch_add(1, Ordering::Relaxed);
-        let answer = answer(self, query, &limits);
+        let answer = answer(self, query, &limits, self.show_progress);
         self.queries.fetch_sub(1, Ordering::Relaxed);
         answer
     }
@@ -120,16 +130,19 @@ impl Session {
     /// Checks plans for which the budget has [reserved](Budget::reserve_for) time.
     pub fn check(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, SearchError> {
         if let Some(limits) = self.limits_per_check.clone() {
-            let check = |plan: &Arc<CheckPlan>| {
+            let mut checks = Vec::<CheckResult>::new();
+            for plan in plans {
+                if checks.last().is_some_and(|it| it.model_error().is_some()) {
+                    break;
+                }
                 self.budget = Budget::new(&limits).with_states_per_search();
-                self.check_one(CheckPlan::clone(plan), None)
-            };
-            return plans.iter().map(check).collect();
+                checks.push(self.check_one(CheckPlan::clone(plan), None)?);
+            }
+            return Ok(checks);
         }
         let Backend::Fast(engine) = self.backend else {
             return self.budget.run(plans, |query, limits| {
-                let _progress = (self.show_progress)(limits);
-                self.backend.answer(query, limits)
+                self.backend.answer(query, limits, self.show_progress)
             });
         };
         let shared = SharedThreads {
@@ -149,8 +162,7 @@ impl Session {
     ) -> Result<CheckResult, SearchError> {
         self.budget.run_one(plan, |query, limits| {
             let limits = max_states.map_or_else(|| limits.clone(), |it| limited(limits, it));
-            let _progress = (self.show_progress)(&limits);
-            self.backend.answer(query, &limits)
+            self.backend.answer(query, &limits, self.show_progress)
         })
     }
 
@@ -170,12 +182,8 @@ impl Session {
         }
         let mut spent = 0;
         self.budget.run_one(plan, |query, limits| {
-            let _progress = (self.show_progress)(limits);
-            let answer = answer(
-                &engine,
-                query,
-                &limited(limits, max_states(query, limits, spent)),
-            )?;
+            let limits = limited(limits, max_states(query, limits, spent));
+            let answer = answer(&engine, query, &limits, self.show_progress)?;
             spent += answer.as_ref().map_or(0, |it| it.found.statistics.states);
             Ok(answer)
         })
