@@ -236,7 +236,7 @@ fn a_model_that_loses_data_in_every_variant_keeps_a_notice() {
     shows(&run_in(&directory, "new a"), 0, &[]);
     let line = "check a.toml --deny-warnings --format github";
     assert_eq!(shows(&run_in(&directory, line), 0, &[]), "");
-    let model = text(&directory);
+    let model = text(&directory).replace("fenced = true", "fenced = false");
     let (unfenced, _) = model.split_once("\n[[variant]]").unwrap();
     fs::write(directory.path().join("a.toml"), saved(unfenced, &[])).unwrap();
     let parts = [
