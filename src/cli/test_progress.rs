@@ -1,10 +1,11 @@
 //! The progress of `fencepost test` on standard error: a bar on a terminal, and otherwise a line now and then.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use fencepost_harness::Update;
 use fencepost_language::document::wording::counted;
-use indicatif::{HumanDuration, ProgressBar};
+use indicatif::ProgressBar;
 
 use super::output::{emit_stderr, stderr_is_terminal};
 use super::progress::style;
@@ -19,8 +20,8 @@ pub(super) struct Progress {
     bar: ProgressBar,
     last_logged: Instant,
     began: Instant,
-    /// When the runs that precede the search ended.
-    search_began: Instant,
+    activity: Option<String>,
+    unconfirmed: BTreeSet<String>,
     suggests_fork: bool,
 }
 
@@ -32,7 +33,8 @@ impl Progress {
             bar: ProgressBar::new(1).with_style(style(template)),
             last_logged: now,
             began: now,
-            search_began: now,
+            activity: None,
+            unconfirmed: BTreeSet::new(),
             suggests_fork: could_fork,
         }
     }
@@ -40,24 +42,32 @@ impl Progress {
     pub(super) fn show(&mut self, update: Update) {
         match update {
             Update::Progress(it) => self.show_progress(it),
-            Update::Failure { name, schedule, .. } if stderr_is_terminal() => {
-                self.print(&format!("note: found {name}, in the schedule {schedule}"));
+            Update::Activity(it) => self.activity = it,
+            Update::UnconfirmedFailure { name, schedule, .. } => {
+                self.print(&format!(
+                    "note: found {name}, in the schedule {schedule}; not yet confirmed"
+                ));
+                self.unconfirmed.insert(name);
+            }
+            Update::Failure { name, schedule, .. } => {
+                self.print(&format!(
+                    "note: confirmed {name}, in the schedule {schedule}"
+                ));
+                self.unconfirmed.remove(&name);
+            }
+            Update::Dismissal { name, reason, .. } => {
+                self.print(&format!("note: {name} is not confirmed: {reason}"));
+                self.unconfirmed.remove(&name);
             }
             _ => {}
         }
     }
 
     fn show_progress(&mut self, progress: fencepost_harness::Progress) {
-        if progress.planned == 0 {
-            self.search_began = Instant::now();
-        }
-        let left = time_left(progress, self.search_began.elapsed());
-        if self.began.elapsed() + left.unwrap_or_default() > LONG_TEST
-            && std::mem::take(&mut self.suggests_fork)
-        {
+        if self.began.elapsed() > LONG_TEST && std::mem::take(&mut self.suggests_fork) {
             self.print(FORK_ADVICE);
         }
-        let message = message(progress, left);
+        let message = message(progress, self.unconfirmed.len(), self.activity.as_deref());
         if !stderr_is_terminal() && self.last_logged.elapsed() >= LOG_INTERVAL {
             self.last_logged = Instant::now();
             emit_stderr(&format!("note: {message}"));
@@ -72,27 +82,30 @@ impl Progress {
     }
 }
 
-/// For the schedules that are known. The first few are too slow to tell, because they start the servers.
-fn time_left(progress: fencepost_harness::Progress, elapsed: Duration) -> Option<Duration> {
-    let left = progress.planned.saturating_sub(progress.done);
-    (progress.done >= 5 && left > 0).then(|| elapsed.mul_f64(left as f64 / progress.done as f64))
-}
-
-fn message(progress: fencepost_harness::Progress, left: Option<Duration>) -> String {
+/// It has no time left, because each run can add schedules.
+fn message(
+    progress: fencepost_harness::Progress,
+    unconfirmed: usize,
+    activity: Option<&str>,
+) -> String {
     let fencepost_harness::Progress {
         done,
         planned,
         violated,
     } = progress;
-    let failures = counted(violated, "failure");
-    let left = left.map(|it| format!(", about {} left", HumanDuration(it)));
-    match planned {
-        0 => "running each copy alone".to_owned(),
-        _ => format!(
-            "{done} of {planned} schedules so far, {failures}{}",
-            left.unwrap_or_default()
-        ),
+    if planned == 0 {
+        return activity.unwrap_or("running each copy alone").to_owned();
     }
+    let failures = counted(violated + unconfirmed, "failure");
+    let mut text = format!(
+        "{done} of {} planned so far, {failures}",
+        counted(planned, "schedule")
+    );
+    if unconfirmed > 0 {
+        text += &format!(" ({unconfirmed} not yet confirmed)");
+    }
+    text.extend(activity.map(|it| format!("; {it}")));
+    text
 }
 
 impl Drop for Progress {
@@ -106,20 +119,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_time_left_follows_from_the_schedules_so_far() {
-        let shown = |done, planned| {
-            let progress = fencepost_harness::Progress {
-                done,
-                planned,
-                violated: 1,
-            };
-            message(progress, time_left(progress, Duration::from_secs(20)))
+    fn the_message_counts_unconfirmed_failures_and_names_the_activity() {
+        let progress = fencepost_harness::Progress {
+            done: 8,
+            planned: 422,
+            violated: 0,
         };
         assert_eq!(
-            shown(10, 100),
-            "10 of 100 schedules so far, 1 failure, about 3 minutes left"
+            message(progress, 1, Some("running none again")),
+            "8 of 422 schedules planned so far, 1 failure (1 not yet confirmed); running none again"
         );
-        assert_eq!(shown(2, 100), "2 of 100 schedules so far, 1 failure");
-        assert_eq!(shown(0, 0), "running each copy alone");
+        assert_eq!(
+            message(fencepost_harness::Progress::default(), 0, None),
+            "running each copy alone"
+        );
     }
 }

@@ -212,8 +212,7 @@ impl Defect {
             ),
             Defect::StalledCopy => (
                 "stops its usual requests for good, without an exit that reports an error",
-                "After an error, connect and subscribe again without a limit, or exit so that the copy is restarted. \
-                 Let a lock that it waits for expire.",
+                "After an error, connect and subscribe again without a limit, or exit so that the copy is restarted.",
             ),
         }
     }

@@ -93,21 +93,23 @@ impl Class {
     }
 }
 
-/// What a failing run shows about its cause.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Symptom {
-    /// There is no fault.
-    Race,
-    /// After the fault, one copy goes on writing although another has written in between.
-    LateWrite,
-    /// It needs a fault, and then another order.
-    RaceAfterFault,
+/// What a failing run of an application shows, if a known repair follows from it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Premise {
+    /// A rival writes between a copy's read and its write.
+    LostUpdate,
     /// Two copies run the same statement at once.
     Overlap,
-    /// The work is never finished.
-    NoProgress,
-    /// Any other failure.
-    Interruption,
+    /// Without a fault, a copy repeats its rival's write.
+    Race,
+    /// The process that a fault has held up repeats its rival's write.
+    LateWrite { has_lost_lease: bool },
+    /// Any other repetition of a write after a fault.
+    Repetition,
+    /// Requests keep finding a key that was claimed without an expiry.
+    NoExpiry,
+    /// A copy sends no more of its usual requests after it has lost a connection or got an error.
+    Silence,
 }
 
 /// A check that has failed after a run.
@@ -115,22 +117,10 @@ pub(crate) enum Symptom {
 pub(crate) struct Failure {
     /// Its output or exit code, for a report.
     pub(crate) seen: String,
-    pub(crate) symptom: Symptom,
-    /// What happened, in a sentence or two.
+    /// The faults of its run, in a sentence or two.
     pub(crate) cause: String,
     /// Only an example that a report shows is sure to have it.
     pub(crate) sequel: Option<Sequel>,
-}
-
-/// How the writes of a failing run differ from those of a passing one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Difference {
-    Extra,
-    Missing,
-    /// A write has other values.
-    Changed,
-    /// Likewise, and a rival has written between its copy's read and that write.
-    LostUpdate,
 }
 
 /// Steps, and remarks on some. Each remark follows so many steps.
@@ -143,11 +133,9 @@ pub(crate) struct Excerpt {
 /// A failing run of an application, compared with a passing one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Comparison {
-    pub(crate) difference: Option<Difference>,
-    /// The same in words. Each sentence starts with a space.
+    /// The differences. Each sentence starts with a space.
     pub(crate) sentences: String,
-    /// What to try before the usual repair.
-    pub(crate) advice: Option<String>,
+    pub(crate) premise: Option<Premise>,
     /// For the whole timeline.
     pub(crate) remarks: Vec<(usize, String)>,
     /// The steps that have led to it.
@@ -355,6 +343,24 @@ pub enum Update {
         /// As `--schedule` takes it.
         schedule: String,
     },
+    /// One run has a new failure. [`Update::Failure`] or [`Update::Dismissal`] follows, unless the test ends first.
+    #[non_exhaustive]
+    UnconfirmedFailure {
+        /// What has failed.
+        name: String,
+        /// As `--schedule` takes it.
+        schedule: String,
+    },
+    /// An unconfirmed failure does not count.
+    #[non_exhaustive]
+    Dismissal {
+        /// What had failed.
+        name: String,
+        /// Why, as a clause.
+        reason: String,
+    },
+    /// What the test is doing, such as "running A:7:pause again". `None` while it only tries new schedules.
+    Activity(Option<String>),
 }
 
 /// The whole run of `--schedule`.
@@ -374,6 +380,8 @@ pub(crate) struct Findings {
     pub(crate) examples: BTreeMap<Class, BTreeMap<String, Example>>,
     /// Violations that did not recur when their schedule ran again.
     pub(crate) unconfirmed: BTreeMap<Class, Schedule>,
+    /// The failures whose confirmation a stop has cut short, by name.
+    pub(crate) undecided: BTreeMap<String, Example>,
     /// The number of schedules that were run, by their number of faults.
     pub(crate) schedules: [usize; 3],
     /// The kinds of fault that have happened in them.

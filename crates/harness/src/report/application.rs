@@ -4,57 +4,61 @@ use super::omitted::Omitted;
 use super::wording::{count, field, joined, paragraph};
 use super::{Report, timeline};
 use crate::application::{Application, Check};
-use crate::findings::{Difference, Example, Failure, Sequel, Step, Symptom};
+use crate::defect::Defect;
+use crate::findings::{Example, Failure, Premise, Sequel, Step};
 use crate::property::Property;
 use crate::schedule::{Kind, Millis, duration_literal, name_of, shown_duration, worker_name};
 
 /// How many further wrong values a failed check lists.
 const SHOWN_VALUES: usize = 4;
 
-impl Symptom {
-    /// `None` if the run does not show what would help.
-    fn repair(self, difference: Option<Difference>) -> Option<&'static str> {
-        Some(match self {
-            _ if difference == Some(Difference::LostUpdate) => {
-                "Read and write in one atomic step: compute the new value in the write, lock the row with FOR UPDATE, or \
-                 make the write conditional on what was read."
+impl Premise {
+    fn repair(self) -> &'static str {
+        match self {
+            Premise::LostUpdate => {
+                "Read and write in one atomic step: compute the new value in the write, or make the write conditional on \
+                 what was read."
             }
-            Symptom::Race | Symptom::RaceAfterFault | Symptom::Interruption
-                if difference.is_none_or(|it| it == Difference::Changed) =>
-            {
-                return None;
-            }
-            Symptom::Race if difference == Some(Difference::Missing) => return None,
-            Symptom::LateWrite if difference.is_none() => return None,
-            Symptom::Race => {
-                "Both copies do the same work. Let one claim it in an atomic request, or let the server refuse the second \
-                 write, with a unique key or an idempotency key."
-            }
-            Symptom::LateWrite => {
-                "A copy can stall before a write for longer than any lease. Let the server refuse the late write, with a \
-                 condition in the write, a unique key, an idempotency key or a fencing token."
-            }
-            Symptom::RaceAfterFault => {
-                "After an error, take the lock again before working. Also let the server refuse the second write."
-            }
-            Symptom::Overlap => {
+            Premise::Overlap => {
                 "One statement is not atomic against another. Let a unique index refuse the second row, or lock the row that \
                  the statement chooses, with FOR UPDATE."
             }
-            Symptom::NoProgress => {
-                "If the lock stays taken, let it expire and stop renewing it after an error. If a copy gives up after an \
-                 error, let it retry or exit. Otherwise, record work as done only with or after the work."
+            Premise::Race => {
+                "Both copies do the same work. Let one claim it in an atomic request, or let the server refuse the second \
+                 write, with a unique key or an idempotency key."
             }
-            Symptom::Interruption => {
-                "Make the work safe to interrupt and to repeat: check, do and record it in one transaction, or do it before \
-                 recording it, with an idempotency key."
+            Premise::LateWrite {
+                has_lost_lease: true,
+            } => {
+                "A copy can stall before a write for longer than any lease. Let the server refuse the late write, with a \
+                 condition in the write, a unique key, an idempotency key or a fencing token."
             }
-        })
+            Premise::LateWrite { .. } => {
+                "A copy can be held up while its rival does the work. Let the server refuse the late write, with a \
+                 condition in the write, a unique key or an idempotency key."
+            }
+            Premise::Repetition => {
+                "Make that write safe to repeat: give it a condition or an idempotency key, or do and record the work in one \
+                 transaction."
+            }
+            Premise::NoExpiry => {
+                "The key is taken without an expiry, so it outlives its holder. Let it expire, in the request that takes it."
+            }
+            Premise::Silence => Defect::StalledCopy.repair(),
+        }
     }
 }
 
 impl Example {
-    /// How its writes differ from those of a passing run, in further sentences.
+    /// For one of its defects, or for its check. An application gets one only if its run shows the premise.
+    pub(super) fn repair(&self, defect: Option<Defect>) -> Option<&'static str> {
+        match &self.comparison {
+            Some(comparison) => comparison.premise.map(Premise::repair),
+            None => defect.map(Defect::repair),
+        }
+    }
+
+    /// How it differs from a passing run, in further sentences.
     pub(super) fn differences(&self) -> &str {
         self.comparison.as_ref().map_or("", |it| &it.sentences)
     }
@@ -113,19 +117,12 @@ impl Failure {
 
     /// Empty if its example supports none.
     pub(super) fn repair(&self, example: &Example) -> String {
-        let difference = example.comparison.as_ref().and_then(|it| it.difference);
         match self.sequel {
             Some(Sequel::Heals { recovery, .. }) => format!(
                 "If that is soon enough, set {}.",
                 recovery_setting(recovery)
             ),
-            _ => {
-                let advice = example
-                    .comparison
-                    .as_ref()
-                    .and_then(|it| it.advice.as_deref());
-                Vec::from_iter(advice.into_iter().chain(self.symptom.repair(difference))).join(" ")
-            }
+            _ => example.repair(None).unwrap_or_default().to_owned(),
         }
     }
 }
@@ -153,7 +150,8 @@ impl Report {
         let mut sections =
             vec![self.conclusion(omitted.is_brief) + &self.application_title(application)];
         sections.extend(self.findings.single_run.as_ref().map(|run| {
-            match self.rules().examples(|_| true).first() {
+            let examples = self.rules().examples(|_| true).into_iter();
+            match examples.chain(self.findings.undecided.values()).next() {
                 Some(example) => example.marked_timeline(&run.timeline),
                 None => timeline::render(&run.timeline),
             }
@@ -166,6 +164,7 @@ impl Report {
                 .filter_map(|it| self.failed_check(it, &mut shown, omitted)),
         );
         sections.extend(self.defects().iter().map(|it| self.defect(it, omitted)));
+        sections.extend(self.undecided_sections(omitted));
         let lines = [
             self.other_verdicts(),
             self.evidence(),

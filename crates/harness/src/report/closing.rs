@@ -34,7 +34,8 @@ impl Report {
         rest.to_owned()
     }
 
-    /// The first failures. [`Report::brief_text`] leaves out their causes and repairs, and the command of the first.
+    /// The first failures, or else those that a stop has left unconfirmed.
+    /// [`Report::brief_text`] leaves out their causes and repairs, and the command of the first.
     pub fn diagnoses(&self) -> Vec<Diagnosis> {
         let defects = self
             .defects()
@@ -45,6 +46,12 @@ impl Report {
         let mut unnamed = self.unnamed_failures(!all.is_empty());
         unnamed.dedup_by(|a, b| a.schedule == b.schedule);
         all.extend(unnamed.into_iter().map(|it| self.diagnosis(it, None)));
+        if all.is_empty() {
+            all.extend(self.findings.undecided.iter().map(|(name, example)| {
+                let mut defects = example.violation.defects().into_iter();
+                self.diagnosis(example, defects.find(|it| it.to_string() == *name))
+            }));
+        }
         all.truncate(MOST_DIAGNOSES);
         all
     }
@@ -52,7 +59,7 @@ impl Report {
     /// The finding that a case shows, if it has one.
     pub fn diagnosis_of(&self, case: &Case) -> Option<Diagnosis> {
         let property = self.properties().find(|it| it.name() == case.name)?;
-        Some(self.diagnosis(self.rules().best_example(property)?, None))
+        Some(self.diagnosis(self.shown_example(property)?, None))
     }
 
     /// What the search has covered.
@@ -124,7 +131,12 @@ impl Report {
                     {
                         FENCE.to_owned()
                     }
-                    _ => joined(defects.into_iter().map(Defect::repair), " "),
+                    _ => joined(
+                        defects
+                            .into_iter()
+                            .filter_map(|it| example.repair(Some(it))),
+                        " ",
+                    ),
                 };
                 (joined(facts, "; ") + "." + example.differences(), repair)
             }

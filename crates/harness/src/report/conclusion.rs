@@ -59,12 +59,16 @@ impl Report {
             "" => String::new(),
             addresses => format!(" Connections to {addresses} were refused."),
         };
+        let undecided = self
+            .undecided_summary()
+            .filter(|_| self.status() == Status::Failed);
+        let undecided = joined(undecided.map(|it| format!(" Also {it}.")), "");
         let warned = rules.unenforced_recoveries().into_iter();
         let warned = warned.flat_map(|it| it.violation.defects()).into_set();
         let mut notes = rules.defects_with(Standing::Note);
         notes.retain(|it| !warned.contains(it));
         format!(
-            "{}{part}{}{}{}{uncontested}{stopped}{refused}{}",
+            "{}{undecided}{part}{}{}{}{uncontested}{stopped}{refused}{}",
             self.outcome(),
             labelled("Warning", warned),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
@@ -122,6 +126,7 @@ impl Report {
                     .properties()
                     .find_map(|it| self.doubt(it))
                     .filter(|_| !findings.was_stopped)
+                    .or_else(|| self.undecided_summary())
                     .or_else(|| self.early_end());
                 format!(
                     "Unknown: {}.",

@@ -15,6 +15,7 @@ mod scope;
 mod tests;
 mod text;
 mod timeline;
+mod undecided;
 mod verdict;
 mod wording;
 
@@ -100,7 +101,7 @@ impl Report {
     pub fn cases(&self) -> Vec<Case> {
         let case = |property: Property| {
             let (status, summary) = self.judge(property);
-            let example = self.rules().best_example(property);
+            let example = self.shown_example(property);
             let line = match property {
                 Property::Check(check) if self.options.expect.is_none() => Some(check.line),
                 _ => self
@@ -213,6 +214,12 @@ impl Report {
 
     fn rules(&self) -> Rules<'_> {
         Rules::new(&self.options, &self.findings)
+    }
+
+    fn shown_example(&self, property: Property) -> Option<&Example> {
+        self.rules()
+            .best_example(property)
+            .or_else(|| self.undecided(property))
     }
 
     fn examples_of(&self, property: Property) -> Vec<&Example> {

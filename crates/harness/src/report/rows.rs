@@ -48,6 +48,8 @@ impl Report {
                 .map(|it| (!rules.fails(it), it.violation.cause))
                 .min()
         });
+        let undecided = self.findings.undecided.values();
+        runs.extend(undecided.map(|it| (heading(&[it]) + " (not confirmed)", vec![it])));
         let mut timelines = Vec::new();
         for (title, examples) in runs {
             let mut all = Vec::new();

@@ -47,7 +47,7 @@ pub(super) fn details(example: &Example) -> String {
         .violation
         .defects()
         .into_iter()
-        .map(|it| field("Repair:", it.repair()));
+        .filter_map(|it| Some(field("Repair:", example.repair(Some(it))?)));
     titled_timeline(example) + &joined(repairs, "") + &super::application::diagnosis(example)
 }
 
@@ -83,6 +83,7 @@ impl Report {
         if single_run.is_none() {
             sections.extend(self.unnamed_timelines(!failed.is_empty(), omitted));
         }
+        sections.extend(self.undecided_sections(omitted));
         sections.extend(others.iter().map(|it| self.defect(it, omitted)));
         let printed = match omitted.is_brief {
             true => sections.concat() + &omitted.causes,
@@ -175,8 +176,8 @@ impl Report {
                 "The lock is a lease of the length of --lease. No key shows when it ends.",
             );
         }
-        if !is_in_block {
-            text += &field("Repair:", defect.repair());
+        if let Some(repair) = first.repair(Some(defect)).filter(|_| !is_in_block) {
+            text += &field("Repair:", repair);
         }
         if is_search {
             text += &self.repeat_line(first, omitted);

@@ -42,6 +42,12 @@ impl Report {
     /// Why the search may have missed a violation within its bounds.
     pub(super) fn doubt(&self, property: Property) -> Option<String> {
         let findings = &self.findings;
+        if let Some(example) = self.undecided(property) {
+            return Some(format!(
+                "the search was stopped before it confirmed the failure in {}",
+                example.schedule
+            ));
+        }
         if findings.was_stopped {
             return Some(format!(
                 "the search was stopped after {}",

@@ -28,6 +28,9 @@ fn replay(
     schedule: &Schedule,
     wanted: &[Class],
 ) -> Result<Examples> {
+    lane.news.begin(format!(
+        "running {schedule}, to see whether a finding recurs"
+    ));
     let outcome = subject.judge(lane, Trial::of(schedule.clone()))?;
     let mut examples = outcome.examples();
     examples.retain(|class, _| !outcome.has_diverged() && wanted.contains(class));

@@ -4,6 +4,7 @@ use std::net::TcpListener;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::news::News;
 use super::recording::Recording;
 use super::settings::Settings;
 use super::worker::program::Program;
@@ -31,13 +32,18 @@ pub(crate) struct Lane {
     pub(crate) recording: Option<Recording>,
     /// False once a server has answered a replay differently.
     pub(crate) can_replay: bool,
+    pub(crate) news: News,
     spares: Vec<Lane>,
     stop: Arc<AtomicBool>,
     pub(crate) directory: PrivateDirectory,
 }
 
 impl Lane {
-    pub(super) fn start(settings: &Arc<Settings>, stop: &Arc<AtomicBool>) -> Result<Lane> {
+    pub(super) fn start(
+        settings: &Arc<Settings>,
+        stop: &Arc<AtomicBool>,
+        news: &News,
+    ) -> Result<Lane> {
         let directory = PrivateDirectory::create()?;
         worker::install(directory.path())?;
         Ok(Lane {
@@ -48,6 +54,7 @@ impl Lane {
             wall_start: 0,
             recording: None,
             can_replay: true,
+            news: news.clone(),
             spares: Vec::new(),
             stop: Arc::clone(stop),
             directory,
@@ -62,7 +69,7 @@ impl Lane {
     ) -> Result<T> {
         let mut spares = std::mem::take(&mut self.spares);
         while spares.len() < count {
-            spares.push(Lane::start(&self.settings, &self.stop)?);
+            spares.push(Lane::start(&self.settings, &self.stop, &self.news)?);
         }
         let result = run(self, &mut spares[..count]);
         self.spares = spares;

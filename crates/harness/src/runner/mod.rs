@@ -9,6 +9,7 @@ mod commands;
 mod confirmation;
 pub(crate) mod faults;
 pub(crate) mod lane;
+mod news;
 pub(crate) mod pool;
 pub(crate) mod proxy;
 mod queue;

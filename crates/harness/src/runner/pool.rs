@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use fencepost_document::collections::OrderBy;
 
 use super::lane::Lane;
+use super::news::News;
 use super::settings::Settings;
 use crate::error::{Error, Result, check_stop};
 use crate::findings::{Progress, Update};
@@ -30,7 +31,11 @@ pub(crate) struct Pool<'a> {
     stop: &'a AtomicBool,
     deadline: Option<Instant>,
     show: &'a mut dyn FnMut(Update),
-    shown_failures: BTreeSet<String>,
+    news: News,
+    activity: Option<String>,
+    /// The failures that were shown as unconfirmed, and still are.
+    unconfirmed: BTreeSet<String>,
+    pub(super) confirmed: BTreeSet<String>,
     pub(crate) progress: Progress,
 }
 
@@ -42,14 +47,14 @@ pub(crate) fn with_pool<T>(
     work: impl FnOnce(&mut Pool<'_>) -> T,
 ) -> T {
     let (jobs, queue) = mpsc::channel::<Job>();
-    let queue = Mutex::new(queue);
+    let (queue, news) = (Mutex::new(queue), News::default());
     let next_job = || queue.lock().ok()?.recv().ok();
     std::thread::scope(|scope| {
         for _ in 0..settings.threads {
             scope.spawn(|| {
                 let mut lane = None;
                 while let Some(job) = next_job() {
-                    let started = lane.get_or_insert_with(|| Lane::start(settings, stop));
+                    let started = lane.get_or_insert_with(|| Lane::start(settings, stop, &news));
                     // An error leaves the lane in the middle of a run.
                     if job(started.as_mut().map_err(|error| error.clone())) {
                         lane.take_if(|it| it.is_ok());
@@ -65,7 +70,10 @@ pub(crate) fn with_pool<T>(
                 .timeout
                 .and_then(|it| Instant::now().checked_add(it)),
             show,
-            shown_failures: BTreeSet::new(),
+            news: news.clone(),
+            activity: None,
+            unconfirmed: BTreeSet::new(),
+            confirmed: BTreeSet::new(),
             progress: Progress::default(),
         })
     })
@@ -93,15 +101,39 @@ impl Pool<'_> {
         self.deadline.is_some_and(|it| it <= Instant::now())
     }
 
-    /// Tells of those that are new.
-    pub(super) fn show_failures(&mut self, failures: &[(String, Schedule)]) {
+    /// Tells of the confirmed failures that are new.
+    pub(crate) fn show_failures(&mut self, failures: &[(String, Schedule)]) {
         self.progress.violated = failures.len();
         for (name, schedule) in failures {
-            if self.shown_failures.insert(name.clone()) {
+            self.unconfirmed.remove(name);
+            if self.confirmed.insert(name.clone()) {
                 let (name, schedule) = (name.clone(), schedule.to_string());
                 (self.show)(Update::Failure { name, schedule });
             }
         }
+    }
+
+    /// Takes back the failures that were shown, and not confirmed.
+    pub(super) fn dismiss_failures(&mut self, reason: &str) {
+        for name in std::mem::take(&mut self.unconfirmed) {
+            let reason = reason.to_owned();
+            (self.show)(Update::Dismissal { name, reason });
+        }
+    }
+
+    fn show_news(&mut self) {
+        for (name, schedule) in self.news.take_failures() {
+            if !self.confirmed.contains(&name) && self.unconfirmed.insert(name.clone()) {
+                let schedule = schedule.to_string();
+                (self.show)(Update::UnconfirmedFailure { name, schedule });
+            }
+        }
+        let activity = self.news.activity();
+        if activity != self.activity {
+            self.activity.clone_from(&activity);
+            (self.show)(Update::Activity(activity));
+        }
+        (self.show)(Update::Progress(self.progress));
     }
 
     /// Runs one job on any lane.
@@ -139,11 +171,13 @@ impl Pool<'_> {
         let (count, has_failed) = (tasks.len(), Arc::new(AtomicBool::new(false)));
         for (index, task) in tasks.into_iter().enumerate() {
             let (sender, has_failed) = (sender.clone(), Arc::clone(&has_failed));
+            let news = self.news.clone();
             let job: Job = Box::new(move |lane| {
                 if has_failed.load(Ordering::Relaxed) {
                     return false;
                 }
                 let result = lane.and_then(task);
+                news.end_activity();
                 let is_error = result.is_err();
                 has_failed.fetch_or(is_error, Ordering::Relaxed);
                 let _ = sender.send((index, result)); // The receiver waits for all senders.
@@ -165,7 +199,7 @@ impl Pool<'_> {
             if self.is_past_deadline() {
                 self.stop.store(true, Ordering::Relaxed);
             }
-            (self.show)(Update::Progress(self.progress));
+            self.show_news();
         }
         results.order_by(|it| it.0);
         let end = match results.iter().find_map(|it| it.1.as_ref().err()) {

@@ -157,6 +157,11 @@ impl Exchange {
         }
     }
 
+    /// The texts of its request and of its reply.
+    pub(crate) fn parts(&self) -> (&str, &str) {
+        self.text.rsplit_once(" → ").unwrap_or((&self.text, ""))
+    }
+
     /// The first of `others` that shares the most words with it, on its own server if possible.
     pub(crate) fn most_alike<'a>(
         &self,
@@ -179,6 +184,36 @@ pub(crate) struct Exit {
     pub(crate) error: Option<String>,
     /// The end of its output.
     pub(crate) output: String,
+}
+
+/// Where an error of an application shows.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ErrorSource {
+    /// The reply to the exchange with this index.
+    Reply(usize),
+    /// The end of a process, in words.
+    Exit(String),
+    Output,
+}
+
+/// An error that a copy of an application has received or reported.
+#[derive(Clone, Debug)]
+pub(crate) struct SeenError {
+    pub(crate) copy: usize,
+    /// After the step that shows it.
+    pub(crate) at: Moment,
+    pub(crate) source: ErrorSource,
+    /// Empty for an exit without any output.
+    pub(crate) text: String,
+}
+
+/// A key of an application that time has removed.
+#[derive(Clone, Debug)]
+pub(crate) struct Expiry {
+    /// After the step that shows it.
+    pub(crate) at: Moment,
+    pub(crate) node: usize,
+    pub(crate) key: String,
 }
 
 /// A fault that has happened.
@@ -418,6 +453,8 @@ pub(crate) struct Record {
     /// As of the end of the last instant.
     pub(crate) open_requests: Vec<OpenRequest>,
     pub(crate) exits: Vec<Exit>,
+    pub(crate) errors: Vec<SeenError>,
+    pub(crate) expiries: Vec<Expiry>,
     /// The addresses outside the test that an application tried to connect to.
     pub(crate) refused: BTreeSet<SocketAddr>,
     /// The checks of an application that have failed after the run.
@@ -474,6 +511,37 @@ impl Record {
         if is_lock_server && action != Action::Notice {
             self.workers[worker].last_request = self.now;
         }
+    }
+
+    pub(crate) fn add_error(&mut self, copy: usize, source: ErrorSource, text: String) {
+        let at = self.moment();
+        self.errors.push(SeenError {
+            copy,
+            at,
+            source,
+            text,
+        });
+    }
+
+    /// Keeps the error of a reply, if its connection has an exchange.
+    pub(crate) fn add_error_of(&mut self, reply: &Reply, connection: usize) {
+        if let Some(text) = reply.error()
+            && let Some(index) = self
+                .exchanges
+                .iter()
+                .rposition(|it| it.connection == connection)
+        {
+            self.add_error(
+                self.exchanges[index].point.worker,
+                ErrorSource::Reply(index),
+                text.to_owned(),
+            );
+        }
+    }
+
+    /// What has been applied, without the changes of order.
+    pub(crate) fn faults(&self) -> impl DoubleEndedIterator<Item = &Applied> {
+        self.applied.iter().filter(|it| !it.fault.kind.is_order())
     }
 
     /// Adds a fact to the digest. It must not depend on tokens, ports or anything else that may be random.

@@ -18,7 +18,7 @@ use super::settings::Settings;
 use super::subject::Subject;
 use super::trial::{Examples, Outcome, Priority, Trial};
 use crate::error::{Error, Result};
-use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Update, Violation};
+use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Traits, Update, Violation};
 use crate::partition::Partition;
 use crate::schedule::{Fault, Kind, Schedule, worker_name};
 
@@ -41,10 +41,14 @@ pub(crate) fn search(
             ends_at_failure: settings.ends_at_failure,
             partition: settings.partition,
         };
-        match &settings.schedule {
-            Some(schedule) => search.repeat(schedule)?,
-            None => search.explore()?,
+        let result = match &settings.schedule {
+            Some(schedule) => search.repeat(schedule),
+            None => search.explore(),
+        };
+        if result == Err(Error::Interrupted) {
+            search.set_aside_unconfirmed();
         }
+        result?;
         match subject.failures(&findings).is_empty() && !findings.must_start_again() {
             true => subject.guard_pass(pool, &mut findings),
             false => Ok(()),
@@ -74,6 +78,20 @@ fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
     (schedule.complexity(), steps)
 }
 
+/// What would fail the test if this were its only finding.
+fn failures_of(
+    subject: &impl Subject,
+    traits: &Traits,
+    example: Example,
+) -> Vec<(String, Schedule)> {
+    let (class, kinds) = (example.violation.class(), example.schedule.kinds());
+    subject.failures(&Findings {
+        traits: traits.clone(),
+        examples: [(class, [(kinds, example)].into())].into(),
+        ..Findings::default()
+    })
+}
+
 pub(crate) struct Search<'a, 'b, S> {
     pub(crate) subject: &'a mut S,
     pub(crate) pool: &'a mut Pool<'b>,
@@ -86,7 +104,12 @@ impl<S: Subject> Search<'_, '_, S> {
     /// Runs these trials. If the search may end at a new violation, those after it are left out, whichever have started.
     fn run_batch(&mut self, trials: &[Trial]) -> (Vec<Outcome>, Result<()>) {
         let (subject, can_end) = (self.subject.clone(), self.ends_at_failure);
-        let known = self.findings.examples.keys().cloned().into_set();
+        let known = self
+            .findings
+            .examples
+            .iter()
+            .map(|(class, it)| (class.clone(), it.keys().cloned().into_set()));
+        let (known, traits) = (known.into_map(), self.findings.traits.clone());
         let count = Arc::new(AtomicUsize::new(trials.len()));
         let shared_count = Arc::clone(&count);
         let job = move |lane: &mut Lane, (index, trial): &(usize, Trial)| {
@@ -94,11 +117,22 @@ impl<S: Subject> Search<'_, '_, S> {
                 return Ok(None);
             }
             let outcome = attempt(&subject, lane, trial)?;
+            let is_new = |it: &Violation| {
+                known
+                    .get(&it.class())
+                    .is_none_or(|it| !it.contains(&trial.schedule.kinds()))
+            };
+            if outcome.violations.iter().any(is_new) && !outcome.has_diverged() {
+                for example in outcome.examples().into_values() {
+                    lane.news
+                        .add_failures(failures_of(&subject, &traits, example));
+                }
+            }
             if can_end
                 && outcome
                     .violations
                     .iter()
-                    .any(|it| !known.contains(&it.class()))
+                    .any(|it| !known.contains_key(&it.class()))
             {
                 shared_count.fetch_min(index + 1, Ordering::Relaxed);
             }
@@ -128,13 +162,53 @@ impl<S: Subject> Search<'_, '_, S> {
         Ok(outcomes)
     }
 
+    /// After a stop, a failure that was not confirmed decides nothing.
+    fn set_aside_unconfirmed(&mut self) {
+        let Findings {
+            examples,
+            undecided,
+            traits,
+            ..
+        } = self.findings;
+        for of_class in examples.values_mut() {
+            of_class.retain(|_, example| {
+                let mut failures = failures_of(self.subject, traits, example.clone());
+                failures.retain(|it| !self.pool.confirmed.contains(&it.0));
+                for (name, _) in &failures {
+                    undecided
+                        .entry(name.clone())
+                        .or_insert_with(|| example.clone());
+                }
+                failures.is_empty()
+            });
+        }
+        examples.retain(|_, it| !it.is_empty());
+    }
+
+    /// Tells what has become of the failures so far. Returns those that count.
+    fn show_failures(&mut self) -> Vec<(String, Schedule)> {
+        let (failures, reason) = match self.findings.longer_recovery {
+            Some(_) => (
+                Vec::new(),
+                "the test starts again with more time to recover",
+            ),
+            None if self.findings.rejects_late_imports => (
+                Vec::new(),
+                "the test starts again with fewer imports before the fork",
+            ),
+            None => (self.subject.failures(self.findings), "it has not recurred"),
+        };
+        self.pool.show_failures(&failures);
+        self.pool.dismiss_failures(reason);
+        failures
+    }
+
     /// Shows the failures so far, and returns whether the search is over.
     fn has_answer(&mut self) -> bool {
+        let failures = self.show_failures();
         if self.findings.must_start_again() {
             return true;
         }
-        let failures = self.subject.failures(self.findings);
-        self.pool.show_failures(&failures);
         let is_over = failures.iter().any(|(_, schedule)| {
             self.ends_at_failure
                 || self.pool.settings.ends_without_fault && schedule.fault_count() == 0
@@ -181,8 +255,13 @@ impl<S: Subject> Search<'_, '_, S> {
     }
 
     fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
-        let trial = Trial::of(schedule.clone());
-        for mut outcome in self.pool.map(self.subject, vec![trial], attempt)? {
+        self.pool.progress.planned = 1;
+        let (outcomes, end) = self.run_batch(&[Trial::of(schedule.clone())]);
+        end?;
+        if outcomes.is_empty() {
+            return Err(Error::Interrupted);
+        }
+        for mut outcome in outcomes {
             let record = &outcome.record;
             let is_applied = |fault: &&Fault| record.applied.iter().any(|it| it.fault == **fault);
             if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
@@ -202,7 +281,9 @@ impl<S: Subject> Search<'_, '_, S> {
                 history: outcome.record.events,
             });
         }
-        self.subject.review(self.pool, self.findings)
+        self.subject.review(self.pool, self.findings)?;
+        self.show_failures();
+        Ok(())
     }
 
     pub(crate) fn explore(&mut self) -> Result<()> {

@@ -76,6 +76,8 @@ pub(crate) struct Worker {
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
+    /// How much of the output has been searched for errors.
+    searched: usize,
     /// The last line of standard error in this run, without single words and stack frames after it.
     last_logged: Option<String>,
     pub(crate) status: Option<ExitStatus>,
@@ -112,6 +114,7 @@ impl Worker {
             variables: Vec::new(),
             output: Vec::new(),
             unread: Vec::new(),
+            searched: 0,
             last_logged: None,
             status: None,
             next_timer: None,
@@ -157,6 +160,7 @@ impl Worker {
         (self.status, self.next_timer) = (None, None);
         self.output.clear();
         self.unread.clear();
+        self.searched = 0;
         self.last_logged = None;
         self.commands.clear();
         self.clock.clear_timers()?;
@@ -373,20 +377,31 @@ culprit.unwrap_or_default()
         for output in [&mut self.output, &mut self.unread] {
             output.drain(..output.len().saturating_sub(OUTPUT_LIMIT / 4));
         }
+        self.searched = self.output.len();
     }
 
     /// The last line of the output that names an error.
     pub(crate) fn last_error(&self) -> Option<String> {
-        let output = self.output();
-        let mut lines = output
-            .lines()
-            .rev()
-            .map(str::trim)
-            .filter(|it| !it.starts_with("fencepost ") && !it.starts_with("at "));
-        let line = lines.find(|it| {
+        last_line_with(&self.output(), |it| {
             it.contains("Error") || it.contains("Exception") || it.starts_with("ERROR:  ")
-        });
-        line.map(shortened)
+        })
+    }
+
+    /// The last line since the previous call that names an error, or else has the log level of one.
+    pub(crate) fn take_error(&mut self) -> Option<String> {
+        let start = std::mem::replace(&mut self.searched, self.output.len());
+        let output = String::from_utf8_lossy(&self.output[start..]);
+        let with = |words: [&str; 2]| {
+            last_line_with(&output, |line| words.iter().any(|it| line.contains(it)))
+        };
+        [
+            ["Error:", "panic:"],
+            ["Exception", "error:"],
+            ["Error", "FATAL"],
+            ["ERROR", "error"],
+        ]
+        .into_iter()
+        .find_map(with)
     }
 
     /// If it has printed on standard error, the line that most likely says why.
@@ -448,6 +463,15 @@ fn describe(wait: &BusyWait) -> String {
         false => format!("keeps calling `{}`", wait.calls.join("` and `")),
     };
     format!("\n  The process `{command}` {activity}.")
+}
+
+/// Stack frames and the lines of the worker contract do not count.
+fn last_line_with(output: &str, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
+    let mut lines = output
+        .lines()
+        .map(str::trim)
+        .filter(|it| !it.starts_with("fencepost ") && !it.starts_with("at "));
+    lines.rfind(|it| is_wanted(it)).map(shortened)
 }
 
 /// A line of a worker's output, as plain text for a report.

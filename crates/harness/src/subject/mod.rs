@@ -47,7 +47,7 @@ pub(crate) fn test(
             can_import_late = false;
             continue;
         }
-        if findings.longer_recovery.is_none() {
+        if findings.longer_recovery.is_none() || findings.was_stopped && findings.error.is_none() {
             findings.slow_recovery = reason;
             return Ok(findings);
         }

@@ -48,21 +48,15 @@ fn each_kind_of_bug_fails_its_check() {
             "--kinds lose-reply",
             "A:3:lose-reply",
             "2",
-            "safe to interrupt",
+            "safe to repeat",
         ),
-        (
-            "mark-first",
-            "--kinds crash",
-            "A:4:crash",
-            "0",
-            "only with or after",
-        ),
+        ("mark-first", "--kinds crash", "A:4:crash", "0", ""),
         (
             "no-expiry",
             "--kinds crash",
             "A:3:crash",
             "0",
-            "let it expire",
+            "Let it expire",
         ),
         ("unlocked", "--faults 0", "none", "2", "Let one claim it"),
         (
@@ -89,11 +83,9 @@ fn each_kind_of_bug_fails_its_check() {
             "{habits}: {text}"
         );
         assert_eq!(finding["check"]["seen"], seen, "{habits}: {text}");
+        let given = finding["check"]["repair"].as_str().unwrap();
         assert!(
-            finding["check"]["repair"]
-                .as_str()
-                .unwrap()
-                .contains(repair),
+            given.contains(repair) && given.is_empty() == repair.is_empty(),
             "{habits}: {text}"
         );
         assert_eq!(

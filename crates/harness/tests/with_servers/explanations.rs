@@ -1,4 +1,4 @@
-//! A failed check is explained by the first write that differs from a passing run.
+//! A failed check is explained by the writes, errors and leases that set its run apart from a passing run.
 
 use super::applications::{ONCE, script, test};
 use crate::common::run_application;
@@ -76,4 +76,43 @@ fn a_fix_needs_evidence_in_the_run() {
     );
     let report = run_application("--fail-fast --faults 0", &file).unwrap();
     assert_eq!(report.diagnoses()[0].repair, None, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn the_error_of_a_failing_run_is_quoted_without_advice_on_locks() {
+    for (reaction, quote) in [
+        (
+            "echo 'repair it first' >&2; exit 1",
+            "exited with code 1: `repair it first`",
+        ),
+        (
+            "echo 'repair it first'; exit 2",
+            "exited with code 2: `repair it first`",
+        ),
+        (
+            "echo 'level=error half done'",
+            "prints `level=error half done`",
+        ),
+        (
+            "$redis INCR flag",
+            "gets the error `ERR value is not an integer or out of range`",
+        ),
+    ] {
+        let lines = format!(
+            "if test -n \"$($redis GET flag)\"; then {reaction}; exit; fi; $redis SET flag up; $redis SET n 1; $redis DEL flag"
+        );
+        let report =
+            run_application("--fail-fast --kinds crash --yields 0", &script(":", &lines)).unwrap();
+        let diagnosis = &report.diagnoses()[0];
+        assert!(
+            diagnosis
+                .cause
+                .contains(&format!("{quote}. This happens 5 times")),
+            "{}",
+            report.text()
+        );
+        assert_eq!(diagnosis.repair, None);
+        assert!(report.brief_text().contains("!  error: "));
+    }
 }

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_harness::{Report, Status, Update};
 
-use super::applications::{AT_LEAST_ONCE, ONCE, job, test};
+use super::applications::{AT_LEAST_ONCE, ONCE, job, script, test};
 use crate::common::{application, json, seeded};
 
 fn schedules(report: &Report) -> u64 {
@@ -124,5 +125,55 @@ fn a_part_fails_neither_on_a_missing_finding_nor_on_a_missing_kind_of_fault() {
         report.scope().contains("part 90 of 90"),
         "{}",
         report.scope()
+    );
+}
+
+/// The news of failures. The test is stopped at the `last`.
+fn run_until(options: &str, file: &str, last: &str) -> (Report, Vec<&'static str>) {
+    let (_directory, options) = application(options, file).unwrap();
+    let (stop, mut news) = (Arc::new(AtomicBool::new(false)), Vec::new());
+    let report = fencepost_harness::run_with_updates(&options, &stop, &mut |update| {
+        news.push(match update {
+            Update::UnconfirmedFailure { .. } => "found",
+            Update::Failure { .. } => "confirmed",
+            Update::Dismissal { .. } => "dismissed",
+            _ => return,
+        });
+        stop.fetch_or(news.contains(&last), Ordering::Relaxed);
+    });
+    (report.unwrap(), news)
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_stop_leaves_a_failure_undecided_until_it_is_confirmed() {
+    let file = script(":", "test -n \"$($get)\" || $count");
+    for options in ["", "--schedule none", "--deny-warnings"] {
+        let (report, news) = run_until(options, &file, "found");
+        assert_eq!((report.status(), news), (Status::Unknown, vec!["found"]));
+        assert!(report.result().contains("not confirmed: once in none"));
+        assert!(report.brief_text().contains("INCR n → 2"));
+        assert!(report.diagnoses()[0].cause.contains("but saw 2"));
+    }
+    for options in ["", "--recovery 30s"] {
+        let (report, news) = run_until(options, &file, "confirmed");
+        assert_eq!(
+            (report.status(), news),
+            (Status::Failed, vec!["found", "confirmed"])
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_failure_that_heals_is_taken_back() {
+    let file = script(
+        ":",
+        "test -z \"$($redis SET lock 1 NX EX 45)\" || $redis SET n 1",
+    );
+    let (report, news) = run_until("--schedule A:2:crash", &file, "");
+    assert_eq!(
+        (report.status(), news),
+        (Status::Passed, vec!["found", "dismissed"])
     );
 }

@@ -57,9 +57,10 @@ fn a_replay_restores_rows_sequences_expiries_and_files() {
 }
 
 #[test]
-#[ignore = "needs Redis and PostgreSQL"]
+#[ignore = "needs Redis, PostgreSQL and Python"]
 fn setup_runs_each_time_if_a_replay_could_differ() {
     assert!(share_after("test ! -e lock") < 0.5);
+    assert!(share_after("python3 -Bc 'import uuid; uuid.uuid1()'") < 0.5);
     for setup in [
         // An effect outside, although it leaves no trace.
         "rm -f lock",

@@ -86,22 +86,25 @@ impl<D: Driver> Run<'_, D> {
             .iter_mut()
             .filter(|it| nodes.host(it.node) == host)
         {
-            let Connection { worker, node, .. } = *connection;
+            let Connection {
+                id, worker, node, ..
+            } = *connection;
             let reply = connection
                 .receive_reply(&[])
                 .filter(|it| !it.text.is_empty());
             connection.blocking.observe(nodes[host].wall_time());
-            replies.extend(reply.map(|it| (worker, node, it.text)));
+            replies.extend(reply.map(|it| (id, worker, node, it)));
             let sessions = connection.codec.sessions().iter().copied();
             waiting.extend(sessions.filter(|_| connection.is_unanswered));
         }
         self.lane.nodes[host].waiting = waiting;
         D::observe_server(self, host, origin)?;
-        for (worker, node, reply) in replies {
+        for (id, worker, node, reply) in replies {
             let name = self.server_name(node);
-            let text = format!("   {name} sends {reply}");
+            let text = format!("   {name} sends {}", reply.text);
             let (record, pattern) = (&mut self.record, text.clone());
             record.message(worker, Action::Notice, name, node != STORE, text, pattern);
+            record.add_error_of(&reply, id);
         }
         Ok(())
     }

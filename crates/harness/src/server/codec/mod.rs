@@ -105,11 +105,30 @@ pub(crate) struct Reply {
     /// How many commands it answers. Only the codec of Redis counts them.
     pub(crate) answers: usize,
     pub(crate) is_error: bool,
+    /// The first error, if the text can have other answers around it.
+    pub(crate) first_error: Option<String>,
     /// Whether it shows that the request has written nothing.
     pub(crate) changes_nothing: bool,
     pub(crate) is_in_transaction: bool,
     /// Whether the client will send the request again in a longer form.
     pub(crate) asks_to_resend: bool,
+}
+
+impl Reply {
+    /// The server's words, if it has refused the request or a part of it.
+    pub(crate) fn error(&self) -> Option<&str> {
+        let whole = self.is_error.then_some(&self.text);
+        let text = self
+            .first_error
+            .as_ref()
+            .or(whole)
+            .filter(|_| !self.asks_to_resend)?;
+        Some(
+            text.split_once("error ")
+                .filter(|it| it.0.is_empty() || it.0.ends_with("; "))
+                .map_or(text, |it| it.1),
+        )
+    }
 }
 
 /// What the proxy sends for a request. Either part may be empty.

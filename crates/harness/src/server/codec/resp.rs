@@ -94,6 +94,7 @@ impl Codec for Resp {
             text,
             answers,
             is_error: matches!(bytes.first(), Some(b'-' | b'!')),
+            first_error: first_error(bytes),
             asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),
             ..Reply::default()
         }
@@ -193,6 +194,21 @@ fn replies_text(mut bytes: &[u8]) -> (String, usize) {
     (list(replies.into_iter(), "; "), answers)
 }
 
+/// Also among the replies to a pipeline or a transaction.
+fn first_error(mut bytes: &[u8]) -> Option<String> {
+    loop {
+        let end = bytes.iter().position(|it| *it == b'\r')?;
+        let (kind, line) = bytes[..end].split_first()?;
+        let line = String::from_utf8_lossy(line);
+        let body = match kind {
+            b'-' => return Some(error_text(&line)),
+            b'$' | b'=' | b'!' => line.parse().map_or(0, |it: usize| it.saturating_add(2)),
+            _ => 0,
+        };
+        bytes = bytes.get(end + 2..)?.get(body..)?;
+    }
+}
+
 fn text(frame: &Frame) -> String {
     match frame {
         Frame::SimpleString(bytes) | Frame::BulkString(bytes) => word(bytes),
@@ -288,6 +304,14 @@ mod with_servers {
     use super::*;
     use crate::server::node::Node;
     use crate::server_kind::ServerKind;
+
+    #[test]
+    fn an_error_is_found_in_a_transaction_but_not_in_a_value() {
+        let error = |bytes| Resp.replies(bytes).error().map(String::from);
+        assert_eq!(error(b"+OK\r\n*2\r\n$-1\r\n-ERR no\r\n").unwrap(), "ERR no");
+        assert_eq!(error(b"$7\r\n-ERR no\r\n"), None);
+        assert_eq!(error(b"-NOSCRIPT\r\n"), None);
+    }
 
     #[test]
     #[ignore = "needs Redis"]

@@ -144,6 +144,10 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
     baseline.lone_requests = second_copy::lone_requests(test, lane, &records)?;
 
     let together = test.run_copies(lane, &all, test.timing(None), None)?;
+    let passes_together = together.early_end.is_none()
+        && checks::run_all(test, lane, together.now)?
+            .iter()
+            .all(|it| it.has_passed);
     let writes = together
         .exchanges
         .iter()
@@ -155,7 +159,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         .iter()
         .for_each(|it| checked.merge(&it.targets));
     let mut test = ApplicationTest {
-        passing: PassingRuns::of(&records, work).into(),
+        passing: PassingRuns::of(&records, passes_together.then_some(&together), work).into(),
         checked,
         baseline,
         usual: Usual::of(&records, work),

@@ -1,12 +1,12 @@
-//! Reads a run after which a check has failed. Nothing here decides a verdict.
+//! Words the faults of a run after which a check has failed. Nothing here decides a verdict.
 
 use std::collections::BTreeSet;
 
 use fencepost_document::wording::truncated;
 
 use crate::application::Baseline;
-use crate::findings::{Action, Symptom};
-use crate::runner::record::{Applied, Exchange, Moment, Record};
+use crate::findings::Action;
+use crate::runner::record::{Exchange, Moment, Record};
 use crate::schedule::worker_name;
 
 /// The text of a fault ends with its request, which can be long.
@@ -30,7 +30,7 @@ pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
 }
 
 /// What a rival does while the commit of the last deviation waits, if it then sends the same statement.
-fn overlap(record: &Record) -> Option<String> {
+pub(super) fn overlap(record: &Record) -> Option<String> {
     let last = record
         .applied
         .last()
@@ -51,31 +51,11 @@ fn overlap(record: &Record) -> Option<String> {
     ))
 }
 
-/// Whether the process that a fault has struck goes on writing, although a rival has taken up the work.
-fn writes_beside_rival(record: &Record, baseline: &Baseline, applied: &Applied) -> bool {
-    let (fault, mut exits) = (applied.fault, record.exits.iter());
-    let exit = exits.find(|it| it.copy == fault.worker && it.at > applied.from);
-    let writes = busy(record, baseline, applied.from).into_iter();
-    let writes = writes.filter(|it| it.is_write).map(|it| it.point);
-    let (own, rivals): (Vec<_>, Vec<_>) = writes.partition(|it| it.worker == fault.worker);
-    rivals.first().is_some_and(|rival| {
-        own.iter().any(|it| {
-            let is_same_process = exit.is_none_or(|exit| it.at < exit.at);
-            (it.at > rival.at || fault.kind.can_free_lock())
-                && (it.request == fault.request || is_same_process)
-        })
-    })
-}
-
-/// `is_untouched` says that the check sees what it saw before any copy ran.
-pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) -> (Symptom, String) {
-    let Some(applied) = record.applied.iter().find(|it| !it.fault.kind.is_order()) else {
-        if let Some(overlap) = overlap(record) {
-            return (Symptom::Overlap, overlap);
-        }
-        let text = "It needs no fault.";
-        return (Symptom::Race, text.to_owned());
-    };
+/// The faults and changes of order, in sentences.
+pub(super) fn faults(record: &Record) -> String {
+    if record.faults().next().is_none() {
+        return overlap(record).unwrap_or_else(|| "It needs no fault.".to_owned());
+    }
     let faults = record
         .steps
         .iter()
@@ -94,28 +74,13 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         });
     let faults = Vec::from_iter(faults).join(" ");
     if let Some(overlap) = overlap(record) {
-        return (Symptom::Overlap, format!("{faults} {overlap}"));
+        return format!("{faults} {overlap}");
     }
     if let [.., last] = record.applied[..]
         && last.fault.kind.is_order()
     {
         let (copy, request) = (worker_name(last.fault.worker), last.fault.request);
-        return (
-            Symptom::RaceAfterFault,
-            format!("{faults} Later, a rival overtakes {copy}'s write (#{request})."),
-        );
+        return format!("{faults} Later, a rival overtakes {copy}'s write (#{request}).");
     }
-    let mut writes = record.exchanges.iter();
-    let has_written = writes.any(|it| it.is_write && it.point.at >= applied.from);
-    let (symptom, sequel) = if is_untouched {
-        let text = " The check then sees what it saw before any copy ran.";
-        (Symptom::NoProgress, text)
-    } else if writes_beside_rival(record, baseline, applied) {
-        (Symptom::LateWrite, "")
-    } else if !has_written {
-        (Symptom::NoProgress, " No copy writes anything after that.")
-    } else {
-        (Symptom::Interruption, "")
-    };
-    (symptom, faults + sequel)
+    faults
 }

@@ -4,8 +4,18 @@ use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
 
 use super::writes::{Targets, Write, WriteKind, place};
-use crate::findings::Difference;
 use crate::runner::record::{FaultPoint, Record};
+
+#[derive(Clone, Copy)]
+pub(super) enum Difference {
+    /// With the write that it repeats.
+    Extra(Option<FaultPoint>),
+    Missing,
+    /// A write has other values.
+    Changed,
+    /// Likewise, and a rival has written since its copy's read. With that read, the rival's write, and its own.
+    LostUpdate([FaultPoint; 3]),
+}
 
 pub(super) struct Finding<'a> {
     pub(super) difference: Difference,
@@ -16,10 +26,14 @@ pub(super) struct Finding<'a> {
     pub(super) sentence: String,
 }
 
-/// The writes that a check sees in two runs.
+/// The writes that a check sees in a failing run and in passing ones.
 pub(super) struct Runs<'a> {
     pub(super) failing: Vec<&'a Write>,
     pub(super) passing: Vec<&'a Write>,
+    /// Of another lone run. It shows which values vary anyway.
+    pub(super) other: Vec<&'a Write>,
+    /// Of all copies, if they pass without a fault.
+    pub(super) together: Vec<&'a Write>,
     pub(super) routine: &'a BTreeSet<WriteKind>,
 }
 
@@ -46,42 +60,57 @@ fn surplus<'a, K: Eq + Hash>(
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn first_difference(&self) -> Option<Finding<'a>> {
+    /// A write is not blamed for data that also lacks a write: it may be an attempt to recover.
+    pub(super) fn first_difference(&self, record: &Record) -> Option<Finding<'a>> {
+        let missing = self.missing();
+        let is_complete = |it: &Finding<'_>| {
+            missing
+                .as_ref()
+                .is_none_or(|missing| !Targets::of_write(missing.write).names(it.write))
+        };
         self.repeated()
+            .filter(is_complete)
+            .or(missing)
             .or_else(|| self.extra())
-            .or_else(|| self.missing())
-            .or_else(|| self.changed())
+            .or_else(|| self.changed(record))
     }
 
-    /// A write of a kind that `others` has less often. The number of routine writes depends only on the length of a run.
-    fn unmatched(&self, writes: &[&'a Write], others: &[&'a Write]) -> Option<&'a Write> {
-        let mut by_kind = surplus(writes, others, |it| &it.kind).into_iter();
-        let kind = &by_kind.find(|it| !self.routine.contains(&it.kind))?.kind;
-        surplus(writes, others, text)
-            .into_iter()
-            .find(|it| it.kind == *kind)
+    /// The failing run's writes beyond those of any passing run.
+    fn beyond_passing<K: Eq + Hash>(&self, key: impl Fn(&'a Write) -> K) -> Vec<&'a Write> {
+        let allowed = [
+            self.passing.clone(),
+            surplus(&self.together, &self.passing, &key),
+        ]
+        .concat();
+        surplus(&self.failing, &allowed, key)
+    }
+
+    /// A write that is one too many by its kind and by its text. The number of routine writes depends only on the length of a run.
+    fn unmatched(&self, by_kind: &[&'a Write], by_text: &[&'a Write]) -> Option<&'a Write> {
+        let write = by_kind.iter().find(|it| !self.routine.contains(&it.kind))?;
+        let alike = by_text.iter().copied().filter(|it| it.kind == write.kind);
+        alike.min_by_key(|it| !std::ptr::eq(*it, *write))
     }
 
     fn repeated(&self) -> Option<Finding<'a>> {
-        let (write, first) = surplus(&self.failing, &self.passing, text)
-            .into_iter()
-            .find_map(|write| {
-                let first = *self.failing.iter().find(|it| text(it) == text(write))?;
-                (!std::ptr::eq(first, write)).then_some((write, first))
-            })?;
-        let usual = match self
-            .passing
-            .iter()
-            .filter(|it| text(it) == text(write))
-            .count()
-        {
+        let (write, first, count) = self.beyond_passing(text).into_iter().find_map(|write| {
+            let first = *self.failing.iter().find(|it| text(it) == text(write))?;
+            let count = self
+                .passing
+                .iter()
+                .filter(|it| text(it) == text(write))
+                .count();
+            let is_routine = count > 1 && self.routine.contains(&write.kind);
+            (!std::ptr::eq(first, write) && !is_routine).then_some((write, first, count))
+        })?;
+        let usual = match count {
             0 => "does not have it".to_owned(),
             1 => "has it once".to_owned(),
             count => format!("has it {count} times"),
         };
         let fact = format!("repeats {}. A passing run {usual}", place(first.point));
         Some(Finding {
-            difference: Difference::Extra,
+            difference: Difference::Extra(Some(first.point)),
             write,
             remark: format!("extra: this write {fact}"),
             sentence: format!("{}, {write}, {fact}.", place(write.point)),
@@ -89,9 +118,16 @@ impl<'a> Runs<'a> {
     }
 
     fn extra(&self) -> Option<Finding<'a>> {
-        let write = self.unmatched(&self.failing, &self.passing)?;
+        let write = self.unmatched(
+            &self.beyond_passing(|it| &it.kind),
+            &self.beyond_passing(text),
+        )?;
+        let original = self
+            .failing
+            .iter()
+            .rfind(|it| it.kind == write.kind && it.point.at < write.point.at);
         Some(Finding {
-            difference: Difference::Extra,
+            difference: Difference::Extra(original.map(|it| it.point)),
             write,
             remark: "extra: a passing run does not have this write".to_owned(),
             sentence: format!(
@@ -101,8 +137,12 @@ impl<'a> Runs<'a> {
         })
     }
 
-    fn missing(&self) -> Option<Finding<'a>> {
-        let write = self.unmatched(&self.passing, &self.failing)?;
+    pub(super) fn missing(&self) -> Option<Finding<'a>> {
+        let (passing, failing) = (&self.passing, &self.failing);
+        let write = self.unmatched(
+            &surplus(passing, failing, |it| &it.kind),
+            &surplus(passing, failing, text),
+        )?;
         Some(Finding {
             difference: Difference::Missing,
             write,
@@ -111,30 +151,31 @@ impl<'a> Runs<'a> {
         })
     }
 
-    fn changed(&self) -> Option<Finding<'a>> {
-        let lacking = surplus(&self.passing, &self.failing, text);
-        surplus(&self.failing, &self.passing, text)
-            .into_iter()
-            .find_map(|write| {
-                let usual = lacking.iter().find(|it| it.kind == write.kind)?;
-                Some(Finding {
-                    difference: Difference::Changed,
-                    write,
-                    remark: format!("different: a passing run writes {usual}"),
-                    sentence: format!(
-                        "{} is {write}, where a passing run has {usual}.",
-                        place(write.point)
-                    ),
-                })
+    fn changed(&self, record: &Record) -> Option<Finding<'a>> {
+        let mut lacking = surplus(&self.passing, &self.failing, text);
+        let (difference, sequel) = match self.lost_update(record) {
+            Some((steps, sentence)) => (Difference::LostUpdate(steps), sentence),
+            None => {
+                lacking.retain(|write| self.other.iter().any(|it| text(it) == text(write)));
+                (Difference::Changed, String::new())
+            }
+        };
+        self.beyond_passing(text).into_iter().find_map(|write| {
+            let usual = lacking.iter().find(|it| it.kind == write.kind)?;
+            Some(Finding {
+                difference,
+                write,
+                remark: format!("different: a passing run writes {usual}"),
+                sentence: format!(
+                    "{} is {write}, where a passing run has {usual}.{sequel}",
+                    place(write.point)
+                ),
             })
+        })
     }
 
-    /// The first write whose key or table a rival has written since its copy read it, with that read and the rival's
-    /// write, and a sentence on them.
-    pub(super) fn lost_update(
-        &self,
-        record: &Record,
-    ) -> Option<(&'a Write, [FaultPoint; 2], String)> {
+    /// The first read whose key or table a rival writes before its own copy does. Returns that read, both writes, and a further sentence.
+    fn lost_update(&self, record: &Record) -> Option<([FaultPoint; 3], String)> {
         self.failing.iter().find_map(|&write| {
             let (targets, own) = (Targets::of_write(write), write.point);
             let mut earlier = record
@@ -149,12 +190,12 @@ impl<'a> Runs<'a> {
                 |it: &&&Write| (read.at..own.at).contains(&it.point.at) && targets.names(it);
             let rival = self.failing.iter().find(is_between)?.point;
             let sentence = format!(
-                "{} comes between {} and #{}, which read and write the same data.",
+                " {} comes between {} and #{}, which read and write the same data.",
                 place(rival),
                 place(read),
                 own.request
             );
-            Some((write, [read, rival], sentence))
+            Some(([read, rival, own], sentence))
         })
     }
 }

@@ -6,7 +6,10 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
+use std::os::unix::process::ExitStatusExt;
 use std::sync::Arc;
+
+use nix::libc::SIGKILL;
 
 use super::ApplicationTest;
 use crate::error::Result;
@@ -14,7 +17,9 @@ use crate::ignored_requests::IgnoredRequests;
 use crate::runner::faults::Impact;
 use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
-use crate::runner::record::{Exchange, Exit, FaultPoint, OpenRequest, Origin, Record, Words};
+use crate::runner::record::{
+    ErrorSource, Exchange, Exit, Expiry, FaultPoint, OpenRequest, Origin, Record, Words,
+};
 use crate::runner::recording::Call;
 use crate::runner::run::{Driver, Run};
 use crate::runner::worker::{SHOWN_LINES, Worker};
@@ -200,6 +205,7 @@ impl Driver for Copies {
                 format!("is refused a connection to {address}, which is no server of the test");
             run.add_repeatable_step(copy, text);
         }
+        let mut printed = run.lane.workers[copy].take_error();
         let process = &run.lane.workers[copy];
         if let (Some(status), None) = (process.status, run.record.workers[copy].exit) {
             let has_failed = status.code().is_some_and(|it| it != 0);
@@ -210,8 +216,15 @@ impl Driver for Copies {
                     .map(|it| format!(": {it}"))
                     .unwrap_or_default();
             let output = process.output_tail();
+            let last_words = error.clone().or_else(|| process.last_lines(1).pop());
             run.keep_output(copy);
             run.add_repeatable_step(copy, text);
+            // The test itself kills copies.
+            if !status.success() && status.signal() != Some(SIGKILL) {
+                let text = printed.take().or(last_words).unwrap_or_default();
+                run.record
+                    .add_error(copy, ErrorSource::Exit(ending(status)), text);
+            }
             let at = run.record.moment();
             run.record.digest_fact((copy, status.code()));
             run.record.workers[copy].exit = Some((at, status));
@@ -228,6 +241,9 @@ impl Driver for Copies {
             });
             run.driver.due[copy] = run.driver.timing.every.map(|it| at.time + periods * it);
         }
+        if let Some(text) = printed {
+            run.record.add_error(copy, ErrorSource::Output, text);
+        }
         Ok(())
     }
 
@@ -239,6 +255,8 @@ impl Driver for Copies {
             if is_gone && matches!(origin, Origin::Time) {
                 run.record
                     .note(None, format!("{name}: `{}` expires", word(key)));
+                let (at, key) = (run.record.moment(), String::from_utf8_lossy(key).into());
+                run.record.expiries.push(Expiry { at, node, key });
             }
             !is_gone
         });
@@ -402,6 +420,7 @@ impl Run<'_, Copies> {
         }
         self.note_open_request(index, request.subscribes());
         let connections = self.connections.iter();
+        let is_injected = request.is_rejected;
         let operations = request.operations().filter(|_| !reply.is_error);
         let exchange = Exchange {
             point,
@@ -416,6 +435,9 @@ impl Run<'_, Copies> {
             words: LazyCell::new(self.stable_words(point.node, request, reply)),
         };
         self.record.exchanges.push(exchange);
+        if !is_injected {
+            self.record.add_error_of(reply, connection);
+        }
         self.faults
             .count_request(Trigger::Request, point.worker, None, &mut self.record);
     }

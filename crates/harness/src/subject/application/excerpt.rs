@@ -44,12 +44,20 @@ fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> St
         let named = Vec::from_iter(named.map(|it| &it.text[..])).join("; ");
         text = format!("#{} {server}: …; {named}; …", exchange.point.request);
     }
+    let is_error = exchange.is_some_and(|it| it.operations.is_empty());
     Step {
         text: match text.rsplit_once(" → ") {
             Some((request, reply)) => format!(
                 "{} → {}",
                 truncated(request, LONGEST_REQUEST),
-                truncated(reply, LONGEST_REPLY)
+                truncated(
+                    reply,
+                    if is_error {
+                        LONGEST_REQUEST
+                    } else {
+                        LONGEST_REPLY
+                    }
+                )
             ),
             None => truncated(&text, LONGEST_REQUEST + LONGEST_REPLY),
         },

@@ -31,14 +31,25 @@ impl ApplicationTest {
         schedule: &Schedule,
         check: &'static Check,
     ) -> Result<Option<Sequel>> {
+        lane.news.begin(format!("running {schedule} again"));
         let mut run = self.run_to_usual_end(lane, schedule)?;
         let usual_end = run.record.now;
         run.extend();
-        let record = run.finish()?;
+        let (news, name, mut shown) = (run.lane.news.clone(), &check.name, None);
+        let record = run.finish_when(&mut |record| {
+    let minutes = (record.now - usual_end) / MINUTE;
+    if shown.replace(minutes) != Some(minutes) {
+        news.begin(format!("letting {schedule} go on, to see whether {name} holds later ({minutes} min of virtual time so far)"));
+    }
+    false
+})?;
         let faults_end = end_of_faults(&record, self.application.lease);
         if !checks::run(self, lane, check, record.now)?.has_passed {
             return Ok(Some(Sequel::Persists(record.now - usual_end)));
         }
+        news.begin(format!(
+            "measuring how long the copies need to recover from {schedule}"
+        ));
         match self.time_of_healing(lane, schedule, check, usual_end..record.now) {
             Err(Error::Interrupted) => Ok(Some(Sequel::Unmeasured)),
             time => Ok(time?.and_then(|it| self.healing(it - faults_end))),

@@ -23,6 +23,12 @@ fn log(lane: &Lane) -> PathBuf {
     lane.directory.path().join("imports")
 }
 
+fn announce(lane: &Lane, schedule: &Schedule) {
+    lane.news.begin(format!(
+        "running {schedule} with fewer imports before the fork"
+    ));
+}
+
 impl ApplicationTest {
     /// The variable that makes a fork server log the late imports, or run them.
     pub(super) fn import_setting(&self, lane: &Lane) -> (OsString, Option<OsString>) {
@@ -91,6 +97,7 @@ impl ApplicationTest {
         };
         let samples = findings.first_of_each_kind.values().cloned().collect();
         let repeats = pool.map(&test, samples, |test, lane, (schedule, digest)| {
+            announce(lane, schedule);
             lane.keep_workers(0);
             let record = test.run_copies(lane, schedule, test.timing(None), None)?;
             Ok(record.digest() == *digest)
@@ -112,6 +119,7 @@ impl ApplicationTest {
             return Ok(());
         };
         let passes = pool.map(&test, vec![schedule], |test, lane, schedule| {
+            announce(lane, schedule);
             lane.keep_workers(0);
             let outcome = test.judge(lane, Trial::of(schedule.clone()));
             lane.keep_workers(0);

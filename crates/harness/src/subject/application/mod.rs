@@ -2,8 +2,8 @@
 //!
 //! [`calibration`], [`second_copy`] and [`loose_matches`] make sure that a pass would mean something, and [`plan`] chooses the
 //! schedules. Each of their [`runs`] begins with the [`setup`], and ends with the [`checks`]. If they hold, [`recovery`] compares each copy with its [`usual`]
-//! conduct. If one fails, [`healing`] lets the run go on, [`comparison`] finds the write that
-//! did the harm, and [`diagnosis`] words the failure.
+//! conduct. If one fails, [`healing`] lets the run go on, [`comparison`] finds the writes, [`errors`] and
+//! [`leases`] that set it apart from passing runs, and [`premise`] decides whether a repair follows.
 
 mod calibration;
 mod checks;
@@ -12,13 +12,17 @@ mod diagnosis;
 mod difference;
 mod driver;
 mod environment;
+mod errors;
 mod excerpt;
 mod expected_request;
+mod fact;
 mod healing;
 mod late_imports;
+mod leases;
 mod loose_matches;
 mod origin;
 mod plan;
+mod premise;
 mod recovery;
 mod runs;
 mod second_copy;
@@ -235,6 +239,14 @@ impl Subject for ApplicationTest {
                     .extend(examples.keys().map(|it| (*defect, it.clone())));
             }
         }
+        // A longer run then only adds to the explanation.
+        if !self.can_lengthen_recovery {
+            self.confirm_failure_without_late_imports(pool, findings)?;
+            if findings.must_start_again() {
+                return Ok(());
+            }
+            pool.show_failures(&self.failures(findings));
+        }
         let examples = self.examples_to_review(findings);
         let test = self.clone();
         let (reviewed, end) = pool.map_until_stopped(examples, 0, move |lane, example| {
@@ -248,24 +260,12 @@ impl Subject for ApplicationTest {
                 .entry(example.violation.class())
                 .or_default();
             known.insert(example.schedule.kinds(), example.clone());
-            match failure
-                .and_then(|it| it.sequel)
-                .filter(|_| self.can_lengthen_recovery)
+            if let Some(Sequel::Heals { after, recovery }) = failure.and_then(|it| it.sequel)
+                && self.can_lengthen_recovery
+                && findings.longer_recovery < Some(recovery)
             {
-                Some(Sequel::Heals { after, recovery })
-                    if findings.longer_recovery < Some(recovery) =>
-                {
-                    findings.longer_recovery = Some(recovery);
-                    findings.slow_recovery = Some((example.schedule, after));
-                }
-                // It may be no failure at all.
-                Some(Sequel::Unmeasured) => {
-                    known.retain(|_, it| {
-                        it.failure.as_ref().map(|it| &it.seen) != failure.map(|it| &it.seen)
-                    });
-                    findings.examples.retain(|_, it| !it.is_empty());
-                }
-                _ => {}
+                findings.longer_recovery = Some(recovery);
+                findings.slow_recovery = Some((example.schedule, after));
             }
         }
         end.and(pool.check_stop())?;

@@ -6,12 +6,13 @@
 use fencepost_document::wording::truncated;
 
 use super::ApplicationTest;
+use super::comparison::Harm;
 use super::driver::end_of_faults;
 use super::usual::{Deviation, open_exchanges};
 use super::writes::Targets;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::Violation;
+use crate::findings::{Premise, Violation};
 use crate::property::{Cause, Property};
 use crate::runner::lane::{Lane, SECOND};
 use crate::runner::record::Record;
@@ -125,29 +126,44 @@ impl ApplicationTest {
 
     /// A copy that keeps failing is like a check of the data that its last process has read.
     pub(super) fn compare_failed_copy(&self, record: &mut Record, violations: &[Violation]) {
-        for violation in violations
-            .iter()
-            .filter(|it| it.defects().contains(&Defect::CrashLoop))
-        {
+        for violation in violations {
             let copy = violation.evidence[0].worker;
+            let is_stalled = violation.defects().contains(&Defect::StalledCopy);
             let mut exits = record
                 .exits
                 .iter()
-                .filter(|it| it.copy == copy)
+                .filter(|it| it.copy == copy && !is_stalled)
                 .map(|it| it.at);
-            let Some(end) = exits.next_back() else {
-                continue;
+            let (end, start) = (exits.next_back(), exits.next_back().unwrap_or_default());
+            let requests = record.exchanges.iter().filter(|it| {
+                it.point.worker == copy && (start..end.unwrap_or(start)).contains(&it.point.at)
+            });
+            let harm = Harm {
+                message: &violation.message,
+                seen: &Targets::of(requests),
+                is_untouched: false,
+                end: end.map_or(violation.steps, |it| it.step),
+                result: end.map(|it| it.step - 1),
             };
-            let start = exits.next_back().unwrap_or_default();
-            let requests = record
-                .exchanges
-                .iter()
-                .filter(|it| it.point.worker == copy && (start..end).contains(&it.point.at));
-            let comparison =
-                self.passing
-                    .compare(record, &Targets::of(requests), end.step, Some(end.step - 1));
+            let mut comparison = self.passing.compare(record, &harm);
+            if is_stalled && self.has_fallen_silent(record, copy) {
+                comparison.premise.get_or_insert(Premise::Silence);
+            }
             record.comparisons.insert(violation.class(), comparison);
         }
+    }
+
+    /// Whether a fault may have broken the copy's connection, and it sends nothing in place of its usual requests.
+    fn has_fallen_silent(&self, record: &Record, copy: usize) -> bool {
+        let last = record.exchanges.iter().rfind(|it| it.point.worker == copy);
+        let is_trying = last.is_some_and(|it| {
+            it.point.at.time > end_of_faults(record, self.application.lease)
+                && !self.baseline.idle_patterns.contains(&it.pattern)
+        });
+        !is_trying
+            && record
+                .faults()
+                .any(|it| !matches!(it.fault.kind, Kind::Pause | Kind::PauseReply | Kind::Crash))
     }
 
     /// What is wrong with a copy that goes on alone after a schedule, unless it recovers.
@@ -157,6 +173,10 @@ impl ApplicationTest {
         schedule: &Schedule,
         copy: usize,
     ) -> Result<Option<(Defect, String)>> {
+        lane.news.begin(format!(
+            "letting {} go on alone after {schedule}, to see whether it recovers",
+            worker_name(copy)
+        ));
         let mut run = self.run_to_usual_end(lane, schedule)?;
         let (start, mut seen) = (run.record.now, run.record.exchanges.len());
         let mut missing = self.usual.overdue(&run.record, copy);

@@ -1,6 +1,7 @@
 //! Runs the set-up command, the copies and the checks in turn, all through the proxy.
 
 use super::checks::refusals;
+use super::comparison::Harm;
 use super::driver::{Copies, Timing};
 use super::{ApplicationTest, checks, diagnosis};
 use crate::error::Result;
@@ -92,20 +93,24 @@ impl ApplicationTest {
                 message: format!("expected {}, but saw {seen}", result.check.expected()),
                 steps: diagnosis::busy_steps(&record, baseline),
             };
-            let comparison = self
-                .passing
-                .compare(&record, &result.targets, violation.steps, None);
-            record.comparisons.insert(violation.class(), comparison);
-            violations.push(violation);
             // An exit code is the same for too little work and too much.
             let is_untouched = result.check.expect.is_some()
                 && baseline.failing_at_first.get(result.check) == Some(&seen);
-            let (symptom, cause) = diagnosis::cause(&record, baseline, is_untouched);
+            let harm = Harm {
+                message: "",
+                seen: &result.targets,
+                is_untouched,
+                end: violation.steps,
+                result: None,
+            };
+            let comparison = self.passing.compare(&record, &harm);
+            record.comparisons.insert(violation.class(), comparison);
+            violations.push(violation);
+            let cause = diagnosis::faults(&record);
             record.failures.insert(
                 property,
                 Failure {
                     seen,
-                    symptom,
                     cause,
                     sequel: None,
                 },
@@ -117,9 +122,15 @@ impl ApplicationTest {
     /// Drops the end of a timeline, in which the copies seem idle, if a run that stops before it fails in the same way.
     pub(super) fn shortened(&self, lane: &mut Lane, example: &Example) -> Result<Example> {
         let (mut example, violation) = (example.clone(), &example.violation);
-        if let ([.., last], [_, .., end]) = example.steps.split_at(violation.steps)
+        let remarks = example.comparison.iter().flat_map(|it| &it.remarks);
+        let marked = remarks.fold(violation.steps, |steps, it| steps.max(it.0));
+        let time = example.steps[..marked].last().map(|it| it.time);
+        let kept = example.steps.partition_point(|it| Some(it.time) <= time);
+        if let ([.., last], [_, .., end]) = example.steps.split_at(kept)
             && self.options.schedule.is_none()
         {
+            lane.news
+                .begin(format!("shortening the timeline of {}", example.schedule));
             let (_, early) = self.run_and_check(lane, &example.schedule, Some(last.time))?;
             if early
                 .iter()
@@ -132,7 +143,7 @@ impl ApplicationTest {
                     text,
                     ..end.clone()
                 };
-                example.steps.splice(violation.steps.., [end]);
+                example.steps.splice(kept.., [end]);
             }
         }
         Ok(example)

@@ -76,6 +76,8 @@ pub(super) fn require(
 ) -> Result<()> {
     // In one job, because the lanes would compete for the same port or file.
     pool.map(test, vec![requests.to_vec()], |test, lane, requests| {
+        lane.news
+            .begin("checking that the copies can work side by side");
         requests.iter().try_for_each(|request| {
             lane.with_spares(request.of_others.len(), |lane, spares| {
                 compare(test, lane, spares, request)

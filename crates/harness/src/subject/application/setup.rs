@@ -59,9 +59,15 @@ fn is_indirect(path: &Path) -> bool {
     is_virtual(path) && path.ancestors().skip(1).any(is_link)
 }
 
-/// Whether what is written there is lost, or is the command's output.
+/// Whether what is written there is lost, is the command's output, or only keeps libuuid from repeating an identifier.
 fn is_sink(path: &Path) -> bool {
-    let sinks = ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/tty"];
+    let sinks = [
+        "/dev/null",
+        "/dev/stderr",
+        "/dev/stdout",
+        "/dev/tty",
+        "/var/lib/libuuid/clock.txt",
+    ];
     sinks.iter().any(|it| path == Path::new(it))
 }
 

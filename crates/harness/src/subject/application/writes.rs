@@ -24,6 +24,10 @@ pub(super) struct Write {
 }
 
 impl Write {
+    pub(super) fn names(&self, node: usize, key: &String) -> bool {
+        self.point.node == node && self.access.targets.contains(key)
+    }
+
     /// The number of steps up to it, with its own.
     pub(super) fn position(&self) -> usize {
         self.point.at.step + 1
@@ -32,14 +36,18 @@ impl Write {
 
 impl fmt::Display for Write {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = &self.access.text;
-        let unquoted = text.strip_prefix('"').and_then(|it| it.strip_suffix('"'));
-        write!(
-            out,
-            "`{}`",
-            truncated(unquoted.unwrap_or(text), LONGEST_WRITE)
-        )
+        out.write_str(&quoted(&self.access.text))
     }
+}
+
+/// The start of a request or a reply, in backticks.
+pub(super) fn quoted(text: &str) -> String {
+    let text = truncated(text, LONGEST_WRITE);
+    let unquoted = text.strip_prefix('"').and_then(|it| {
+        it.strip_suffix('"')
+            .or((!it.contains("\" with ")).then_some(it))
+    });
+    format!("`{}`", unquoted.unwrap_or(&text))
 }
 
 pub(super) fn place(point: FaultPoint) -> String {

@@ -220,6 +220,7 @@ impl Codec for Etcd {
             pattern: Some(without_identifiers(&text)),
             text,
             is_error: events.iter().any(|it| matches!(it.1, Event::Failure(_))),
+            first_error: None,
             asks_to_resend: false,
         }
     }

@@ -1,0 +1,171 @@
+//! Finds the errors that a failing run has and the passing runs lack.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
+
+use fencepost_document::collections::IntoTree;
+use fencepost_document::wording::counted;
+
+use super::fact::Fact;
+use super::writes::{Targets, place, quoted};
+use crate::runner::record::{ErrorSource, Exchange, Record, SeenError};
+use crate::schedule::{shown_duration, worker_name};
+use crate::server::codec::text::without_identifiers;
+
+/// What an error shares with its repetitions.
+pub(super) fn kind(error: &SeenError) -> String {
+    let text = error.text.replace(
+        &format!("copy-{}", worker_name(error.copy).to_lowercase()),
+        "",
+    );
+    let words = without_identifiers(&text);
+    match &error.source {
+        // The number is a status of HTTP.
+        ErrorSource::Reply(_) => format!("{} {words}", text.split(' ').next().unwrap_or_default()),
+        ErrorSource::Exit(ending) => format!("{ending} {words}"),
+        ErrorSource::Output => words,
+    }
+}
+
+/// All occurrences of one error in a run. There is at least one.
+pub(super) struct NewError<'a> {
+    record: &'a Record,
+    all: Vec<&'a SeenError>,
+}
+
+/// The main error from a server, and the main one with which a copy exits. Without either, one that a copy prints.
+///
+/// Those of `lone` copies never count. Those of `rivals` that pass, such as the refusal of a lock, count only if they last.
+pub(super) fn new_errors<'a>(
+    record: &'a Record,
+    lone: &BTreeSet<String>,
+    rivals: &BTreeSet<String>,
+) -> Vec<NewError<'a>> {
+    let mut by_kind = BTreeMap::<_, Vec<_>>::new();
+    for error in &record.errors {
+        by_kind.entry(kind(error)).or_default().push(error);
+    }
+    let mut errors = Vec::from_iter(by_kind.into_iter().filter_map(|(kind, all)| {
+        let error = NewError { record, all };
+        (!lone.contains(&kind) && (!rivals.contains(&kind) || error.lasts())).then_some(error)
+    }));
+    // The others only show that a copy has noticed the fault.
+    if errors
+        .iter()
+        .any(|it| it.outlasts_faults() && it.all.len() > 1)
+    {
+        errors.retain(NewError::outlasts_faults);
+    }
+    if errors
+        .iter()
+        .any(|it| it.first().source != ErrorSource::Output)
+    {
+        errors.retain(|it| it.first().source != ErrorSource::Output);
+    }
+    errors.sort_by_key(|it| {
+        (
+            it.request().is_none(),
+            Reverse((it.outlasts_faults(), it.all.len())),
+            it.first().at,
+        )
+    });
+    errors.dedup_by_key(|it| discriminant(&it.first().source));
+    errors
+}
+
+impl<'a> NewError<'a> {
+    fn first(&self) -> &'a SeenError {
+        self.all[0]
+    }
+
+    /// The first request that it answers.
+    pub(super) fn request(&self) -> Option<&'a Exchange> {
+        match self.first().source {
+            ErrorSource::Reply(index) => Some(&self.record.exchanges[index]),
+            _ => None,
+        }
+    }
+
+    fn outlasts_faults(&self) -> bool {
+        let end = self.record.faults().map(|it| it.until).max();
+        self.all.last().map(|it| it.at.time) > end
+    }
+
+    /// Whether it recurs after the faults, and no copy succeeds with that request, or exits normally, once it has begun.
+    pub(super) fn lasts(&self) -> bool {
+        let (record, first) = (self.record, self.first());
+        let has_success = match &first.source {
+            ErrorSource::Reply(index) => {
+                let patterns = |index: usize| {
+                    record.exchanges[index]
+                        .accesses
+                        .iter()
+                        .map(|it| &it.pattern)
+                };
+                let refused = record.errors.iter().map(|it| &it.source).into_set();
+                (*index..record.exchanges.len()).any(|it| {
+                    patterns(it).eq(patterns(*index)) && !refused.contains(&ErrorSource::Reply(it))
+                })
+            }
+            ErrorSource::Exit(_) => record
+                .exits
+                .iter()
+                .any(|it| it.at > first.at && it.status.success()),
+            ErrorSource::Output => true,
+        };
+        self.all.len() > 1 && self.outlasts_faults() && !has_success
+    }
+
+    /// `known` is what the report says already.
+    pub(super) fn fact(&self, known: &str) -> Fact {
+        let first = self.first();
+        let (copy, time) = (worker_name(first.copy), shown_duration(first.at.time));
+        let text = match first
+            .text
+            .strip_prefix('"')
+            .and_then(|it| it.strip_suffix('"'))
+        {
+            Some(text) => text.replace("\\\"", "\""),
+            None => first.text.clone(),
+        };
+        let (event, remark) = match &first.source {
+            ErrorSource::Reply(index) => {
+                let request = &self.record.exchanges[*index];
+                let (place, request) = (place(request.point), quoted(request.parts().0));
+                (
+                    format!("{place}, {request}, gets the error `{text}`"),
+                    "a lone copy never gets this reply".to_owned(),
+                )
+            }
+            ErrorSource::Exit(ending) => (
+                match () {
+                    () if text.is_empty() => format!("At {time}, {copy} {ending}"),
+                    () if without_identifiers(known).contains(&without_identifiers(&text)) => {
+                        format!("The first such exit is {copy}'s, at {time}")
+                    }
+                    () => format!("At {time}, {copy} {ending}: `{text}`"),
+                },
+                "a lone copy never ends like this".to_owned(),
+            ),
+            ErrorSource::Output => (
+                format!("At {time}, {copy} prints `{text}`"),
+                format!("{copy} prints `{text}`"),
+            ),
+        };
+        let count = match self.all.len() {
+            1 => "once".to_owned(),
+            count => counted(count, "time"),
+        };
+        let sequel = match self.request().is_some() && self.lasts() {
+            true => ", and that request never succeeds again",
+            false => "",
+        };
+        Fact {
+            position: first.at.step,
+            targets: Targets::of(self.request()),
+            remark: format!("error: {remark}"),
+            sentence: format!("{event}. This happens {count}{sequel}."),
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! Finds a key that a copy has lost during its work, and one that it has left behind.
+
+use std::collections::BTreeSet;
+
+use fencepost_document::wording::counted;
+
+use super::fact::Fact;
+use super::writes::{Targets, Write, place, quoted};
+use crate::runner::record::{Expiry, Record};
+use crate::schedule::{shown_duration, worker_name};
+use crate::server::codec::text::without_identifiers;
+
+/// The key that has expired before step `harm`, under a copy that a fault has struck or that is still at work.
+///
+/// The `usual` keys expire in passing runs too, so they count only if a rival then takes them.
+pub(super) fn expired(
+    record: &Record,
+    writes: &[Write],
+    usual: &BTreeSet<String>,
+    harm: usize,
+) -> Option<Fact> {
+    let writes = &writes[..writes.partition_point(|it| it.position() <= harm)];
+    let candidate = |expiry: &Expiry| {
+        let (before, after) = writes.split_at(writes.partition_point(|it| it.point.at < expiry.at));
+        let is_of_key = |it: &&Write| it.names(expiry.node, &expiry.key);
+        // A script need not name its keys.
+        let holder = before.iter().rfind(is_of_key).map(|it| it.point.worker);
+        let rival = after
+            .iter()
+            .find(is_of_key)
+            .map(|it| it.point)
+            .filter(|it| holder.is_some_and(|holder| holder != it.worker));
+        let is_struck = record
+            .faults()
+            .any(|it| it.from < expiry.at && holder.is_none_or(|holder| holder == it.fault.worker));
+        let is_at_work = after
+            .iter()
+            .find(|it| Some(it.point.worker) == holder)
+            .is_some_and(|it| !is_of_key(&it));
+        let is_unusual = !usual.contains(&without_identifiers(&expiry.key));
+        let matters = match rival {
+            Some(_) => is_struck || is_at_work,
+            None => is_struck && is_unusual,
+        };
+        matters.then_some((!is_unusual, holder, rival))
+    };
+    let earlier = record.expiries.iter().filter(|it| it.at.step < harm);
+    let (expiry, (_, holder, rival)) = earlier
+        .filter_map(|it| Some((it, candidate(it)?)))
+        .min_by_key(|(_, (is_usual, holder, rival))| {
+            (*is_usual, rival.is_none(), holder.is_none())
+        })?;
+    let key = match holder {
+        Some(holder) => format!("{}'s lease on {}", worker_name(holder), quoted(&expiry.key)),
+        None => format!("The key {}", quoted(&expiry.key)),
+    };
+    let takeover = rival.map(|it| format!(", and {} takes it", place(it)));
+    let mut targets = Targets::default();
+    targets.add(expiry.node, [expiry.key.clone()]);
+    Some(Fact {
+        position: expiry.at.step,
+        targets,
+        remark: format!("expired: {}", key.trim_start_matches("The ")),
+        sentence: format!(
+            "{key} expires at {}{}.",
+            shown_duration(expiry.at.time),
+            takeover.unwrap_or_default()
+        ),
+    })
+}
+
+/// A write from before a fault that no copy ever changes, while requests for its data keep getting a reply that is not `usual`.
+pub(super) fn left_behind<'a>(
+    record: &Record,
+    writes: &'a [Write],
+    usual: &BTreeSet<String>,
+) -> Option<(&'a Write, Fact)> {
+    let fault = record.faults().next_back()?;
+    writes.iter().rev().filter(|it| it.point.at <= fault.from).find_map(|write| {
+        let (node, [key]) = (write.point.node, &write.access.targets[..]) else {
+            return None;
+        };
+        writes.iter().rfind(|it| it.names(node, key)).filter(|it| std::ptr::eq(*it, write))?;
+        let targets = Targets::of_write(write);
+        let later = record.exchanges.iter().filter(|it| it.point.at > fault.from && targets.has_any_of(it));
+        let last = later.clone().rfind(|it| !usual.contains(&it.pattern) && !it.parts().1.is_empty())?;
+        let alike = Vec::from_iter(later.filter(|it| it.pattern == last.pattern));
+        let has_expired = record.expiries.iter().any(|it| it.at > write.point.at && write.names(it.node, &it.key));
+        let (request, reply) = alike[0].parts();
+        let sentence = format!(
+            "No copy changes {} after {}, {write}. From {} on, {} gets {} {}, which a lone copy never gets.",
+            quoted(key), place(write.point), place(alike[0].point), quoted(request), quoted(reply), counted(alike.len(), "time"),
+        );
+        let remark = format!("left: no copy changes {} again", quoted(key));
+        (alike.len() > 1 && last.point.at.time > fault.until && !has_expired)
+            .then(|| (write, Fact { position: write.position(), targets, remark, sentence }))
+    })
+}
+
+/// Whether it is a Redis command that takes a free key for ever.
+pub(super) fn claims_without_expiry(write: &Write) -> bool {
+    let text = write.access.text.to_uppercase();
+    let has_option = |name| text.split(' ').skip(3).any(|it| it == name);
+    text.starts_with("SETNX ")
+        || text.starts_with("SET ")
+            && has_option("NX")
+            && !["EX", "PX", "EXAT", "PXAT"].into_iter().any(has_option)
+}
