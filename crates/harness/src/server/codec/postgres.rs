@@ -38,13 +38,9 @@ pub(crate) struct Postgres {
     has_skipped: bool,
 }
 
-fn encode(tag: u8, body: &str) -> Vec<u8> {
-    [
-        &[tag],
-        &(body.len() + 4).to_be_bytes()[4..],
-        body.as_bytes(),
-    ]
-    .concat()
+fn encode(tag: u8, body: &(impl AsRef<[u8]> + ?Sized)) -> Vec<u8> {
+    let body = body.as_ref();
+    [&[tag], &(body.len() + 4).to_be_bytes()[4..], body].concat()
 }
 
 /// No text starts with a zero byte, but a small integer in the binary format does.
@@ -58,11 +54,10 @@ fn value(bytes: &[u8]) -> String {
     }
 }
 
-fn statement(verb: &str, source: &[u8], sql: &Sql, parameters: &[&[u8]]) -> Message {
+fn statement(verb: &str, sql: &Sql<'_>, parameters: &[&[u8]]) -> Message {
     let pattern = format!("{verb}{}", without_identifiers(&sql.code()));
     // On one line, a comment would swallow the statement.
-    let bare = sql.without_comments();
-    let source = bare.as_ref().map_or(source, |it| it.as_bytes());
+    let source = sql.without_comments();
     let values = match parameters {
         [] => String::new(),
         _ => format!(
@@ -73,7 +68,7 @@ fn statement(verb: &str, source: &[u8], sql: &Sql, parameters: &[&[u8]]) -> Mess
     let text = |longest| {
         format!(
             "{verb}{}{values}",
-            excerpt(source, longest).replace("\\\"", "\"")
+            excerpt(&source, longest).replace("\\\"", "\"")
         )
     };
     let (effect, risk) = match verb {
@@ -125,7 +120,7 @@ impl Postgres {
     fn execution(&mut self, source: &[u8], parameters: &[&[u8]]) -> Message {
         let sql = Sql::new(source);
         self.uses_snapshots |= sql.sets_snapshot_isolation();
-        statement("", source, &sql, parameters)
+        statement("", &sql, parameters)
     }
 
     /// `None` for the messages that only accompany a statement.
@@ -151,7 +146,7 @@ impl Postgres {
             Some(b'P') => {
                 let (name, sql) = (fields.terminated()?, fields.terminated()?);
                 self.statements.insert(name.into(), sql.into());
-                statement("prepare ", sql, &Sql::new(sql), &[])
+                statement("prepare ", &Sql::new(sql), &[])
             }
             Some(b'B') => {
                 let (_portal, name, formats) =
@@ -311,7 +306,10 @@ impl Codec for Postgres {
             match tag.filter(|_| is_rejected)? {
                 b'Q' => {
                     let before = Sql::new(fields.terminated()?).before_risk();
-                    Some(encode(b'Q', &format!("{before}EXECUTE {name}\0")))
+                    Some(encode(
+                        b'Q',
+                        &[before, b"EXECUTE ", name.as_bytes(), b"\0"].concat(),
+                    ))
                 }
                 // The name of a portal, and no limit on its rows.
                 b'E' => Some(encode(b'E', &format!("{name}\0\0\0\0\0"))),
@@ -388,7 +386,7 @@ mod tests {
             };
             codec.requests(&encode(b'Q', begin));
             let sent = codec.reject(&encode(b'Q', statement)).request;
-            let complaint = encode(b'E', &String::from_utf8_lossy(&sent[5..]));
+            let complaint = encode(b'E', &sent[5..]);
             assert_eq!(codec.translate(complaint), encode(b'E', error));
         }
     }

@@ -1,7 +1,11 @@
 //! Tells from the tokens of an SQL text what it can do. No name, literal or comment is taken for a keyword.
+//!
+//! A printed token can differ from its source, so every text here is cut from the program's own bytes.
+
+use std::ops::Range;
 
 use sqlparser::dialect::PostgreSqlDialect;
-use sqlparser::tokenizer::{Token, Tokenizer, Whitespace};
+use sqlparser::tokenizer::{Location, Token, Tokenizer, Whitespace};
 
 use super::Effect;
 
@@ -57,88 +61,157 @@ pub(super) enum Risk {
     Conflict,
 }
 
+/// A token and its bytes in the source.
+type Located = (Token, Range<usize>);
+
+#[derive(Default)]
 struct Statement {
-    /// With its white space, its comments and its semicolon.
-    tokens: Vec<Token>,
-    /// The other tokens, in lower case. A quoted name keeps its quotes.
+    /// The offset after the previous statement's semicolon.
+    start: usize,
+    /// Its tokens without white space and comments, in lower case. A quoted name keeps its quotes.
     words: Vec<String>,
 }
 
 /// One or more statements.
-pub(crate) struct Sql(Vec<Statement>);
+pub(crate) struct Sql<'a> {
+    source: &'a [u8],
+    tokens: Vec<Located>,
+    statements: Vec<Statement>,
+}
 
-impl Sql {
+/// `None` if the text cannot be read. A client may use another encoding than UTF-8.
+fn tokens(source: &[u8]) -> Option<Vec<Located>> {
+    // With a letter for each byte outside ASCII, a column counts bytes. PostgreSQL takes them for letters too.
+    let letter = |byte: &u8| {
+        if byte.is_ascii() {
+            char::from(*byte)
+        } else {
+            'z'
+        }
+    };
+    let text = String::from_iter(source.iter().map(letter));
+    let breaks = text.match_indices('\n').map(|it| it.0 + 1);
+    let lines = Vec::from_iter([0].into_iter().chain(breaks));
+    let offset = |at: Location| {
+        let [line, column] =
+            [at.line, at.column].map(|it| usize::try_from(it).ok()?.checked_sub(1));
+        Some(lines.get(line?)? + column?)
+    };
+    let mut tokenizer = Tokenizer::new(&PostgreSqlDialect {}, &text).with_unescape(false);
+    let located = tokenizer
+        .tokenize_with_location()
+        .ok()?
+        .into_iter()
+        .map(|it| {
+            let range = offset(it.span.start)?..offset(it.span.end)?;
+            source.get(range.clone()).map(|_| (it.token, range))
+        });
+    located.collect()
+}
+
+/// A semicolon in parentheses, or in the body of `BEGIN ATOMIC`, ends no statement.
+fn statements(source: &[u8], tokens: &[Located]) -> Vec<Statement> {
+    let (mut all, mut current, mut depth) = (Vec::new(), Statement::default(), 0_usize);
+    for (token, range) in tokens {
+        if *token == Token::SemiColon && depth == 0 {
+            all.push(std::mem::take(&mut current));
+            current.start = range.end;
+        } else if !matches!(token, Token::Whitespace(_)) {
+            let word = String::from_utf8_lossy(&source[range.clone()]).to_lowercase();
+            match (current.words.last().map(String::as_str), word.as_str()) {
+                (Some("." | "as"), "case" | "end") => {}
+                (_, "(" | "case") | (Some("begin"), "atomic") => depth += 1,
+                (_, ")" | "end") => depth = depth.saturating_sub(1),
+                _ => {}
+            }
+            current.words.push(word);
+        }
+    }
+    all.push(current);
+    all
+}
+
+impl<'a> Sql<'a> {
     /// A text that cannot be read counts as one unknown statement.
-    pub(crate) fn new(text: &[u8]) -> Sql {
-        let text = String::from_utf8_lossy(text);
-        let tokens = Tokenizer::new(&PostgreSqlDialect {}, &text)
-            .with_unescape(false)
-            .tokenize()
-            .unwrap_or_else(|_| vec![Token::make_word(&text, Some('"'))]);
-        let statements = tokens.split_inclusive(|it| *it == Token::SemiColon);
-        Sql(statements.map(Statement::new).collect())
+    pub(crate) fn new(source: &'a [u8]) -> Self {
+        let tokens =
+            tokens(source).unwrap_or_else(|| vec![(Token::make_word("", None), 0..source.len())]);
+        Sql {
+            source,
+            statements: statements(source, &tokens),
+            tokens,
+        }
+    }
+
+    /// The text with a space for each of these tokens.
+    fn without(&self, is_left_out: fn(&Token) -> bool) -> Vec<u8> {
+        let (mut text, mut next) = (Vec::new(), 0);
+        for (token, range) in &self.tokens {
+            if is_left_out(token) && next <= range.start {
+                text.extend_from_slice(&self.source[next..range.start]);
+                text.push(b' ');
+                next = range.end;
+            }
+        }
+        text.extend_from_slice(&self.source[next..]);
+        text
     }
 
     /// The text without comments and string literals, into which some drivers put owners and times.
     pub(super) fn code(&self) -> String {
-        let tokens = self.0.iter().flat_map(|it| &it.tokens);
-        let texts = tokens.map(|token| match token {
-            Token::Whitespace(_)
-            | Token::SingleQuotedString(_)
-            | Token::EscapedStringLiteral(_)
-            | Token::NationalStringLiteral(_)
-            | Token::UnicodeStringLiteral(_)
-            | Token::SingleQuotedByteStringLiteral(_)
-            | Token::HexStringLiteral(_) => " ".to_owned(),
-            _ => token.to_string(),
+        let text = self.without(|token| {
+            matches!(
+                token,
+                Token::Whitespace(_)
+                    | Token::SingleQuotedString(_)
+                    | Token::EscapedStringLiteral(_)
+                    | Token::NationalStringLiteral(_)
+                    | Token::UnicodeStringLiteral(_)
+                    | Token::SingleQuotedByteStringLiteral(_)
+                    | Token::HexStringLiteral(_)
+            )
         });
-        texts.collect()
+        String::from_utf8_lossy(&text).into_owned()
     }
 
-    /// The text without comments, or `None` if it has none.
-    pub(super) fn without_comments(&self) -> Option<String> {
-        let is_comment = |it: &Token| {
-            use Whitespace::{MultiLineComment, SingleLineComment};
+    pub(super) fn without_comments(&self) -> Vec<u8> {
+        use Whitespace::{MultiLineComment, SingleLineComment};
+        self.without(|it| {
             matches!(
                 it,
                 Token::Whitespace(SingleLineComment { .. } | MultiLineComment(_))
             )
-        };
-        let tokens = || self.0.iter().flat_map(|it| &it.tokens);
-        let text = |it: &Token| {
-            if is_comment(it) {
-                " ".to_owned()
-            } else {
-                it.to_string()
-            }
-        };
-        tokens()
-            .any(is_comment)
-            .then(|| tokens().map(text).collect())
+        })
     }
 
     pub(super) fn effect(&self) -> Effect {
-        let effects = self.0.iter().map(Statement::effect);
+        let effects = self.statements.iter().map(Statement::effect);
         effects.max().unwrap_or(Effect::Preparation)
     }
 
     pub(super) fn risk(&self) -> Risk {
-        self.0.iter().map(Statement::risk).max().unwrap_or_default()
+        self.statements
+            .iter()
+            .map(Statement::risk)
+            .max()
+            .unwrap_or_default()
     }
 
     /// The statements before the first one with the greatest risk.
-    pub(super) fn before_risk(&self) -> String {
+    pub(super) fn before_risk(&self) -> &'a [u8] {
         let risk = self.risk();
-        let before = self.0.iter().take_while(|it| it.risk() < risk);
-        before
-            .flat_map(|it| &it.tokens)
-            .map(Token::to_string)
-            .collect()
+        let first = self.statements.iter().find(|it| it.risk() == risk);
+        &self.source[..first.map_or(0, |it| it.start)]
     }
 
     /// The names that follow FROM, JOIN and the like, without their schemas.
     pub(crate) fn tables(&self) -> Vec<String> {
-        let words = Vec::from_iter(self.0.iter().flat_map(|it| &it.words).map(String::as_str));
+        let words = Vec::from_iter(
+            self.statements
+                .iter()
+                .flat_map(|it| &it.words)
+                .map(String::as_str),
+        );
         let table = |index: usize| match &words[index..] {
             ["for" | "do" | "key", "update", ..] => None,
             [_, "from" | "join" | "into" | "update", _, ".", name, ..]
@@ -152,13 +225,13 @@ impl Sql {
 
     /// Those that it listens to.
     pub(super) fn channels(&self) -> impl Iterator<Item = String> {
-        let statements = self.0.iter().filter(|it| it.keyword() == "listen");
+        let statements = self.statements.iter().filter(|it| it.keyword() == "listen");
         statements.filter_map(|it| Some(it.words.get(1)?.replace('"', "")))
     }
 
     /// Whether it sets an isolation level at which a write can fail to serialize.
     pub(super) fn sets_snapshot_isolation(&self) -> bool {
-        self.0.iter().any(|it| {
+        self.statements.iter().any(|it| {
             let is_setting =
                 it.effect() == Effect::Preparation || it.calls().any(|it| it == "set_config");
             is_setting && names_snapshot_isolation(&it.words.join(" "))
@@ -172,16 +245,6 @@ pub(super) fn names_snapshot_isolation(settings: &str) -> bool {
 }
 
 impl Statement {
-    fn new(tokens: &[Token]) -> Statement {
-        let words = tokens
-            .iter()
-            .filter(|it| !matches!(it, Token::Whitespace(_) | Token::SemiColon));
-        Statement {
-            words: words.map(|it| it.to_string().to_lowercase()).collect(),
-            tokens: tokens.into(),
-        }
-    }
-
     fn keyword(&self) -> &str {
         self.words.first().map_or("", |it| it)
     }
@@ -319,8 +382,30 @@ mod tests {
 
     #[test]
     fn the_statements_before_a_failing_one_are_kept() {
-        let sql = Sql::new(b"BEGIN; SELECT 'a;''b' FROM t; DELETE FROM t; COMMIT");
-        assert_eq!(sql.before_risk(), "BEGIN; SELECT 'a;''b' FROM t;");
+        for before in [
+            &b"BEGIN; SELECT 'a;''b' FROM t;"[..],
+            br"SET a = E'CORP\\user\n\x41\'';",
+            br#"SET a = U&'d\0061t\\'; SET b = e'\t'; SET "c""d" = $x$;$x$;"#,
+            b"SELECT 1 != 2, 0x1F, x'1f', n'a';\r\n-- note\r\n\tSET a = 1 /* ; */;",
+            "SET a = 'größer\n\u{1f512}'; SET é = 1;".as_bytes(),
+            b"SET a = 'caf\xe9 \xf0\x9f';",
+            b"CREATE RULE r AS ON INSERT TO t DO (SELECT 1; DELETE FROM u);",
+            b"CREATE PROCEDURE p() BEGIN ATOMIC SELECT CASE WHEN a THEN 1 END; DELETE FROM u; END;",
+        ] {
+            let text = [before, b" DELETE FROM t; COMMIT"].concat();
+            assert_eq!(
+                Sql::new(&text).before_risk(),
+                before,
+                "{}",
+                text.escape_ascii()
+            );
+        }
+    }
+
+    #[test]
+    fn only_the_comments_are_left_out_of_a_shown_statement() {
+        let sql = Sql::new(br"SELECT/* a */E'\\u--' != 'b'-- c");
+        assert_eq!(sql.without_comments(), br"SELECT E'\\u--' != 'b' ");
     }
 
     #[test]
