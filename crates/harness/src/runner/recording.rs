@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::fs::{self, FileTimes, Metadata};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use nix::unistd::geteuid;
@@ -25,10 +26,17 @@ pub(crate) struct Call {
     pub(crate) reply: Option<Vec<u8>>,
 }
 
+/// The entries of a directory in the order in which the system lists them, each with whether it is a directory.
+type Listing = Vec<(PathBuf, bool)>;
+
+enum Content {
+    Bytes(Vec<u8>),
+    Directory(Listing),
+}
+
 struct File {
     path: PathBuf,
-    /// `None` for a directory.
-    content: Option<Vec<u8>>,
+    content: Content,
     metadata: Metadata,
 }
 
@@ -39,22 +47,57 @@ pub(crate) struct Recording {
     pub(crate) end: Millis,
 }
 
+fn listing(directory: &Path) -> io::Result<Listing> {
+    let describe = |it: fs::DirEntry| Ok((it.path(), it.file_type()?.is_dir()));
+    fs::read_dir(directory)?.map(|it| describe(it?)).collect()
+}
+
 /// Returns false if the directory has anything but files and directories that can be read.
-fn collect_files(directory: &Path, files: &mut Vec<File>) -> std::io::Result<bool> {
-    for entry in fs::read_dir(directory)? {
-        let path = entry?.path();
+fn collect_files(directory: &Path, files: &mut Vec<File>) -> io::Result<bool> {
+    for (path, is_directory) in listing(directory)? {
         let metadata = path.symlink_metadata()?;
-        let content = metadata.is_file().then(|| fs::read(&path)).transpose()?;
+        let content = match is_directory {
+            true => Content::Directory(listing(&path)?),
+            false if metadata.is_file() => Content::Bytes(fs::read(&path)?),
+            false => return Ok(false),
+        };
         files.push(File {
             path: path.clone(),
             content,
-            metadata: metadata.clone(),
+            metadata,
         });
-        if !(metadata.is_file() || metadata.is_dir() && collect_files(&path, files)?) {
+        if is_directory && !collect_files(&path, files)? {
             return Ok(false);
         }
     }
     Ok(true)
+}
+
+/// Creates a directory with empty entries, and returns whether it lists them in this order. Some file systems list the
+/// oldest first, and others the newest.
+fn create_directory(directory: &Path, entries: &Listing) -> io::Result<bool> {
+    fs::create_dir_all(directory)?;
+    for order in [
+        Vec::from_iter(entries),
+        Vec::from_iter(entries.iter().rev()),
+    ] {
+        for (path, is_directory) in listing(directory)? {
+            match is_directory {
+                true => fs::remove_dir_all(path)?,
+                false => fs::remove_file(path)?,
+            }
+        }
+        for (path, is_directory) in order {
+            match is_directory {
+                true => fs::create_dir(path)?,
+                false => fs::write(path, [])?,
+            }
+        }
+        if listing(directory)? == *entries {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 impl Recording {
@@ -66,7 +109,7 @@ impl Recording {
     }
 
     /// Sends the requests to empty servers, at their times, and writes the files. Returns false as soon as a reply differs,
-    /// because the command might then have gone on differently.
+    /// because the command might then have gone on differently, and if a directory is listed in another order.
     pub(crate) fn replay(&self, nodes: &mut Nodes) -> Result<bool> {
         let (mut connections, mut now) = (BTreeMap::new(), 0);
         for call in &self.calls {
@@ -98,14 +141,15 @@ impl Recording {
             return Ok(false);
         }
         nodes.advance(&mut now, self.end)?;
-        self.write_files().map(|()| true)
+        self.write_files()
     }
 
-    fn write_files(&self) -> Result<()> {
+    fn write_files(&self) -> Result<bool> {
         for File { path, content, .. } in &self.files {
             match content {
-                Some(content) => fs::write(path, content)?,
-                None => fs::create_dir_all(path)?,
+                Content::Bytes(bytes) => fs::write(path, bytes)?,
+                Content::Directory(entries) if create_directory(path, entries)? => {}
+                Content::Directory(_) => return Ok(false),
             }
         }
         // A program may take its files oldest first.
@@ -115,7 +159,7 @@ impl Recording {
             file.set_times(times.set_modified(metadata.modified()?))?;
             file.set_permissions(metadata.permissions())?;
         }
-        Ok(())
+        Ok(true)
     }
 }
 
@@ -134,4 +178,28 @@ fn close(
         nodes[node].settle()?;
     }
     Ok(true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn restored_directories_are_listed_in_the_same_order() {
+        // The order of tmpfs depends on that of creation.
+        let root = tempfile::tempdir_in("/dev/shm").unwrap();
+        let directories = ["shared", "shared/inner"].map(|it| root.path().join(it));
+        for directory in &directories {
+            fs::create_dir(directory).unwrap();
+            for name in ["pears", "apples", "plums"] {
+                fs::write(directory.join(name), name).unwrap();
+            }
+        }
+        let listings = || directories.each_ref().map(|it| listing(it).unwrap());
+        let (before, recording) = (listings(), Recording::new(Vec::new(), root.path(), 0));
+        fs::remove_dir_all(&directories[0]).unwrap();
+        assert_eq!(recording.unwrap().write_files(), Ok(true));
+        assert_eq!(listings(), before);
+        assert_eq!(fs::read(directories[1].join("plums")).unwrap(), b"plums");
+    }
 }
