@@ -14,6 +14,10 @@ pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const MINUTE: Nanos = 60 * SECOND;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
+pub(crate) fn now() -> Nanos {
+    Timestamp::now().as_second().saturating_mul(SECOND)
+}
+
 pub(crate) fn timestamp(nanos: Nanos) -> Timestamp {
     Timestamp::from_nanosecond(nanos.into()).expect("within 292 years of 1970")
 }

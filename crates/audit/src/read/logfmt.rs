@@ -39,7 +39,9 @@ fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
             false => Scalar::of_cell(it.strip_suffix(',').unwrap_or(it).into()),
         }
     });
-    if let Some(length) = spaced_time(input) {
+    if input.starts_with(char::is_alphanumeric)
+        && let Some(length) = spaced_time(input)
+    {
         return Ok(Scalar::Text(input.next_slice(length).into()));
     }
     alt((quoted('"'), quoted('\''), bare)).parse_next(input)

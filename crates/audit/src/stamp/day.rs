@@ -1,8 +1,11 @@
 //! The date of a timestamp, in the orders in which the day cannot be taken for the month.
 
+use std::ops::Range;
+
 use jiff::civil::Date;
 
 use crate::date::Missing;
+use crate::time::{civil, now};
 
 /// The year of dates that have none, until it is inferred.
 const LEAP_YEAR: i16 = 1972;
@@ -47,7 +50,7 @@ pub(super) struct Day {
     /// From 1 for Monday.
     weekday: Option<i8>,
     /// As in `Mar 4 10:00:00 2026`.
-    pub(super) may_precede_year: bool,
+    may_precede_year: bool,
 }
 
 impl Day {
@@ -98,6 +101,15 @@ impl Day {
             weekday,
             may_precede_year: words.len() == 2,
         })
+    }
+
+    /// The numbers after the time that are its year. Without a weekday to check it, an unlikely one is rather a process id.
+    pub(super) fn later_years(&self) -> Range<i16> {
+        match (self.may_precede_year, self.weekday) {
+            (false, _) => 0..0,
+            (true, Some(_)) => 1970..2100,
+            (true, None) => 2010..civil(now()).year() + 2,
+        }
     }
 
     /// Nothing if there is no such day, or if it is another day of the week.

@@ -203,15 +203,15 @@ impl<'a> Parts<'a> {
         let groups = std::iter::successors(group(after, &['.', ',', ':']), |it| group(it, &['.']));
         let rest = groups.last().unwrap_or(after);
         let mut day = Day::parse(date);
-        let may_have_year = day.as_ref().is_some_and(|it| it.may_precede_year);
+        let years = day.as_ref().map_or(0..0, Day::later_years);
         let mut suffix = Suffix::default();
-        suffix.read(rest, may_have_year, is_field);
+        suffix.read(rest, years, is_field);
         if date.is_empty()
             && let Some(later) = PATTERNS.later_date.find(suffix.rest)
             && !later.as_str().ends_with(':')
         {
             day = Day::parse(later.as_str());
-            suffix.read(&suffix.rest[later.end()..], false, is_field);
+            suffix.read(&suffix.rest[later.end()..], 0..0, is_field);
         }
         if let Some(day) = &mut day {
             day.year = day.year.or(suffix.year);

@@ -1,5 +1,6 @@
 //! What follows the time of day: AM or PM, an offset, the name of a zone and the year, in any order.
 
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use jiff::tz::{AmbiguousOffset, TimeZone};
@@ -47,27 +48,33 @@ pub(super) struct Suffix<'a> {
 
 impl<'a> Suffix<'a> {
     /// Adds the parts at the start of a text. In a field, unlike in free text, no message follows.
-    pub(super) fn read(&mut self, text: &'a str, may_have_year: bool, is_field: bool) {
+    pub(super) fn read(&mut self, text: &'a str, years: Range<i16>, is_field: bool) {
         self.rest = text;
         loop {
             let is_gap = |it: char| it.is_whitespace() || ",()[]|_".contains(it);
             let start = self.rest.trim_start_matches(is_gap);
+            let name = start.trim_start_matches(['-', '/', ':', ';', ' ']);
+            let start = if name.starts_with(char::is_uppercase) {
+                name
+            } else {
+                start
+            };
             let gap = &self.rest[..self.rest.len() - start.len()];
             let Some(word) = WORD.find(start) else {
                 return;
             };
             let (word, after) = start.split_at(word.end());
-            let lacks_year = may_have_year && self.year.is_none();
+            let lacks_year = self.year.is_none();
             let is_part = if word.starts_with(SIGNS) {
                 self.add_offset(word, gap, is_field)
             } else if lacks_year
                 && !gap.contains('[')
-                && let Some(year) = year(start)
+                && let Some(year) = year(start, &years)
             {
                 self.year = Some(year);
                 true
             } else {
-                let precedes_year = lacks_year && year(after.trim_start()).is_some();
+                let precedes_year = lacks_year && year(after.trim_start(), &years).is_some();
                 self.add_word(word, gap, after, is_field || precedes_year)
             };
             if !is_part && (!gap.is_empty() || word.contains(' ')) {
@@ -200,9 +207,9 @@ impl<'a> Suffix<'a> {
 }
 
 /// The year at the start of a text, unless another date starts with it.
-fn year(text: &str) -> Option<i16> {
+fn year(text: &str, years: &Range<i16>) -> Option<i16> {
     let (digits, after) = text.split_at_checked(4)?;
     let next = after.strip_prefix(['-', '/', '.']).unwrap_or(after);
-    let year = digits.parse().ok().filter(|it| (1970..2100).contains(it));
+    let year = digits.parse().ok().filter(|it| years.contains(it));
     year.filter(|_| !next.starts_with(char::is_alphanumeric))
 }

@@ -188,6 +188,8 @@ fn rarer_spellings_are_exact() {
         ("2026-03-04 05:00:00 EST5EDT", ""),
         ("March 4th 2026, 7:00:00 p.m. JST", ""),
         ("2026-03-04 12:00:00AM HST", ""),
+        ("2026-03-04 11:00:00 - CET", ""),
+        ("Mar  4 11:00:00 2026 CET", ""),
         ("2026 Mar  4 11:00:00 MEZ", ""),
         (
             "Wed Mar 04 2026 11:00:00 GMT+0100 (Mitteleuropäische Normalzeit)",
@@ -269,6 +271,12 @@ fn the_start_of_a_message_is_no_zone() {
         let time = format!("2026-03-04 10:00:00 {words}");
         assert_eq!(start(&time, PLACES[4], "UTC"), Ok(TEN), "{words}");
     }
+}
+
+#[test]
+fn a_process_id_is_no_year() {
+    let at = |time| start(time, PLACES[4], "").unwrap();
+    assert_eq!(at("Mar 4 10:00:00 1999"), at("Mar 4 10:00:00 7"));
 }
 
 #[test]

@@ -1,12 +1,12 @@
 //! Infers the years, dates and zones that timestamps lack.
 
-use jiff::{Span, Timestamp};
+use jiff::Span;
 
 use super::log::{Activity, Log, Mark};
 use crate::date::{Calendar, Missing};
 use crate::history::History;
 use crate::stamp::Stamp;
-use crate::time::{MINUTE, Nanos, SECOND, civil, since_1970};
+use crate::time::{MINUTE, Nanos, civil, now, since_1970};
 use crate::zone::{Offset, Zone};
 
 const DAY: Nanos = 24 * 60 * MINUTE;
@@ -192,10 +192,6 @@ pub(super) fn zone_of(mark: &Mark, log: &Log) -> Option<Zone> {
     let collected = mark.zone.or(log.zone).map(Zone::fixed);
     let stated = mark.stamp?.zone.map(Zone::fixed);
     stated.or(log.given_zone).or(collected)
-}
-
-fn now() -> Nanos {
-    Timestamp::now().as_second().saturating_mul(SECOND)
 }
 
 /// The last time at which the timestamp was current, in any zone.
