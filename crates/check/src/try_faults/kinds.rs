@@ -5,7 +5,9 @@ use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::properties::PropertyKind;
-use fencepost_language::program::{Instruction, LossKind, Machine, Program, ServiceId};
+use fencepost_language::program::{
+    Instruction, LossKind, Machine, Program, ServiceId, service_codes,
+};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::search::is_progress;
@@ -132,12 +134,7 @@ fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
 /// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
 fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
     let service = &program.services[usize::from(id)];
-    let operations = service.operations.iter().map(|it| it.code);
-    let codes = operations
-        .chain(service.acts.iter().map(|it| it.code))
-        .chain(service.faults.iter().map(|it| it.code))
-        .chain(service.on_restart);
-    let mut lines = codes.flat_map(|it| &program.codes[usize::from(it)].lines);
+    let mut lines = service_codes(service).flat_map(|it| &program.codes[usize::from(it)].lines);
     let (size, value) = if lines.any(|it| matches!(it, Instruction::Notify { .. })) {
         let (words, most) = time(program, 2 * lease(program));
         let least = u8::from(program.timing.is_none());

@@ -197,15 +197,13 @@ pub struct Service {
     pub on_restart: Option<CodeId>,
 }
 
-impl Service {
-    /// All of its code.
-    pub(crate) fn codes(&self) -> impl Iterator<Item = CodeId> {
-        self.operations
-            .iter()
-            .map(|it| it.code)
-            .chain(self.other_codes())
-    }
+/// All code of a service. It is no method, because the type is released.
+pub fn service_codes(service: &Service) -> impl Iterator<Item = CodeId> {
+    let operations = service.operations.iter().map(|it| it.code);
+    operations.chain(service.other_codes())
+}
 
+impl Service {
     /// The code that runs without a call: internal actions, declared faults and `on restart`.
     pub(crate) fn other_codes(&self) -> impl Iterator<Item = CodeId> {
         let actions = self.acts.iter().map(|it| it.code);

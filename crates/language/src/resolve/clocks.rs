@@ -9,7 +9,9 @@ use super::types::contains_timer;
 use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
-use crate::program::{Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable};
+use crate::program::{
+    Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable, service_codes,
+};
 use crate::resolve::declaration::{ClockDecl, ModelDecl, Offset};
 use crate::syntax::limits;
 
@@ -199,7 +201,7 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
 fn owners(program: &Program) -> Vec<Owner> {
     let mut owners = Vec::new();
     for (service, known) in (0u8..).zip(&program.services) {
-        let codes: Vec<CodeId> = known.codes().collect();
+        let codes: Vec<CodeId> = service_codes(known).collect();
         let conditions = known.acts.iter().map(|act| &act.condition);
         let guards = known
             .faults

@@ -2,7 +2,9 @@
 
 use crate::analysis::capacity;
 use crate::program::timing::IN_FLIGHT;
-use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
+use crate::program::{
+    CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId, service_codes,
+};
 use crate::syntax::limits;
 
 impl Program {
@@ -12,7 +14,7 @@ impl Program {
             let Some(delay) = self.network.delay(service) else {
                 continue;
             };
-            for code in known.codes() {
+            for code in service_codes(known) {
                 for line in &mut self.codes[usize::from(code)].lines {
                     if let Instruction::Notify { within, .. } = line {
                         *within += delay.most;

@@ -1,7 +1,7 @@
 //! The text of a listing, without marks.
 
 use fencepost_language::collections::OrderBy;
-use fencepost_language::program::{CodeId, Program};
+use fencepost_language::program::{CodeId, Program, service_codes};
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;
 
@@ -11,14 +11,10 @@ use crate::phrase::plain;
 
 /// A block for each source that has code of a service or client, with the index of the source.
 pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)> {
-    let services = program.services.iter().map(|it| {
-        let operations = it.operations.iter().map(|it| it.code);
-        let mut codes = operations
-            .chain(it.acts.iter().map(|it| it.code))
-            .chain(it.faults.iter().map(|it| it.code))
-            .chain(it.on_restart);
-        (codes.next(), format!("service {}", it.name))
-    });
+    let services = program
+        .services
+        .iter()
+        .map(|it| (service_codes(it).next(), format!("service {}", it.name)));
     let clients = program.kinds.iter().map(|it| {
         let mut codes = it.threads.iter().map(|it| it.code).chain(it.other_codes());
         (codes.next(), format!("client {}", it.name))
