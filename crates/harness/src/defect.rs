@@ -50,6 +50,7 @@ pub(crate) enum Defect {
     NoRelease,
     CrashLoop,
     StalledCopy,
+    UnexpectedExit,
 }
 
 impl Defect {
@@ -210,6 +211,10 @@ impl Defect {
                 "keeps exiting with an error after the faults have ended",
                 "Let each start repair or tolerate what an interrupted or concurrent run has left, or keep it from being written.",
             ),
+            Defect::UnexpectedExit => (
+                "exits with an error without any fault, although a lone copy does not",
+                "Let the copy tolerate what another does at the same time, or let only one of them take that step.",
+            ),
             Defect::StalledCopy => (
                 "stops its usual requests for good, without an exit that reports an error",
                 "After an error, connect and subscribe again without a limit, or exit so that the copy is restarted.",
@@ -227,7 +232,10 @@ impl Defect {
     }
 
     pub(crate) fn is_of_application(self) -> bool {
-        matches!(self, Defect::CrashLoop | Defect::StalledCopy)
+        matches!(
+            self,
+            Defect::CrashLoop | Defect::StalledCopy | Defect::UnexpectedExit
+        )
     }
 
     pub(crate) fn repair(self) -> &'static str {

@@ -249,6 +249,7 @@ impl Traits {
             | Property::IdleLock
             | Property::SecondUse
             | Property::CopyRecovery
+            | Property::CopyExit
             | Property::Check(_) => None,
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),
@@ -270,6 +271,14 @@ impl Traits {
 pub(crate) enum EarlyEnd {
     StepLimit,
     BusyWait,
+}
+
+/// Why a commit has not waited, although its schedule delays it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum UndelayedCommit {
+    /// Its own request has turned `synchronous_commit` off.
+    Asynchronous,
+    Unlogged,
 }
 
 /// The requests of a waiter while a rival holds.
@@ -421,8 +430,12 @@ pub(crate) struct Findings {
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
     pub(crate) can_replay_setup: bool,
-    /// The first schedule with a commit that could not be delayed.
-    pub(crate) undelayed_commit: Option<Schedule>,
+    /// The first schedule with a commit that could not be delayed, for each reason.
+    pub(crate) undelayed_commits: BTreeMap<UndelayedCommit, Schedule>,
+    /// For each property, how many schedules could not have shown its violation, and why the first could not.
+    pub(crate) unjudged: BTreeMap<Property, (usize, &'static str)>,
+    /// For each property, the first schedule with a sign of its violation that was not examined, because a check had failed.
+    pub(crate) unexamined: BTreeMap<Property, Schedule>,
     /// For each kind of fault, the first schedule of an application and the digest of its steps.
     pub(crate) first_of_each_kind: BTreeMap<String, (Schedule, u64)>,
     /// Whether only those have also run without a fork server's late imports.
@@ -446,6 +459,10 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
+    pub(crate) fn count_unjudged(&mut self, property: Property, reason: &'static str) {
+        self.unjudged.entry(property).or_insert((0, reason)).0 += 1;
+    }
+
     pub(crate) fn must_start_again(&self) -> bool {
         self.longer_recovery.is_some() || self.rejects_late_imports
     }

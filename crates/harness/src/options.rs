@@ -287,7 +287,9 @@ impl Options {
             || Property::all().collect(),
             |it| {
                 let checks = it.checks.iter().map(Property::Check);
-                checks.chain([Property::CopyRecovery]).collect()
+                checks
+                    .chain([Property::CopyRecovery, Property::CopyExit])
+                    .collect()
             },
         )
     }
@@ -352,7 +354,7 @@ impl Options {
         if let Some(name) = self.accept.iter().find(|it| !fits(it)).map(name_of) {
             return Err(Error::new(match self.application {
                 Some(_) => format!(
-                    "`--accept {name}` is for lock libraries. For the checks of an application, use --expect. It can only accept crash-loop and stalled-copy"
+                    "`--accept {name}` is for lock libraries. For the checks of an application, use --expect. It can only accept crash-loop, stalled-copy and unexpected-exit"
                 ),
                 None => format!("`{name}` is a finding only of an application; leave it out"),
             }));

@@ -24,6 +24,8 @@ pub(crate) enum Property {
     SecondUse,
     /// Each copy of an application goes back to its usual work.
     CopyRecovery,
+    /// Without a fault, each copy of an application ends as a lone one does.
+    CopyExit,
     Check(&'static Check),
 }
 
@@ -75,6 +77,7 @@ impl Property {
             Property::IdleLock => "idle-lock",
             Property::SecondUse => "second-use",
             Property::CopyRecovery => "copy-recovery",
+            Property::CopyExit => "copy-exit",
             Property::Check(check) => &check.name,
         }
     }
@@ -84,7 +87,7 @@ impl Property {
         (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
     }
 
-    /// Whether it is about what a process does after a fault, or after its first use of the lock. Its violation can be by design.
+    /// Whether it is about what a process does after a fault, beside a rival, or after its first use of the lock. Its violation can be by design.
     pub(crate) fn is_about_recovery(self) -> bool {
         self > Property::WaitingCost && !matches!(self, Property::Check(_))
     }

@@ -16,7 +16,7 @@ use crate::server_kind::{self, RECORDER, ServerKind};
 
 const WHAT: &str = "the application file";
 const KEYS: &[Key] = &[
-    key("format", "2"),
+    key("format", "3"),
     key("run", r#""python3 job.py""#),
     key("lease", r#""30s""#),
     key("every", r#""60s""#),
@@ -56,16 +56,18 @@ impl Application {
         };
         let format = errors.take(fields.required("format"));
         if let Some(format) = &format
-            && !matches!(format.node.whole(), Some(1 | 2))
+            && !matches!(format.node.whole(), Some(1..=3))
         {
             let help = "a newer application file needs a newer Fencepost";
-            return Err(format.must_be("1 or 2").help([help]).into());
+            return Err(format.must_be("1, 2 or 3").help([help]).into());
         }
+        let format = format.and_then(|it| it.node.whole());
         let [lease, every] =
             ["lease", "every"].map(|it| errors.take(fields.required(it).and_then(duration)));
         let mut application = Application {
             path: shown,
-            promises_recovery: format.is_some_and(|it| it.node.whole() == Some(2)),
+            promises_recovery: format >= Some(2),
+            is_strict: format >= Some(3),
             directory: std::path::absolute(path)?.with_file_name(""),
             run: errors
                 .take(fields.required("run").and_then(command))
@@ -324,7 +326,7 @@ mod tests {
             ("\nquery =", "\nrun = 'true'\nquery =", "replaces `run`"),
             ("\nquery =", "\nrun =", "only for a `query`"),
             ("\nexpect =", "\n# expect =", "`expect`"),
-            ("format = 2", "format = 3", "newer Fencepost"),
+            ("format = 3", "format = 4", "newer Fencepost"),
             ("REDIS_URL =", "PORT =", "another use"),
             ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),
             ("REDIS_URL =", "DATABASE =", "would share"),

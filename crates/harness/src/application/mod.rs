@@ -23,6 +23,8 @@ pub(crate) struct Application {
     pub(crate) path: String,
     /// Whether its format makes a copy that does not recover a failure.
     pub(crate) promises_recovery: bool,
+    /// Whether its format also rules out an exit without a fault, and a pass with undelayed commits of unlogged tables.
+    pub(crate) is_strict: bool,
     /// Where its commands run.
     pub(crate) directory: PathBuf,
     pub(crate) run: String,

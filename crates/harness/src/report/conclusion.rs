@@ -25,6 +25,7 @@ fn similar_design(class: &Class) -> Option<&'static str> {
         (Property::SlowHandover, _) => "a minimum holding time",
         (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
         (_, Some(Defect::FatalExit)) => "an exit and a restart",
+        (_, Some(Defect::UnexpectedExit)) => "a copy to exit with an error while another works",
         (_, Some(Defect::NeedlessWait)) => "so long a backoff",
         _ => return None,
     })

@@ -205,7 +205,7 @@ impl Report {
         // A released application file has one case for each check, until a copy does not recover.
         self.options.properties().into_iter().filter(|it| {
             let rules = self.rules();
-            *it != Property::CopyRecovery
+            !matches!(it, Property::CopyRecovery | Property::CopyExit)
                 || rules.enforces(*it)
                 || rules.is_expected(*it)
                 || !self.examples_of(*it).is_empty()

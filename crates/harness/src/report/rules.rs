@@ -86,8 +86,16 @@ impl<'a> Rules<'a> {
     pub(super) fn enforces(self, property: Property) -> bool {
         let (traits, is_known) = (&self.findings.traits, self.options.policy.knows(property));
         match property.is_about_recovery() {
-            true => is_known && traits.promises_recovery || self.options.deny_warnings,
+            true => is_known && self.is_promised(property) || self.options.deny_warnings,
             false => is_known && (traits.reports_errors || !property.needs_support_file()),
+        }
+    }
+
+    /// Whether the support file or the application file knows this rule of recovery.
+    pub(super) fn is_promised(self, property: Property) -> bool {
+        match property {
+            Property::CopyExit => self.options.application.is_some_and(|it| it.is_strict),
+            _ => self.findings.traits.promises_recovery,
         }
     }
 

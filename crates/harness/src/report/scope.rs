@@ -174,12 +174,12 @@ impl Report {
     }
 
     fn recovery_warnings(&self) -> impl Iterator<Item = String> {
-        let upgrade = match self.options.application {
-            _ if self.findings.traits.promises_recovery => format!(
+        let upgrade = |property| match self.options.application {
+            _ if self.rules().is_promised(property) => format!(
                 "set `{}` in the expectations file",
                 Policy::CURRENT.format_line()
             ),
-            Some(application) => format!("set `format = 2` in {}", application.path),
+            Some(application) => format!("set `format = 3` in {}", application.path),
             None => {
                 "use the support file that `fencepost new --worker` writes in an empty directory"
                     .to_owned()
@@ -191,7 +191,8 @@ impl Report {
                 "Warning: {} leads to {names}: {}. If that is by design, use --accept {names}. To fail on it, use --deny-warnings, or {upgrade}.",
                 it.schedule,
                 it.violation.message,
-                names = joined(it.violation.defects(), ",")
+                names = joined(it.violation.defects(), ","),
+upgrade = upgrade(it.violation.property)
             )
         })
     }
@@ -238,12 +239,9 @@ impl Report {
         };
         warnings.splice(..0, self.recovery_warnings());
         let loose_matches = findings.loose_match_warning.clone();
-        let undelayed = findings.undelayed_commit.as_ref().map(|schedule| {
-            format!(
-                "Warning: PostgreSQL could not delay a commit, first in {schedule}, so a race within that statement would \
-                 not be found. For the test, leave `synchronous_commit` as it is, and use no unlogged table."
-            )
-        });
+        let undelayed = self
+            .undelayed_commit(false)
+            .map(|it| format!("Warning: {it}."));
         let shared = [undelayed, diverged, loose_matches, stopped, early_end];
         warnings.extend(shared.into_iter().flatten().chain(undecoded));
         warnings

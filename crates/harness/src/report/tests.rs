@@ -4,7 +4,7 @@ use clap::{Parser, ValueEnum};
 
 use super::*;
 use crate::defect::{Evidence, Reason};
-use crate::findings::{EarlyEnd, Violation};
+use crate::findings::{EarlyEnd, UndelayedCommit, Violation};
 use crate::property::Cause;
 use crate::schedule::named;
 
@@ -209,6 +209,39 @@ fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
     );
     assert!(!warnings.contains("failover"), "{warnings}");
     assert!(!expecting("format = 5", &[]).text().contains("omits"));
+}
+
+#[test]
+fn a_property_counts_only_the_schedules_that_have_judged_it() {
+    let mut report = expecting("format = 5\nworker-exit = 'not found'", &[]);
+    report.findings.unjudged = [
+        (Property::WorkerExit, (10, "why")),
+        (Property::IdleLock, (1, "why")),
+    ]
+    .into();
+    let lines = report.other_verdicts();
+    assert!(lines[0].contains("idle-lock (judged in 9)") && !lines[0].contains("worker-exit"));
+    assert!(lines.contains(&"Not judged, because why: worker-exit.".to_owned()));
+    assert_eq!(
+        report.judge(Property::IdleLock).1,
+        "not found in 9 schedules"
+    );
+    assert_eq!(report.status(), Status::Passed);
+}
+
+#[test]
+fn a_commit_that_has_not_waited_prevents_a_pass() {
+    let mut report = report("", &[]);
+    report.findings.undelayed_commits = [(
+        UndelayedCommit::Asynchronous,
+        example("delay-commit").schedule,
+    )]
+    .into();
+    assert!(
+        report
+            .text()
+            .starts_with("Unknown: PostgreSQL could not delay a commit")
+    );
 }
 
 #[test]

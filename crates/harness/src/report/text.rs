@@ -269,19 +269,23 @@ impl Report {
     pub(super) fn other_verdicts(&self) -> Vec<String> {
         let mut lines: BTreeMap<(u8, String), Vec<String>> = BTreeMap::new();
         for property in self.properties() {
-            let heading = match self.verdict(property) {
+            let (verdict, mut name) = (self.verdict(property), property.name().to_owned());
+            if matches!(verdict, Verdict::NotFound)
+                && self.findings.unjudged.contains_key(&property)
+            {
+                name += &format!(" (judged in {})", self.judged_schedules(property));
+            }
+            let heading = match verdict {
                 Verdict::Violated => continue,
                 Verdict::NotFound if self.options.application.is_some() => {
                     (0, format!("Held in {}", self.contested_schedules()))
                 }
                 Verdict::NotFound => (0, format!("Not found in {}", self.contested_schedules())),
                 Verdict::Unknown(reason) => (1, format!("Unknown, because {reason}")),
+                Verdict::NotJudged(reason) => (2, format!("Not judged, because {reason}")),
                 Verdict::NotAsked(reason) => (2, format!("Not asked, because {reason}")),
             };
-            lines
-                .entry(heading)
-                .or_default()
-                .push(property.name().to_owned());
+            lines.entry(heading).or_default().push(name);
         }
         let untested = self.untested().into_iter();
         for (kind, reason) in untested.filter(|_| !self.findings.has_ended_at_failure) {

@@ -12,7 +12,7 @@ use fencepost_document::collections::IntoTree;
 use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::expectations::Expected;
-use crate::findings::{EarlyEnd, Example};
+use crate::findings::{EarlyEnd, Example, UndelayedCommit};
 use crate::property::Property;
 use crate::schedule::name_of;
 
@@ -21,6 +21,8 @@ pub(super) enum Verdict {
     NotFound,
     Unknown(String),
     NotAsked(&'static str),
+    /// It applies to the subject, but these schedules have not decided it.
+    NotJudged(String),
 }
 
 impl Verdict {
@@ -29,7 +31,7 @@ impl Verdict {
             Verdict::Violated => "violated",
             Verdict::NotFound => "not found",
             Verdict::Unknown(_) => "unknown",
-            Verdict::NotAsked(_) => "not asked",
+            Verdict::NotAsked(_) | Verdict::NotJudged(_) => "not asked",
         }
     }
 }
@@ -74,6 +76,41 @@ impl Report {
         unconfirmed
             .or_else(|| self.early_end())
             .or_else(|| self.divergence())
+            .or_else(|| self.undelayed_commit(true))
+    }
+
+    /// A commit that has not waited, and that `prevents_pass` or only warns. Older files may use unlogged tables.
+    pub(super) fn undelayed_commit(&self, prevents_pass: bool) -> Option<String> {
+        let is_strict = self.options.application.is_some_and(|it| it.is_strict);
+        let mut all = self.findings.undelayed_commits.iter();
+        let (why, schedule) =
+            all.find(|it| prevents_pass == (is_strict || *it.0 == UndelayedCommit::Asynchronous))?;
+        let advice = match why {
+            UndelayedCommit::Asynchronous => {
+                "set `synchronous_commit` in a request of its own, or not at all"
+            }
+            UndelayedCommit::Unlogged => "use no unlogged table",
+        };
+        Some(format!(
+            "PostgreSQL could not delay a commit, first in {schedule}, so a race within that statement would not be \
+             found. For the test, {advice}"
+        ))
+    }
+
+    /// The number of schedules that could have shown a violation of the property.
+    pub(super) fn judged_schedules(&self, property: Property) -> usize {
+        let unjudged = self.findings.unjudged.get(&property).map_or(0, |it| it.0);
+        self.schedules() - self.findings.gave_up.len() - unjudged
+    }
+
+    fn why_not_judged(&self, property: Property) -> Option<String> {
+        if let Some(schedule) = self.findings.unexamined.get(&property) {
+            return Some(format!(
+                "a copy fails or stalls in {schedule}, where a check has already failed"
+            ));
+        }
+        let (_, reason) = self.findings.unjudged.get(&property)?;
+        (self.judged_schedules(property) == 0).then(|| (*reason).to_owned())
     }
 
     pub(super) fn is_complete(&self) -> bool {
@@ -97,7 +134,9 @@ impl Report {
             Some(reason) if is_calibrated => Verdict::NotAsked(reason),
             _ => self
                 .doubt(property)
-                .map_or(Verdict::NotFound, Verdict::Unknown),
+                .map(Verdict::Unknown)
+                .or_else(|| self.why_not_judged(property).map(Verdict::NotJudged))
+                .unwrap_or(Verdict::NotFound),
         }
     }
 
@@ -143,7 +182,8 @@ impl Report {
         }
         let expected = self.options.expectations.properties.get(&property);
         let is_note = expected.is_none() && !self.rules().enforces(property);
-        let (missing, schedules) = (self.missing(property), self.contested_schedules());
+        let missing = self.missing(property);
+        let schedules = count(self.judged_schedules(property), "schedule");
         match (self.verdict(property), self.doubt(property), missing) {
             (Verdict::NotAsked(reason), ..) if expected.is_some() => (
                 Status::Failed,
@@ -162,6 +202,7 @@ impl Report {
                 Status::Failed,
                 format!("expected with {kinds}, but not found so in {schedules}"),
             ),
+            (Verdict::NotJudged(reason), ..) => (Status::Passed, format!("not judged: {reason}")),
             (Verdict::NotFound, ..) => (Status::Passed, format!("not found in {schedules}")),
             (Verdict::Violated, ..) if expected.is_some() => {
                 (Status::Passed, "violated, as expected".to_owned())

@@ -13,6 +13,7 @@ use crate::server::codec::opaque::Opaque;
 use crate::server::codec::text::list;
 use crate::server::codec::{Codec, Effect, Message, Reply};
 use crate::server::node::Node;
+use crate::server::service::SessionWait;
 use crate::server::socket::Peer;
 use crate::server_file::{Protocol, ServerFile};
 
@@ -286,6 +287,22 @@ impl Connection {
         if let Some(server) = &mut self.server {
             server.send(bytes);
         }
+    }
+
+    /// Sends [`Codec::allow_commit_delay`], if the server owes the client nothing, and discards the reply.
+    pub(crate) fn allow_commit_delay(&mut self, node: &mut Node) -> Result<()> {
+        if let (Some(server), Some(request), &[session]) = (
+            &mut self.server,
+            self.codec.allow_commit_delay(),
+            self.codec.sessions(),
+        ) && !self.is_unanswered
+            && node.sessions(SessionWait::Request)?.contains(&session)
+        {
+            server.send(&request);
+            node.settle()?;
+            server.receive();
+        }
+        Ok(())
     }
 
     /// See [`Peer::transfer`].

@@ -10,7 +10,7 @@ use std::process::ExitStatus;
 use fencepost_audit::{Event, Nanos, Op};
 
 use super::recording::Call;
-use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step};
+use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step, UndelayedCommit};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
 use crate::server::codec::Reply;
@@ -444,8 +444,8 @@ pub(crate) struct Record {
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(crate) undecoded: BTreeSet<&'static str>,
     pub(crate) has_ordered_waiters: bool,
-    /// Whether a statement has committed at once, although the schedule delays that.
-    pub(crate) has_undelayed_commit: bool,
+    /// Why statements have committed at once, although the schedule delays that.
+    pub(crate) undelayed_commits: Vec<UndelayedCommit>,
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) exchanges: Vec<Exchange>,
     /// Only of an application's commands.

@@ -21,7 +21,7 @@ use nix::unistd::{Pid, geteuid};
 use self::commands::FileState;
 use self::replication::Replica;
 use super::codec::Session;
-use super::service::{self, Answer, Environment, Keys, Profile, Service, Start};
+use super::service::{self, Answer, Commits, Environment, Keys, Profile, Service, Start};
 use super::socket::Peer;
 use super::{Server, free_ports, tail};
 use crate::error::{Error, Result, check_stop};
@@ -67,7 +67,7 @@ pub(crate) struct Node {
     pub(crate) waiting: Vec<Session>,
     /// Whether it has let them go on in that order, in this run.
     pub(crate) has_ordered_waiters: bool,
-    pub(crate) delays_commits: bool,
+    commits: Commits,
     next_timer: Option<Timer>,
 }
 
@@ -139,7 +139,7 @@ impl Node {
             keys: Keys::new(),
             waiting: Vec::new(),
             has_ordered_waiters: false,
-            delays_commits: false,
+            commits: Commits::Immediate,
             next_timer: None,
         })
     }
@@ -420,6 +420,7 @@ impl Node {
 
     /// Reads the keys of a server that is at rest.
     pub(crate) fn read_keys(&mut self) -> Result<()> {
+        self.complete_other_commits()?;
         self.replicate()?;
         self.keys = self.service.keys(self.now)?;
         if self.service.was_asked() {

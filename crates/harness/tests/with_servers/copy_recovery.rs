@@ -2,7 +2,7 @@
 
 use fencepost_harness::{Report, Status};
 
-use crate::common::{json, run_application, worker};
+use crate::common::{json, run_application, verdict, worker};
 
 /// `keys` has at least the format.
 fn test(options: &str, keys: &str, program: &str) -> Report {
@@ -93,6 +93,58 @@ fn a_copy_may_back_off_lose_to_its_rival_or_run_out_of_work() {
     ] {
         let report = test(options, "format = 2", program);
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_copy_must_not_die_without_a_fault() {
+    let (failed, exits) = ("Failed: unexpected-exit.", "exits-at-conflict");
+    for (options, format, program, start, end) in [
+        ("", 3, exits, failed, ""),
+        ("", 3, "dies-at-conflict", failed, ""),
+        ("", 2, exits, "Passed", "Warning: unexpected-exit."),
+        ("--deny-warnings", 2, exits, failed, ""),
+        (
+            "--accept unexpected-exit",
+            3,
+            exits,
+            "Passed",
+            "Accepted: unexpected-exit.",
+        ),
+        (
+            "--deny-warnings",
+            3,
+            "accepts-conflict",
+            "Passed",
+            "schedules.",
+        ),
+        ("", 3, "adds-own-row", "Failed: crash-loop.", ""),
+    ] {
+        let report = test(
+            &format!("--faults 0 {options}"),
+            &format!("format = {format}"),
+            program,
+        );
+        assert_first_line(&report, start, end);
+        if (program, start) == (exits, failed) {
+            assert!(report.diagnoses()[0].cause.contains("the group exists"));
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_property_holds_only_where_it_was_judged() {
+    for (schedule, program, expected) in [
+        ("none", "upgrades-once", ["not found", "not found"]),
+        ("A:1:crash", "upgrades-once", ["not found", "not asked"]),
+        ("A:3:crash", "upgrades-once", ["not asked", "not asked"]),
+        ("A:1:clock-jump", "retries", ["not asked", "not asked"]),
+    ] {
+        let report = test(&format!("--schedule {schedule}"), "format = 3", program);
+        let verdicts = ["copy-recovery", "copy-exit"].map(|it| verdict(&report, it));
+        assert_eq!(verdicts, expected, "{}", report.text());
     }
 }
 

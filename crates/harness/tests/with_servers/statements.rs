@@ -5,6 +5,9 @@ use serde_json::Value;
 
 use crate::common::{findings, json, run_application};
 
+const INSERT: &str =
+    "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs) ON CONFLICT DO NOTHING";
+
 /// The program ignores the errors of its statements. The query must give 1.
 fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report {
     let text = format!(
@@ -27,8 +30,6 @@ fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report
 #[test]
 #[ignore = "needs PostgreSQL"]
 fn a_race_within_one_statement_fails_and_its_fix_passes() {
-    let insert =
-        "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs) ON CONFLICT DO NOTHING";
     let claim = |lock| {
         format!(
             "BEGIN; WITH job AS (UPDATE jobs SET taken = true WHERE id = (SELECT id FROM jobs WHERE NOT taken {lock}) \
@@ -36,14 +37,14 @@ fn a_race_within_one_statement_fails_and_its_fix_passes() {
         )
     };
     for (statement, constraint, options, schedule) in [
-        (insert, "", "--faults 0", Some("A:2:overlap")),
+        (INSERT, "", "--faults 0", Some("A:2:overlap")),
         (
-            insert,
+            INSERT,
             "",
             "--kinds delay-commit --yields 0",
             Some("A:2:delay-commit"),
         ),
-        (insert, "UNIQUE", "--kinds delay-commit", None),
+        (INSERT, "UNIQUE", "--kinds delay-commit", None),
         (&claim(""), "", "--faults 0", Some("A:2:overlap")),
         (&claim("FOR UPDATE"), "", "--faults 0", None),
     ] {
@@ -139,22 +140,85 @@ fn a_function_can_time_out_unless_the_expectations_are_older() {
 
 #[test]
 #[ignore = "needs PostgreSQL"]
-fn a_commit_that_cannot_be_delayed_gets_a_warning() {
-    let insert = "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs)";
-    for (statements, has_warning) in [
-        (["SET synchronous_commit = local", insert], true),
-        ([insert, "SELECT pg_advisory_unlock_all()"], false),
+fn the_statements_before_a_rejected_one_arrive_unchanged() {
+    let query = format!(r"SET application_name = E'CORP\\user'; {INSERT}");
+    let (schema, count) = ("CREATE TABLE runs (id int)", "SELECT count(*) FROM runs");
+    let text = test("--schedule A:2:error-reply", schema, &[&query], count).text();
+    assert!(
+        text.contains("statement timeout") && !text.contains("Unicode"),
+        "{text}"
+    );
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_race_is_found_whatever_synchronous_commit_is() {
+    // B must get past its first commit while A's second one waits.
+    let (log, count) = ("INSERT INTO log VALUES (1)", "SELECT count(*) FROM runs");
+    for (setup, session, constraint, status) in [
+        ("", "SET synchronous_commit = on", "", Status::Failed),
+        ("", "SET synchronous_commit = off", "", Status::Failed),
+        (
+            "ALTER ROLE postgres SET synchronous_commit = remote_apply",
+            "SET a.b = 1",
+            "",
+            Status::Failed,
+        ),
+        (
+            "ALTER DATABASE postgres SET synchronous_commit = local",
+            "SET a.b = 1",
+            "",
+            Status::Failed,
+        ),
+        ("", "SET synchronous_commit = on", "UNIQUE", Status::Passed),
+        ("", "SET synchronous_commit = off", "UNIQUE", Status::Passed),
     ] {
+        let schema =
+            format!("CREATE TABLE log (id int); CREATE TABLE runs (id int {constraint}); {setup}");
+        let options = "--schedule late/A:4:delay-commit --deny-warnings";
+        let report = test(options, &schema, &[session, log, INSERT], count);
+        let (text, is_violated) = (report.text(), !findings(&report, "once").is_empty());
+        assert_eq!(
+            (report.status(), is_violated),
+            (status, status == Status::Failed),
+            "{text}"
+        );
+        assert!(!text.contains("synchronous replication"), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_commit_that_does_not_wait_is_reported_if_it_could_hide_a_race() {
+    let asynchronous = format!("SET LOCAL synchronous_commit = off; {INSERT}");
+    for (table, first, status, is_reported) in [
+        ("TABLE", asynchronous.as_str(), Status::Unknown, true),
+        ("UNLOGGED TABLE", INSERT, Status::Passed, true),
+        (
+            "TABLE",
+            "SELECT pg_advisory_unlock_all()",
+            Status::Passed,
+            false,
+        ),
+        ("TABLE", "NOTIFY jobs", Status::Passed, false),
+        (
+            "TABLE",
+            "BEGIN; INSERT INTO runs VALUES (1); ROLLBACK",
+            Status::Passed,
+            false,
+        ),
+    ] {
+        let schema = format!("CREATE {table} runs (id int)");
         let report = test(
-            "--schedule A:3:overlap",
-            "CREATE TABLE runs (id int)",
-            &statements,
+            "--schedule A:2:overlap",
+            &schema,
+            &[first, INSERT],
             "SELECT count(*) FROM runs",
         );
         let text = report.text();
         assert_eq!(
-            text.contains("could not delay a commit"),
-            has_warning,
+            (report.status(), text.contains("could not delay a commit")),
+            (status, is_reported),
             "{text}"
         );
     }

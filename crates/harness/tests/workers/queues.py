@@ -92,6 +92,22 @@ def exit_if_taken():
     redis("SMOVE todo done 1")
 
 
+def create_group(on_conflict):
+    redis = Redis()
+    redis("SADD done 1")
+    if redis("EXISTS orders") == "0" and not attempt("XGROUP CREATE orders packers $ MKSTREAM"):
+        on_conflict()
+
+
+def upgrade_once():
+    redis = Redis()
+    if redis("GET upgrade") == "unfinished":
+        sys.exit("an upgrade was interrupted")
+    if redis("SET upgrade unfinished NX"):
+        redis("SADD done 1")
+        redis("SET upgrade done")
+
+
 def drain_backlog():
     """Two copies finish it within a run, and a lone one does not."""
     redis = Redis()
@@ -141,6 +157,10 @@ def raise_alarm():
     "drops-a-queue": lambda: serve_queues("high"),
     "reorders-queues": lambda: serve_queues("low high"),
     "exits-if-taken": exit_if_taken,
+    "exits-at-conflict": lambda: create_group(lambda: sys.exit("the group exists")),
+    "dies-at-conflict": lambda: create_group(lambda: os.kill(os.getpid(), 9)),
+    "accepts-conflict": lambda: create_group(lambda: None),
+    "upgrades-once": upgrade_once,
     "drains-backlog": drain_backlog,
     "locks-for-long": lock_for_long,
     "sweeps-rarely": sweep_rarely,

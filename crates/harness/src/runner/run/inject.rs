@@ -9,7 +9,7 @@ use crate::runner::record::{Applied, Conditions, Origin};
 use crate::schedule::{Fault, Kind};
 use crate::server::codec::Effect;
 use crate::server::node::{PRIMARY, STORE};
-use crate::server::service::Commits;
+use crate::server::service::{Commits, SessionWait};
 
 impl<D: Driver> Run<'_, D> {
     pub(super) fn inject_at_start(&mut self) -> Result<()> {
@@ -126,23 +126,35 @@ impl<D: Driver> Run<'_, D> {
 
     /// Returns false if the server answers all the same.
     fn forward_without_commit(&mut self, index: usize) -> Result<bool> {
-        let node = self.connections[index].node;
-        let before = self.lane.nodes[node].service.last_transaction()?;
-        self.lane.nodes[node].set_commits(Commits::NewOnesWait)?;
+        let connection = &mut self.connections[index];
+        let Connection { worker, node, .. } = *connection;
+        let session = connection.codec.sessions().first().copied();
+        let server = &mut self.lane.nodes[node];
+        connection.allow_commit_delay(server)?;
+        server.set_commits(Commits::NewOnesWait)?;
+        let before = server.service.commit_position()?;
         self.forward(index)?;
-        let (server, waits) = (
-            &mut self.lane.nodes[node],
-            self.connections[index].is_unanswered,
-        );
-        self.record.has_undelayed_commit |= !waits && server.service.last_transaction()? != before;
-        server.set_commits(Commits::OldOnesWait).map(|()| waits)
+
+        let server = &mut self.lane.nodes[node];
+        let undelayed = server.service.undelayed_commit(&before)?;
+        let waiting = server.sessions(SessionWait::Commit)?;
+        let is_delayed = session.is_some_and(|it| waiting.contains(&it));
+        if !is_delayed {
+            self.record.undelayed_commits.extend(undelayed);
+        }
+        let waits = is_delayed || self.connections[index].is_unanswered;
+        server.set_commits(Commits::OneWaits(session.filter(|_| waits)))?;
+        // The request may have unblocked a rival, whose commit can now end.
+        let sent = self.record.now;
+        self.observe_node(node, Origin::Worker { worker, sent })?;
+        Ok(waits)
     }
 
     /// Lets the commits end that no fault delays any longer. Returns false if there are none.
     pub(super) fn complete_commits(&mut self) -> Result<bool> {
         let (nodes, faults) = (&self.lane.nodes, &self.faults);
         let mut ports = PRIMARY..nodes.len();
-        let Some(node) = ports.find(|it| nodes[*it].delays_commits && !faults.delays_commit(*it))
+        let Some(node) = ports.find(|it| nodes[*it].delays_commits() && !faults.delays_commit(*it))
         else {
             return Ok(false);
         };

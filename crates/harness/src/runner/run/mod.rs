@@ -164,7 +164,7 @@ impl<'a, D: Driver> Run<'a, D> {
         D::finish(&mut self)?;
         self.record.has_ordered_waiters = self.lane.nodes.iter().any(|it| it.has_ordered_waiters);
         self.lane.workers.iter_mut().try_for_each(Worker::kill)?;
-        for node in self.lane.nodes.iter_mut().filter(|it| it.delays_commits) {
+        for node in self.lane.nodes.iter_mut().filter(|it| it.delays_commits()) {
             node.set_commits(Commits::Immediate)?;
         }
         Ok(self.record)

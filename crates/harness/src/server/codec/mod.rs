@@ -177,9 +177,14 @@ pub(crate) trait Codec {
         Delivery::of_request(request.into())
     }
 
-    /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error.
+    /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error, and hides other traces of the test.
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
         reply
+    }
+
+    /// A request after which the session's commits can be delayed, whatever it has set. `None` if the client could notice it.
+    fn allow_commit_delay(&self) -> Option<Vec<u8>> {
+        None
     }
 
     /// A reply without the identifiers that differ each time that the same data is created.

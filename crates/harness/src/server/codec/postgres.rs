@@ -24,6 +24,8 @@ const SERIALIZATION_FAILURE: &str =
     "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
 const QUERY_CANCELED: &str =
     "SERROR\0VERROR\0C57014\0Mcanceling statement due to statement timeout\0\0";
+/// The field that names the source of the warning which a commit gets when the test ends its wait for a standby.
+const STANDBY_WAIT: &str = "\0RSyncRepWaitForLSN\0";
 
 #[derive(Default)]
 pub(crate) struct Postgres {
@@ -34,6 +36,8 @@ pub(crate) struct Postgres {
     session: Option<Session>,
     /// Prepared statements, by name.
     statements: HashMap<Vec<u8>, Vec<u8>>,
+    /// Whether the server has begun to execute something since it was last ready for a query.
+    is_executing: bool,
     incomplete: BytesMut,
     has_skipped: bool,
 }
@@ -175,6 +179,12 @@ impl Postgres {
     fn reply(&mut self, reply: &mut Reply) -> io::Result<Vec<String>> {
         let (mut texts, mut rows, mut has_rows) = (Vec::new(), Vec::new(), false);
         while let Some(mut frame) = self.take_reply() {
+            match frame[0] {
+                b'Z' => self.is_executing = false,
+                // The completion of Bind, and the start of COPY.
+                b'2' | b'G' | b'H' | b'W' => self.is_executing = true,
+                _ => {}
+            }
             // The parser knows only protocol 3.0, so neither the longer key of 3.2 nor the offer of an older version.
             match &frame[..] {
                 [b'K', _, _, _, _, body @ ..] => {
@@ -320,6 +330,9 @@ impl Codec for Postgres {
 
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
         self.replace(&reply, |tag, fields| {
+            if tag == Some(b'N') && String::from_utf8_lossy(fields.0).contains(STANDBY_WAIT) {
+                return Some(Vec::new());
+            }
             (tag == Some(b'E') && mentions_unknown_name(fields.0)).then(|| {
                 match String::from_utf8_lossy(fields.0).contains(CONFLICT) {
                     true => encode(b'E', SERIALIZATION_FAILURE),
@@ -327,6 +340,19 @@ impl Codec for Postgres {
                 }
             })
         })
+    }
+
+    /// A simple query would drop the client's unnamed statement. During an execution, Sync would commit it.
+    fn allow_commit_delay(&self) -> Option<Vec<u8>> {
+        let messages = [
+            (b'P', "fencepost_set\0SET synchronous_commit = on\0\0\0"),
+            (b'B', "fencepost_set\0fencepost_set\0\0\0\0\0\0\0"),
+            (b'E', "fencepost_set\0\0\0\0\0"),
+            (b'C', "Pfencepost_set\0"),
+            (b'C', "Sfencepost_set\0"),
+            (b'S', ""),
+        ];
+        (!self.is_executing).then(|| messages.map(|(tag, body)| encode(tag, body)).concat())
     }
 
     fn has_skipped(&self) -> bool {
@@ -389,6 +415,21 @@ mod tests {
             let complaint = encode(b'E', &sent[5..]);
             assert_eq!(codec.translate(complaint), encode(b'E', error));
         }
+    }
+
+    #[test]
+    fn a_client_does_not_notice_how_commits_are_delayed() {
+        let mut codec = Postgres {
+            has_started: true,
+            ..Postgres::default()
+        };
+        for (tag, body, can_set) in [(b'1', "", true), (b'2', "", false), (b'Z', "I", true)] {
+            codec.replies(&encode(tag, body));
+            assert_eq!(codec.allow_commit_delay().is_some(), can_set);
+        }
+        let [ours, theirs] = ["SyncRepWaitForLSN", "exec_stmt_raise"]
+            .map(|it| encode(b'N', &format!("SWARNING\0R{it}\0\0")));
+        assert_eq!(codec.translate([ours, theirs.clone()].concat()), theirs);
     }
 
     #[test]

@@ -10,7 +10,11 @@ use nix::unistd::Pid;
 
 use super::Node;
 use crate::error::Result;
-use crate::server::service::Commits;
+use crate::server::codec::Session;
+use crate::server::service::{Commits, SessionWait};
+
+/// One request can commit many times, as a procedure may.
+const MOST_COMMITS: usize = 10_000;
 
 /// A process that does not run until this is dropped.
 struct Stopped(Pid);
@@ -33,13 +37,40 @@ impl Drop for Stopped {
 impl Node {
     /// It uses the settings of replication for that, and can delay one commit at a time.
     pub(crate) fn can_delay_commit(&self) -> bool {
-        self.service.can_delay_commits() && self.replicas.is_empty() && !self.delays_commits
+        self.service.can_delay_commits() && self.replicas.is_empty() && !self.delays_commits()
+    }
+
+    pub(crate) fn delays_commits(&self) -> bool {
+        self.commits != Commits::Immediate
     }
 
     pub(crate) fn set_commits(&mut self, commits: Commits) -> Result<()> {
-        self.delays_commits = commits != Commits::Immediate;
+        self.commits = commits;
         self.unblock_in_order(|it| it.ask(|service, _| service.set_commits(commits)))?;
         self.wait()
+    }
+
+    /// Those of a server that is at rest.
+    pub(crate) fn sessions(&mut self, wait: SessionWait) -> Result<Vec<Session>> {
+        let sessions = self.ask(|service, _| service.sessions(wait))?;
+        self.wait().map(|()| sessions)
+    }
+
+    /// Returns once the server shows no waiting commit but the delayed one. The setting that exempts the others does not
+    /// reach a session that has its own, or whose statement had begun.
+    pub(super) fn complete_other_commits(&mut self) -> Result<()> {
+        let Commits::OneWaits(delayed) = self.commits else {
+            return Ok(());
+        };
+        for _ in 0..MOST_COMMITS {
+            let mut sessions = self.sessions(SessionWait::Commit)?.into_iter();
+            let Some(session) = sessions.find(|it| Some(*it) != delayed) else {
+                return Ok(());
+            };
+            self.unblock_in_order(|it| it.ask(|service, _| service.complete_commit(session)))?;
+            self.wait()?;
+        }
+        Err(self.error(&format!("one request commits more than {MOST_COMMITS} times while another commit is delayed. Give the program less data")))
     }
 
     /// Takes a step that may unblock [waiting sessions](Node::waiting). They go on one at a time, each once the server is

@@ -19,6 +19,7 @@ use std::process::Command;
 use super::codec::{Codec, DATA_KEY, Session};
 use super::{Server, Signal};
 use crate::error::{Error, Result};
+use crate::findings::UndelayedCommit;
 use crate::schedule::Millis;
 use crate::server_file::ServerFile;
 use crate::server_kind::ServerKind;
@@ -56,8 +57,22 @@ pub(crate) type Environment = Vec<(OsString, Option<OsString>)>;
 pub(crate) enum Commits {
     Immediate,
     NewOnesWait,
-    /// Only those that already do.
-    OldOnesWait,
+    /// Only that of this session.
+    OneWaits(Option<Session>),
+}
+
+/// What a session waits for.
+#[derive(Clone, Copy)]
+pub(crate) enum SessionWait {
+    Request,
+    Commit,
+}
+
+/// How far a server's transactions and its log have come, in its own notation.
+#[derive(Default)]
+pub(crate) struct CommitPosition {
+    snapshot: String,
+    log: String,
 }
 
 /// The result of a check's query.
@@ -111,9 +126,23 @@ pub(crate) trait Service {
         false
     }
 
-    /// A value that changes when a transaction that has written ends, if it [can delay commits](Service::can_delay_commits).
-    fn last_transaction(&mut self) -> Result<Vec<u8>> {
+    /// This and the next four are for a server that [can delay commits](Service::can_delay_commits).
+    fn commit_position(&mut self) -> Result<CommitPosition> {
+        Ok(CommitPosition::default())
+    }
+
+    /// Why a commit since then has not waited, if one has changed data that other sessions see.
+    fn undelayed_commit(&mut self, _: &CommitPosition) -> Result<Option<UndelayedCommit>> {
+        Ok(None)
+    }
+
+    fn sessions(&mut self, _: SessionWait) -> Result<Vec<Session>> {
         Ok(Vec::new())
+    }
+
+    /// Ends the wait of a session's commit.
+    fn complete_commit(&mut self, _: Session) -> Result<()> {
+        Err(Error::new("this server cannot delay a commit"))
     }
 
     /// It takes effect when the server is next at rest.

@@ -9,8 +9,12 @@ use fencepost_document::collections::IntoTree;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
-use super::{Answer, Commits, Key, Keys, Profile, Replication, Service, Start, connected};
+use super::{
+    Answer, CommitPosition, Commits, Key, Keys, Profile, Replication, Service, SessionWait, Start,
+    connected,
+};
 use crate::error::{Error, Result};
+use crate::findings::UndelayedCommit;
 use crate::schedule::Millis;
 use crate::server::codec::Session;
 use crate::server::codec::postgres::{self as codec, columns, error_text};
@@ -112,6 +116,9 @@ const REPLICATION: [&str; 7] = [
     "wal_recycle = off",
     "wal_init_zero = off",
 ];
+
+/// The most that a commit without a logged change adds to the log: its own record, and the header of a page.
+const BARE_COMMIT_BYTES: u32 = 80;
 
 type Rows = Vec<Vec<Vec<u8>>>;
 
@@ -347,16 +354,52 @@ impl Service for Postgres {
         true
     }
 
-    fn last_transaction(&mut self) -> Result<Vec<u8>> {
-        let rows = self.query("SELECT txid_snapshot_xmax(txid_current_snapshot())")?;
-        Ok(rows.concat().concat())
+    fn commit_position(&mut self) -> Result<CommitPosition> {
+        let row = self
+            .query("SELECT txid_current_snapshot(), pg_current_wal_insert_lsn()")?
+            .concat();
+        let [snapshot, log] = [0, 1].map(|it| String::from_utf8_lossy(&row[it]).into_owned());
+        Ok(CommitPosition { snapshot, log })
+    }
+
+    /// A commit without a logged change never waits. That of `NOTIFY`, or of a temporary table, hides no race.
+    fn undelayed_commit(&mut self, since: &CommitPosition) -> Result<Option<UndelayedCommit>> {
+        let (CommitPosition { snapshot, log }, end) = (since, self.commit_position()?.log);
+        let commits = self.query(&format!(
+            "SELECT pg_wal_lsn_diff('{end}', '{log}') > {BARE_COMMIT_BYTES} \
+             FROM generate_series(txid_snapshot_xmin('{snapshot}'), txid_snapshot_xmax(txid_current_snapshot()) - 1) id \
+             WHERE NOT txid_visible_in_snapshot(id, '{snapshot}') AND txid_status(id) = 'committed'"
+        ))?;
+        Ok(match commits.first() {
+            Some(is_logged) if *is_logged == [b"t"] => Some(UndelayedCommit::Asynchronous),
+            Some(_) if !self.unlogged_state()?.is_empty() => Some(UndelayedCommit::Unlogged),
+            _ => None,
+        })
+    }
+
+    fn sessions(&mut self, wait: SessionWait) -> Result<Vec<Session>> {
+        let event = match wait {
+            SessionWait::Request => "ClientRead",
+            SessionWait::Commit => "SyncRep",
+        };
+        let ids = self.query(&format!(
+            "SELECT pid FROM pg_stat_get_activity(NULL) WHERE wait_event = '{event}' ORDER BY pid"
+        ))?;
+        let parse = |id: &Vec<u8>| String::from_utf8_lossy(id).parse().map_err(no_answer);
+        ids.iter().flatten().map(parse).collect()
+    }
+
+    /// This cancels only the wait. The commit succeeds, with a warning that the codec removes.
+    fn complete_commit(&mut self, session: Session) -> Result<()> {
+        self.query(&format!("SELECT pg_cancel_backend({session})"))
+            .map(drop)
     }
 
     /// A commit waits for a standby that does not exist. The server itself then holds it where a slow disk would.
     fn set_commits(&mut self, commits: Commits) -> Result<()> {
         let changes: &[_] = match commits {
             Commits::NewOnesWait => &["SET synchronous_standby_names = absent"],
-            Commits::OldOnesWait => &["SET synchronous_commit = local"],
+            Commits::OneWaits(_) => &["SET synchronous_commit = local"],
             Commits::Immediate => &[
                 "RESET synchronous_standby_names",
                 "RESET synchronous_commit",

@@ -171,6 +171,7 @@ impl Subject for ApplicationTest {
     fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
         findings.refused.extend(&outcome.record.refused);
         let schedule = &outcome.trial.schedule;
+        self.note_unjudged(schedule, &outcome.record, findings);
         let first = findings.first_of_each_kind.entry(schedule.kinds());
         first.or_insert_with(|| (schedule.clone(), outcome.record.digest()));
         findings.planned_schedules += usize::from(outcome.trial.prefix.is_some());

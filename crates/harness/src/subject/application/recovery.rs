@@ -1,4 +1,4 @@
-//! Finds the copies that do not recover from a fault, although the checks hold.
+//! Finds the copies that do not recover from a fault, or that die without one, although the checks hold.
 //!
 //! A copy that deviates from a lone one may only be waiting for its turn, or backing off. An experiment decides: the schedule
 //! runs again, the rivals are stopped at its end, and the copy gets a long time to take up its usual conduct.
@@ -12,7 +12,7 @@ use super::usual::{Deviation, open_exchanges};
 use super::writes::Targets;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::{Premise, Violation};
+use crate::findings::{Findings, Premise, Violation};
 use crate::property::{Cause, Property};
 use crate::runner::lane::{Lane, SECOND};
 use crate::runner::record::Record;
@@ -43,6 +43,29 @@ fn is_struck(schedule: &Schedule, copy: usize) -> bool {
     faults.any(|it| it.worker == copy || it.kind == Kind::Outage || it.kind.strikes_server())
 }
 
+/// Without a fault, a late copy never starts.
+fn started_copies(schedule: &Schedule) -> usize {
+    match schedule.is_late && schedule.faults.is_empty() {
+        true => 1,
+        false => schedule.workload.0.len(),
+    }
+}
+
+/// Why a schedule cannot show a violation of this property.
+fn obstacle(property: Property, schedule: &Schedule) -> Option<&'static str> {
+    match property {
+        Property::CopyRecovery if schedule.has(|it| it.clock_shift(0).is_some()) => {
+            Some("a wrong clock is a fault that never ends")
+        }
+        Property::CopyExit
+            if schedule.has(|it| !it.is_order()) || started_copies(schedule) == 1 =>
+        {
+            Some("that needs a run of several copies without faults")
+        }
+        _ => None,
+    }
+}
+
 impl ApplicationTest {
     /// A daemon that has been restarted, and has run for as long as a pause, has not failed lately.
     fn has_failed(&self, record: &Record, copy: usize) -> bool {
@@ -57,13 +80,7 @@ impl ApplicationTest {
             missing: self.usual.overdue(record, copy),
             has_failed: self.has_failed(record, copy),
         };
-        // Without a fault, a late copy never starts.
-        let copies = if schedule.is_late && schedule.faults.is_empty() {
-            1
-        } else {
-            schedule.workload.0.len()
-        };
-        let all = (0..copies).map(|it| (it, deviation(it)));
+        let all = (0..started_copies(schedule)).map(|it| (it, deviation(it)));
         all.filter(|it| !it.1.is_none()).collect()
     }
 
@@ -83,6 +100,67 @@ impl ApplicationTest {
         Ok(standbys)
     }
 
+    /// The copies that need the experiment.
+    fn suspects(&self, schedule: &Schedule, record: &Record) -> Vec<(usize, Deviation)> {
+        if obstacle(Property::CopyRecovery, schedule).is_some() {
+            return Vec::new();
+        }
+        let mut deviations = self.deviations(schedule, record);
+        if deviations.len() < schedule.workload.0.len() {
+            deviations
+                .retain(|(copy, it)| is_struck(schedule, *copy) || !self.standbys.contains(it));
+        }
+        deviations
+    }
+
+    /// The first exit without a fault that no lone copy has.
+    fn unexpected_exit(&self, schedule: &Schedule, record: &Record) -> Option<Violation> {
+        let exit = record.exits.iter().find(|it| !self.usual.has_exit(it))?;
+        let error = exit.error.as_ref().map(|it| format!(": {it}"));
+        obstacle(Property::CopyExit, schedule)
+            .is_none()
+            .then(|| Violation {
+                property: Property::CopyExit,
+                cause: Cause::Library,
+                evidence: vec![Evidence {
+                    reason: Reason::Defect(Defect::UnexpectedExit),
+                    worker: exit.copy,
+                    time: exit.at.time,
+                    steps: exit.at.step,
+                }],
+                message: format!(
+                    "{} {}{}",
+                    worker_name(exit.copy),
+                    ending(exit.status),
+                    error.unwrap_or_default()
+                ),
+                steps: exit.at.step,
+            })
+    }
+
+    /// Notes the properties for which a run is no evidence. After a failed check, its copies are not examined.
+    pub(super) fn note_unjudged(
+        &self,
+        schedule: &Schedule,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
+        for property in [Property::CopyRecovery, Property::CopyExit] {
+            let has_sign = || match property {
+                Property::CopyExit => self.unexpected_exit(schedule, record).is_some(),
+                _ => !self.suspects(schedule, record).is_empty(),
+            };
+            if let Some(reason) = obstacle(property, schedule) {
+                findings.count_unjudged(property, reason);
+            } else if !record.failures.is_empty() && has_sign() {
+                findings
+                    .unexamined
+                    .entry(property)
+                    .or_insert_with(|| schedule.clone());
+            }
+        }
+    }
+
     /// At most one for each defect.
     pub(super) fn failures_to_recover(
         &self,
@@ -91,17 +169,8 @@ impl ApplicationTest {
         record: &Record,
     ) -> Result<Vec<Violation>> {
         let schedule = &trial.schedule;
-        // A wrong clock is a fault that never ends.
-        if schedule.has(|it| it.clock_shift(0).is_some()) {
-            return Ok(Vec::new());
-        }
-        let mut deviations = self.deviations(schedule, record);
-        if deviations.len() < schedule.workload.0.len() {
-            deviations
-                .retain(|(copy, it)| is_struck(schedule, *copy) || !self.standbys.contains(it));
-        }
-        let mut violations: Vec<Violation> = Vec::new();
-        for (copy, deviation) in deviations {
+        let (mut violations, mut has_known_loop) = (Vec::<Violation>::new(), false);
+        for (copy, deviation) in self.suspects(schedule, record) {
             let suspected = if deviation.has_failed {
                 Defect::CrashLoop
             } else {
@@ -115,11 +184,16 @@ impl ApplicationTest {
                     &violation(suspected, copy, record, String::new()),
                     self.options.policy,
                 );
+            has_known_loop |= is_known && deviation.has_failed;
             if !is_known
                 && let Some((defect, message)) = self.conduct_alone(lane, schedule, copy)?
             {
                 violations.push(violation(defect, copy, record, message));
             }
+        }
+        let is_loop = |it: &Violation| it.defects().contains(&Defect::CrashLoop);
+        if !has_known_loop && !violations.iter().any(is_loop) {
+            violations.extend(self.unexpected_exit(schedule, record));
         }
         Ok(violations)
     }
@@ -132,7 +206,7 @@ impl ApplicationTest {
             let mut exits = record
                 .exits
                 .iter()
-                .filter(|it| it.copy == copy && !is_stalled)
+                .filter(|it| it.copy == copy && it.at.step <= violation.steps && !is_stalled)
                 .map(|it| it.at);
             let (end, start) = (exits.next_back(), exits.next_back().unwrap_or_default());
             let requests = record.exchanges.iter().filter(|it| {

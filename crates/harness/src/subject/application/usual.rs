@@ -114,7 +114,11 @@ impl Usual {
         after: Millis,
     ) -> Option<&'a Exit> {
         let exit = record.exits.iter().rfind(|it| it.copy == copy)?;
-        (exit.at.time > after && !self.exit_codes.contains(&exit.status.code())).then_some(exit)
+        (exit.at.time > after && !self.has_exit(exit)).then_some(exit)
+    }
+
+    pub(super) fn has_exit(&self, exit: &Exit) -> bool {
+        self.exit_codes.contains(&exit.status.code())
     }
 
     /// The usual requests that a copy has neither sent lately nor left open.

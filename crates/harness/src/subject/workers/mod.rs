@@ -23,7 +23,7 @@ use crate::error::Result;
 use crate::findings::{Findings, Traits};
 use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
-use crate::property::Cause;
+use crate::property::{Cause, Property};
 use crate::report::rules::Rules;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
@@ -124,7 +124,8 @@ impl Subject for Workers {
         let (ends, policy) = (record.triggers.len(), self.options.policy);
         record.triggers.retain(|it| policy.tries_end(*it));
         findings.has_untried_ends |= record.triggers.len() < ends;
-        findings.has_added_round |= schedule.adds_round && added_round::was_begun(record);
+        let has_added_round = schedule.adds_round && added_round::was_begun(record);
+        findings.has_added_round |= has_added_round;
         // A worker that gives up after a fault of its own is like one that crashes.
         let has_given_up = |worker: &usize| {
             let is_struck = |it: &Fault| {
@@ -135,6 +136,20 @@ impl Subject for Workers {
         };
         if let Some(rival) = (0..schedule.workload.0.len()).find(has_given_up) {
             findings.gave_up.push((rival, schedule.clone()));
+            return;
+        }
+        let judge = Judge {
+            settings: Settings::new(&self.options, schedule),
+            traits: &self.traits,
+            schedule,
+            record,
+        };
+        for property in Property::all() {
+            if property == Property::SecondUse && !has_added_round {
+                findings.count_unjudged(property, "no schedule has added a second round");
+            } else if let Some(reason) = judge.why_not_judged(property) {
+                findings.count_unjudged(property, reason);
+            }
         }
     }
 

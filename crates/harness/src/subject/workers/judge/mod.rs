@@ -1,6 +1,7 @@
 //! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
 mod commands;
+mod coverage;
 mod errors;
 mod excuses;
 mod handover;
@@ -135,7 +136,7 @@ impl Judge<'_> {
         let mut observations = Observations::default();
         let holds = &self.record.holds;
         // Nothing shows which of two holding threads has sent a request, so only their overlap can be judged.
-        if holds.iter().any(|it| self.sibling_hold(it).is_some()) {
+        if self.has_two_holding_threads() {
             let mut found = Vec::from_iter(holds.iter().filter_map(|it| self.belief_overlap(it)));
             keep_first(&mut found);
             return Ok((found, observations));
@@ -176,6 +177,11 @@ impl Judge<'_> {
             .applied
             .iter()
             .all(|it| it.fault.kind.is_order())
+    }
+
+    fn has_two_holding_threads(&self) -> bool {
+        let mut holds = self.record.holds.iter();
+        holds.any(|it| self.sibling_hold(it).is_some())
     }
 
     /// The hold of its worker's other thread, during which it began.

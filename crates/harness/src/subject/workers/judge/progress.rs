@@ -72,7 +72,7 @@ impl Judge<'_> {
     }
 
     /// Whether an isolated worker keeps a lock that TCP keepalives would free.
-    fn awaits_keepalive(&self) -> bool {
+    pub(super) fn awaits_keepalive(&self) -> bool {
         self.workers().filter(|it| self.is_isolated(*it)).any(|it| {
             self.traits.outlives_isolation
                 || self.settings.relies_on_keepalives && self.record.workers[it].has_session_key

@@ -121,14 +121,16 @@ impl Judge<'_> {
         Violation::of_library(Property::IdleLock, evidence, message, idle.until)
     }
 
+    /// A wrong clock stays wrong, and after a loss of data it is right to wait for the leases that may be left.
+    pub(super) fn may_leave_lock_idle(&self) -> bool {
+        let mut kinds = self.record.applied.iter().map(|it| it.fault.kind);
+        kinds.any(|it| it.clock_shift(0).is_some() || it.breaks_server())
+    }
+
     /// The wait for a worker's first hold, if it lasts most of a lease, and nothing in this run explains that.
     fn idle_before(&self, hold: &Hold) -> Option<Idle> {
         let (record, worker) = (self.record, hold.worker);
-        // A wrong clock stays wrong, and after a loss of data it is right to wait for the leases that may be left.
-        let kinds = || record.applied.iter().map(|it| it.fault.kind);
-        if kinds().any(|it| it.clock_shift(0).is_some() || it.breaks_server())
-            || record.fault_count(worker, Kind::Cancel) > 0
-        {
+        if self.may_leave_lock_idle() || record.fault_count(worker, Kind::Cancel) > 0 {
             return None;
         }
         let ends = record.applied.iter().map(|it| it.until);

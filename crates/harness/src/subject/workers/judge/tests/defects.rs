@@ -11,7 +11,7 @@ fn each_defect_is_named_in_a_run_that_shows_it() {
     for defect in Defect::value_variants() {
         let (setup, property, steps): (_, _, &str) = match defect {
             // `with_servers::copy_recovery` has those of an application.
-            Defect::CrashLoop | Defect::StalledCopy => continue,
+            Defect::CrashLoop | Defect::StalledCopy | Defect::UnexpectedExit => continue,
             Defect::AssumedGrant => ("", "hold-without-grant", "0 A is-refused; 0 A holds"),
             Defect::ErrorAsGrant => ("", "hold-without-grant", "0 A lose-request; 0 A holds"),
             Defect::EarlyTakeover => (

@@ -72,3 +72,30 @@ fn a_missed_release_needs_no_key() {
         assert_names("unobserved", &steps, "idle-lock", name);
     }
 }
+
+#[test]
+fn a_run_judges_only_the_properties_whose_rules_apply_to_it() {
+    let Arguments { options } = Arguments::parse_from(["test", "--", "worker"]);
+    let schedule = Schedule::without_faults(options.workloads().remove(0));
+    let working = "unexpected-error unfinished-work slow-handover waiting-cost";
+    for (step, expected) in [
+        ("9 A asks", "worker-exit idle-lock"),
+        ("9 A yield", "slow-handover worker-exit idle-lock"),
+        ("9 A reset", working),
+        ("9 A clock-jump", &format!("{working} idle-lock")),
+    ] {
+        let mut record = Record::default();
+        play(step, &mut Ledger::new(None, 1, options.lease), &mut record);
+        let judge = Judge {
+            settings: Settings::new(&options, &schedule),
+            traits: &Traits::default(),
+            schedule: &schedule,
+            record: &record,
+        };
+        let unjudged = Property::all().filter(|it| judge.why_not_judged(*it).is_some());
+        assert_eq!(
+            Vec::from_iter(unjudged.map(Property::name)).join(" "),
+            expected
+        );
+    }
+}

@@ -1,0 +1,35 @@
+//! Which properties a run is no evidence for, because their rules do not apply to it.
+
+use fencepost_audit::Property as Audited;
+
+use super::Judge;
+use crate::property::Property;
+
+impl Judge<'_> {
+    /// `None` if the run could have shown a violation.
+    pub(crate) fn why_not_judged(&self, property: Property) -> Option<&'static str> {
+        use Property::{
+            IdleLock, SlowHandover, StuckLock, UnexpectedError, UnfinishedWork, WaitingCost,
+            WorkerExit,
+        };
+        Some(match property {
+            Property::Audited(Audited::BeliefOverlap) => return None,
+            _ if self.has_two_holding_threads() => "two threads of a worker hold at once",
+            UnfinishedWork if self.traits.ignores_work => "a worker ignores the length of its work",
+            UnexpectedError | UnfinishedWork | SlowHandover | WaitingCost
+                if !self.is_fault_free() =>
+            {
+                "that needs a run without faults"
+            }
+            SlowHandover if !self.record.applied.is_empty() => {
+                "that needs a run in the usual order"
+            }
+            WorkerExit | IdleLock if self.is_fault_free() => "that needs a run with a fault",
+            IdleLock if self.may_leave_lock_idle() => {
+                "a wrong clock or a loss of data excuses a wait"
+            }
+            StuckLock if self.awaits_keepalive() => "TCP keepalives are not simulated",
+            _ => return None,
+        })
+    }
+}
