@@ -16,7 +16,7 @@ use fencepost_semantics::next_state::{
 };
 use fencepost_semantics::property::{Property, PropertySet, carrier, marks, response_conditions};
 
-use crate::ir::{Analysis, Evaluator, Findings, Query, System, ThreadStatus, unite};
+use crate::ir::{Analysis, Evaluator, Findings, Procedure, Query, System, ThreadStatus, unite};
 use crate::{Coverage, Options, lower, symmetry, tick};
 
 /// A program as a state vector and transition groups.
@@ -184,34 +184,26 @@ impl Compiled {
         )
     }
 
-    fn evaluator<'a>(&'a self, source: &'a Slots, target: &'a mut Slots) -> Evaluator<'a> {
-        Evaluator::new(&self.system, &self.findings, source, target)
-    }
-
     /// A query that fails counts as true. A guard evaluates the same condition and reports the error.
     fn holds(&self, query: &Query, state: &Slots) -> bool {
-        self.evaluator(state, &mut []).holds(query).unwrap_or(true)
+        Evaluator::with(&self.system, &self.findings, state, |it| it.holds(query)).unwrap_or(true)
     }
 
-    /// Visits the transitions of a group. Returns whether a fault-free one was discarded.
-    fn transitions(
+    /// Visits the transitions of a group, or those of a part's body and first choices. Returns whether a fault-free one was
+    /// discarded.
+    pub(crate) fn transitions(
         &self,
         index: usize,
+        part: Option<(&Procedure, &[u8])>,
         state: &Slots,
         visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<bool, String> {
         let (group, command) = (&self.system.groups[index], &self.system.commands[index]);
-        let locate = |error: &str| format!("{}: {error}", group.label);
-        if !self
-            .evaluator(state, &mut [])
-            .holds(&command.guard)
-            .map_err(locate)?
-        {
-            return Ok(false);
-        }
-        self.evaluator(state, &mut state.to_vec())
-            .fire(command, visit)
-            .map_err(locate)
+        let (body, forced) = part.unwrap_or((&command.body, &[]));
+        let fired = Evaluator::with(&self.system, &self.findings, state, |it| {
+            Ok(it.holds(&command.guard)? && it.fire(body, command.marks, forced, visit)?)
+        });
+        fired.map_err(|error: &str| format!("{}: {error}", group.label))
     }
 
     fn activity(&self, thread: ThreadId, state: &Slots) -> Activity {
@@ -281,12 +273,12 @@ impl NextState for Compiled {
         state: &Slots,
         visit: &mut dyn FnMut(TransitionLabel, &Slots),
     ) -> Result<(), String> {
-        self.transitions(group, state, visit).map(|_| ())
+        self.transitions(group, None, state, visit).map(|_| ())
     }
 
     fn is_cut(&self, state: &Slots) -> bool {
         (0..self.groups().len())
-            .any(|group| self.transitions(group, state, &mut |_, _| {}) == Ok(true))
+            .any(|group| self.transitions(group, None, state, &mut |_, _| {}) == Ok(true))
     }
 
     fn recurring_dues(&self) -> Vec<usize> {
@@ -313,10 +305,11 @@ impl NextState for Compiled {
     }
 
     fn tick(&self, part: usize, state: &mut Slots) {
-        let mut evaluator = self.evaluator(&[], state);
-        self.part_updates[part]
-            .iter()
-            .for_each(|it| evaluator.update(&self.system.tick[*it]));
+        Evaluator::with(&self.system, &self.findings, &[], |evaluator| {
+            for update in &self.part_updates[part] {
+                evaluator.update(&self.system.tick[*update], state);
+            }
+        });
     }
 
     fn tick_kind(&self) -> TransitionLabel {

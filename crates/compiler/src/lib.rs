@@ -15,6 +15,7 @@ mod layout;
 pub mod lockstep;
 mod lower;
 mod merge;
+mod split;
 mod symmetry;
 #[cfg(test)]
 mod tests;
@@ -24,6 +25,7 @@ pub use compiled::Compiled;
 pub use coverage::Coverage;
 pub use describe::{Described, DescribedGroup, DescribedSlot};
 pub use lower::lower;
+pub use split::Part;
 pub use symmetry::interchangeable;
 
 /// The state-space reductions that the compiler applies. All are on by default.

@@ -51,7 +51,7 @@ impl CallGraph {
                 Stmt::Call { procedure, .. } => self.call(system, *procedure),
                 _ => Summary {
                     size: 1,
-                    chooses: matches!(stmt, Stmt::Choose(..)),
+                    chooses: matches!(stmt, Stmt::Choose(..) | Stmt::Pick(..)),
                 },
             };
             total.size = total.size.saturating_add(size);
@@ -92,7 +92,7 @@ impl CallGraph {
         let mut chooses = false;
         for block in &procedure.blocks {
             for_each_stmt(block, &mut |stmt| match stmt {
-                Stmt::Choose(..) => chooses = true,
+                Stmt::Choose(..) | Stmt::Pick(..) => chooses = true,
                 Stmt::Call { procedure, .. } => chooses |= self.summary(*procedure).chooses,
                 _ => {}
             });

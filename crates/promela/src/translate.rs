@@ -235,6 +235,22 @@ impl<'a> Translator<'a> {
                     (0..*count).map(|it| vec![set(&variable, it)]).collect(),
                 )]
             }
+            ir::Stmt::Pick(variable, conditions) => {
+                let variable = expr(&Expr::Var(*variable));
+                let mut guards: Vec<_> = conditions
+                    .iter()
+                    .map(|it| format!("({})", expr(it)))
+                    .collect();
+                guards.push(
+                    guards
+                        .iter()
+                        .fold("true".to_owned(), |none, it| format!("{none} && !{it}")),
+                );
+                let option = |(index, guard)| vec![Stmt::Simple(guard), set(&variable, index)];
+                vec![Stmt::Choice(
+                    guards.into_iter().enumerate().map(option).collect(),
+                )]
+            }
             ir::Stmt::Choose(variable, count) => {
                 let (variable, count) = (expr(&Expr::Var(*variable)), expr(count));
                 let again = self.labels(1);

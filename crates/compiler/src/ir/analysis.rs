@@ -13,6 +13,7 @@ use fencepost_semantics::cancel;
 
 use super::domain::Values;
 use super::{BinOp, Derived, Event, Expr, Procedure, Query, Stmt, System, Var};
+use crate::layout::to_i32;
 
 /// Calls nested deeper than this are analysed without their context, as recursive calls are.
 const MAX_CONTEXT: usize = 8;
@@ -22,6 +23,21 @@ const MAX_CONTEXT: usize = 8;
 pub(crate) struct Footprint {
     pub(crate) reads: Vec<u16>,
     pub(crate) writes: Vec<u16>,
+    /// The reads in the order of the code, with repetitions.
+    pub(crate) ordered_reads: Vec<u16>,
+    /// Whether the guard can hold.
+    pub(crate) is_enabled: bool,
+    /// A bound on the alternatives of the first choice that is not [forced](Restriction::choices); 0 if there is none.
+    pub(crate) alternatives: i32,
+}
+
+/// A subset of a command's transitions.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Restriction {
+    /// Slots with their values in the source state.
+    pub(crate) slots: Vec<(u16, u16)>,
+    /// The first choices, in the order of execution.
+    pub(crate) choices: Vec<u8>,
 }
 
 /// Adds slots to a sorted set.
@@ -69,7 +85,9 @@ pub(crate) struct Analysis<'a> {
     derived: Vec<Option<&'a Derived>>,
     /// Whether each slot is the key of a derived slot.
     is_key: Vec<bool>,
+    /// Its last variable counts the choices so far.
     entry: State,
+    forced: Vec<u8>,
     found: Footprint,
     frame: usize,
     /// The gotos taken since the current block began.
@@ -86,7 +104,7 @@ impl<'a> Analysis<'a> {
             .slots
             .iter()
             .map(|slot| slot.most)
-            .chain(vec![0; system.scratch]);
+            .chain(vec![0; system.scratch + 1]);
         let ranges = maxima.map(|max| Values::range(0, max.into()).0);
         let mut analysis = Analysis {
             system,
@@ -94,7 +112,8 @@ impl<'a> Analysis<'a> {
             is_key: vec![false; system.slots.len()],
             entry: ranges.map(|it| [it, it, Values::FALSE.0]).collect(),
             found: Footprint::default(),
-            frame: system.slots.len() + system.scratch,
+            frame: system.slots.len() + system.scratch + 1,
+            forced: Vec::new(),
             jumps: Vec::new(),
             active: Vec::new(),
             summarised: BTreeSet::new(),
@@ -103,6 +122,15 @@ impl<'a> Analysis<'a> {
             analysis.derived[usize::from(it.slot)] = Some(it);
             analysis.is_key[usize::from(it.key.0)] = true;
         }
+        analysis
+    }
+
+    pub(crate) fn restricted(system: &'a System, restriction: &Restriction) -> Self {
+        let mut analysis = Analysis::new(system, &system.derived);
+        for (slot, value) in &restriction.slots {
+            analysis.entry[usize::from(*slot)][NOW..=OLD].fill(Values::of((*value).into()).0);
+        }
+        analysis.forced.clone_from(&restriction.choices);
         analysis
     }
 
@@ -121,10 +149,12 @@ impl<'a> Analysis<'a> {
             Some(guard) => self.guard(guard),
             None => Some(self.entry.clone()),
         };
+        self.found.is_enabled = state.is_some();
         if let (Some(state), Some(body)) = (state, body) {
             self.procedure(body, &[], state);
         }
         self.summarised.clear();
+        self.found.ordered_reads.clone_from(&self.found.reads);
         unite(&mut self.found.reads, &[]);
         unite(&mut self.found.writes, &[]);
         std::mem::take(&mut self.found)
@@ -247,7 +277,16 @@ impl<'a> Analysis<'a> {
                 }
                 Stmt::Choose(var, count) => {
                     let count = self.expr(count, &state, NOW).max().max(1);
-                    self.write(*var, Values::range(0, count - 1), &mut state);
+                    self.choose(*var, count, &mut state)?;
+                }
+                Stmt::Pick(var, conditions) => {
+                    let none = to_i32(conditions.len());
+                    let taken = self.choose(*var, none + 1, &mut state)?;
+                    for (index, condition) in (0..).zip(conditions) {
+                        if taken.contains(index) || taken.contains(none) {
+                            self.expr(condition, &state, NOW);
+                        }
+                    }
                 }
                 Stmt::Call {
                     procedure,
@@ -271,6 +310,23 @@ impl<'a> Analysis<'a> {
             }
         }
         Some(state)
+    }
+
+    /// Counts a choice, and assigns the alternatives that it can take, if there are any.
+    fn choose(&mut self, var: Var, count: i32, state: &mut State) -> Option<Values> {
+        let counter = &mut state[self.entry.len() - 1][NOW];
+        let (before, first_free) = (Values(*counter), to_i32(self.forced.len()));
+        *counter = Values::binary(BinOp::Min, before.shift(1), Values::of(first_free + 1)).0;
+        if before.contains(first_free) {
+            self.found.alternatives = self.found.alternatives.max(count);
+        }
+        let mut taken = Values::range(0, count - 1);
+        if before.max() < first_free {
+            let forced = (0..).zip(&self.forced).filter(|it| before.contains(it.0));
+            taken.0 &= forced.fold(0, |all, (_, it)| all | Values::of((*it).into()).0);
+        }
+        self.write(var, taken, state);
+        (taken != Values::EMPTY).then_some(taken)
     }
 
     /// Joins the ends of the blocks that the values of `index` can select.

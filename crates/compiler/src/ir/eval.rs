@@ -1,8 +1,9 @@
-//! Tree-walking evaluator of the IR.
+//! The evaluator of the IR.
 //!
-//! A command's choices are enumerated depth first by replay, as in stateless model checking (VeriSoft): the
-//! body runs once per path, from a fresh copy of the source state. That order is the order of transitions.
+//! A command's choices are enumerated depth first, which is the order of transitions. At a choice, the evaluator saves its
+//! variables, and it restores them for the next alternative.
 
+use std::cell::Cell;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_language::program::Program;
@@ -12,9 +13,11 @@ use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::TransitionLabel;
 use fencepost_semantics::property::{CheckSet, note_cutoffs};
 
-use super::fold::selected;
-use super::{Command, Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, Stmt, System, Var};
+use super::code::{Address, Alternatives, Code, Instruction};
+use super::term::{Term, Variables};
+use super::{Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, System, TOO_MANY_CHOICES};
 use crate::coverage::Coverage;
+use crate::layout::to_i32;
 
 /// What evaluation records besides successor states. It only grows, and all search threads share it.
 #[derive(Debug)]
@@ -38,296 +41,362 @@ impl Findings {
     }
 }
 
-/// Why a block was left before its end.
+/// Why a path has no transition.
 enum Exit<'a> {
-    Goto(usize),
+    /// Its choices differ from the forced ones.
+    Excluded,
     Discard,
     Fail(&'a str),
 }
 
-pub(crate) struct Evaluator<'a> {
-    system: &'a System,
-    findings: &'a Findings,
-    source: &'a [u16],
-    /// The state being written. Empty in a query, which reads `source`.
-    target: &'a mut [u16],
-    /// The scratch variables, then the locals of each active procedure.
-    stack: Vec<i32>,
+/// A point in an active procedure.
+#[derive(Clone, Copy, Default)]
+struct Point {
+    /// An index into [`System::procedures`]; `None` in the outermost code.
+    procedure: Option<usize>,
+    address: Address,
+    /// The position of its first local in the stack.
     frame: usize,
-    /// The alternative taken at each choice so far, and the number of alternatives.
-    path: Vec<(i32, i32)>,
+    /// The index of its call in [`Memory::calls`].
+    call: usize,
+}
+
+/// What a path has done so far, apart from its writes.
+#[derive(Clone, Copy, Default)]
+struct Path {
     choices: usize,
     lines: u32,
     kind: TransitionLabel,
     violated: u16,
 }
 
-impl<'a> Evaluator<'a> {
-    pub(crate) fn new(
+/// A choice that has another alternative.
+struct ChoicePoint {
+    point: Point,
+    path: Path,
+    alternative: i32,
+    /// The lengths of the stack and the calls.
+    stack: usize,
+    calls: usize,
+}
+
+/// The buffers of an evaluator. Each thread reuses them.
+#[derive(Default)]
+struct Memory {
+    /// The state being written.
+    target: Vec<u16>,
+    /// The scratch variables, then the locals of each active procedure.
+    stack: Vec<i32>,
+    /// Every call on the path. Those that have returned stay, because a choice point may be inside one.
+    calls: Vec<Point>,
+    choice_points: Vec<ChoicePoint>,
+    /// The target and the stack at each choice point, concatenated.
+    saved_targets: Vec<u16>,
+    saved_stacks: Vec<i32>,
+}
+
+thread_local! {
+    static SPARE: Cell<Option<Box<Memory>>> = const { Cell::new(None) };
+}
+
+pub(crate) struct Evaluator<'a, 'm> {
+    system: &'a System,
+    findings: &'a Findings,
+    source: &'a [u16],
+    memory: &'m mut Memory,
+    path: Path,
+}
+
+impl<'a> Evaluator<'a, '_> {
+    /// Runs `evaluate` with an evaluator for a source state.
+    #[inline]
+    pub(crate) fn with<T>(
         system: &'a System,
         findings: &'a Findings,
         source: &'a [u16],
-        target: &'a mut [u16],
-    ) -> Self {
-        Evaluator {
+        evaluate: impl FnOnce(&mut Evaluator<'a, '_>) -> T,
+    ) -> T {
+        let mut memory = SPARE.take().unwrap_or_default();
+        let result = evaluate(&mut Evaluator {
             system,
             findings,
             source,
-            target,
-            stack: Vec::new(),
-            frame: 0,
-            path: Vec::new(),
-            choices: 0,
-            lines: 0,
-            kind: TransitionLabel::default(),
-            violated: 0,
-        }
+            memory: &mut memory,
+            path: Path::default(),
+        });
+        SPARE.set(Some(memory));
+        result
     }
 
     /// Evaluates a condition in the source state.
     #[inline]
     pub(crate) fn holds(&mut self, query: &'a Query) -> Result<bool, &'a str> {
+        let code = query.code();
         if query.locals > 0 || !query.prelude.is_empty() {
-            self.enter(query.locals);
-            if let Err(Exit::Fail(error)) = self.block(&query.prelude) {
+            let start = self.enter(code, self.source);
+            if let Err(Exit::Fail(error)) = self.run(code, start, &[], 0) {
                 return Err(error);
             }
         }
-        Ok(self.value(&query.value) != 0)
+        let variables = Variables {
+            state: self.source,
+            ..self.variables(self.system.scratch)
+        };
+        Ok(variables.value(&code.results[0]) != 0)
     }
 
-    /// Applies a deterministic update to the target state.
-    pub(crate) fn update(&mut self, update: &'a Procedure) {
-        self.enter(update.locals);
+    /// Applies a deterministic update to a state.
+    pub(crate) fn update(&mut self, update: &'a Procedure, state: &mut [u16]) {
+        let start = self.enter(update.code(), state);
         // Only a condition can fail here. The next command that evaluates it reports the error.
-        let _ = self.run(update);
+        let _ = self.run(update.code(), start, &[], 0);
+        state.copy_from_slice(&self.memory.target);
         if let Some((slot, _)) = self.system.violated {
-            self.target[usize::from(slot)] |= self.violated;
+            state[usize::from(slot)] |= self.path.violated;
         }
     }
 
-    /// Visits the transitions of an enabled command. Returns whether a fault-free one was discarded.
+    /// Visits the transitions of an enabled command whose first choices are `forced`. A path with fewer choices counts
+    /// as if zeros followed. Returns whether a fault-free transition was discarded.
     pub(crate) fn fire(
         &mut self,
-        command: &'a Command,
+        body: &'a Procedure,
+        marks: u32,
+        forced: &[u8],
         visit: &mut dyn FnMut(TransitionLabel, &[u16]),
     ) -> Result<bool, &'a str> {
-        let mut discarded = false;
-        self.stack.reserve(128);
-        for count in 0.. {
+        let (code, mut discarded, mut count) = (body.code(), false, 0);
+        let mut next = Some((self.enter(code, self.source), 0));
+        self.system.derive(&mut self.memory.target);
+        self.path.kind.marks = marks;
+        while let Some((point, alternative)) = next {
             cancel::checkpoint_growing(count, size_of_val(self.source));
-            self.target.copy_from_slice(self.source);
-            self.system.derive(self.target);
-            self.enter(command.body.locals);
-            (self.choices, self.lines, self.violated) = (0, 0, 0);
-            self.kind = TransitionLabel {
-                faults: 0,
-                marks: command.marks,
-            };
-            match self.run(&command.body) {
-                Ok(()) => {
-                    if let Some((slot, _)) = self.system.violated {
-                        self.target[usize::from(slot)] = self.violated;
-                    }
-                    let mut derived = self.system.derived.iter();
-                    if derived.any(|it| self.target[usize::from(it.slot)] != it.value(self.target))
-                    {
-                        self.findings.underived.store(true, Ordering::Relaxed);
-                    }
-                    visit(self.kind, self.target);
+            match self.run(code, point, forced, alternative) {
+                Ok(()) if forced.iter().skip(self.path.choices).all(|it| *it == 0) => {
+                    self.finish();
+                    visit(self.path.kind, &self.memory.target);
                 }
+                Ok(()) | Err(Exit::Excluded) => {}
+                Err(Exit::Discard) => discarded |= self.path.kind.faults == 0,
                 Err(Exit::Fail(error)) => return Err(error),
-                Err(_) => discarded |= self.kind.faults == 0,
             }
-            while self
-                .path
-                .pop_if(|(taken, count)| *taken + 1 >= *count)
-                .is_some()
-            {}
-            match self.path.last_mut() {
-                Some((taken, _)) => *taken += 1,
-                None => break,
-            }
+            (next, count) = (self.backtrack(), count + 1);
         }
         Ok(discarded)
     }
 
-    fn enter(&mut self, locals: usize) {
-        self.frame = self.system.scratch;
-        self.stack.clear();
-        self.stack.resize(self.frame + locals, 0);
-    }
-
-    fn run(&mut self, procedure: &'a Procedure) -> Result<(), Exit<'a>> {
-        let mut block = 0;
-        loop {
-            match self.block(&procedure.blocks[block]) {
-                Err(Exit::Goto(next)) => block = next,
-                end => return end,
-            }
+    fn enter(&mut self, code: &Code, state: &[u16]) -> Point {
+        let (memory, frame) = (&mut *self.memory, self.system.scratch);
+        memory.target.clear();
+        memory.target.extend_from_slice(state);
+        memory.stack.clear();
+        memory.stack.resize(frame + code.locals, 0);
+        memory.calls.clear();
+        memory.choice_points.clear();
+        memory.saved_targets.clear();
+        memory.saved_stacks.clear();
+        self.path = Path::default();
+        Point {
+            address: code.entry,
+            frame,
+            ..Point::default()
         }
     }
 
-    fn block(&mut self, block: &'a [Stmt]) -> Result<(), Exit<'a>> {
-        for stmt in block {
-            match stmt {
-                Stmt::Assign(var, expr) => self.assign(*var, self.value(expr)),
-                Stmt::SetTimer(timer, expr) => {
-                    self.assign(
-                        Var::Slot(timer.slot),
-                        self.value(expr) + i32::from(timer.base),
-                    );
-                }
-                Stmt::If(condition, then, otherwise) => {
-                    let taken = if self.value(condition) != 0 {
-                        then
-                    } else {
-                        otherwise
-                    };
-                    if !taken.is_empty() {
-                        self.block(taken)?;
+    /// Records a transition's violations, and checks its derived slots.
+    fn finish(&mut self) {
+        let target = &mut self.memory.target;
+        if let Some((slot, _)) = self.system.violated {
+            target[usize::from(slot)] = self.path.violated;
+        }
+        let mut derived = self.system.derived.iter();
+        if derived.any(|it| target[usize::from(it.slot)] != it.value(target)) {
+            self.findings.underived.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Takes the first alternative from `first` on, and saves a choice point if there is another.
+    fn choose(
+        &mut self,
+        all: &Alternatives,
+        point: Point,
+        forced: &[u8],
+        first: i32,
+    ) -> Result<i32, Exit<'a>> {
+        let variables = self.variables(point.frame);
+        let (count, tests) = match all {
+            Alternatives::Below(count) => match variables.value(count) {
+                count @ ..=MAX_CHOICES => (count.max(1), &[][..]),
+                _ => return Err(Exit::Fail(TOO_MANY_CHOICES)),
+            },
+            Alternatives::Where(tests) => (to_i32(tests.len()) + 1, &tests[..]),
+        };
+        let is_open = |index: &i32| match tests.get(index.cast_unsigned() as usize) {
+            Some(test) => variables.holds(test),
+            None => !tests.iter().any(|it| variables.holds(it)),
+        };
+        let mut candidates = match forced.get(self.path.choices) {
+            Some(&only) => i32::from(only)..count.min(i32::from(only) + 1),
+            None => first..count,
+        };
+        let taken = candidates.find(is_open).ok_or(Exit::Excluded)?;
+        if let Some(alternative) = candidates.find(is_open) {
+            let memory = &mut *self.memory;
+            memory.saved_targets.extend_from_slice(&memory.target);
+            memory.saved_stacks.extend_from_slice(&memory.stack);
+            memory.choice_points.push(ChoicePoint {
+                point,
+                path: self.path,
+                alternative,
+                stack: memory.stack.len(),
+                calls: memory.calls.len(),
+            });
+        }
+        self.path.choices += 1;
+        Ok(taken)
+    }
+
+    /// Restores the last choice point. Returns it with its next alternative.
+    fn backtrack(&mut self) -> Option<(Point, i32)> {
+        let memory = &mut *self.memory;
+        let choice = memory.choice_points.pop()?;
+        restore(
+            &mut memory.saved_targets,
+            self.source.len(),
+            &mut memory.target,
+        );
+        restore(&mut memory.saved_stacks, choice.stack, &mut memory.stack);
+        memory.calls.truncate(choice.calls);
+        self.path = choice.path;
+        Some((choice.point, choice.alternative))
+    }
+
+    /// Runs one path to the end of `outermost`. Its next choice takes no alternative before `first`.
+    fn run(
+        &mut self,
+        outermost: &'a Code,
+        mut at: Point,
+        forced: &[u8],
+        mut first: i32,
+    ) -> Result<(), Exit<'a>> {
+        let (procedures, findings) = (&self.system.procedures, self.findings);
+        let code_at = |point: Point| {
+            point
+                .procedure
+                .map_or(outermost, |it| procedures[it].code())
+        };
+        let mut code = code_at(at);
+        loop {
+            let (ref instruction, mut next) = code.instructions[at.address];
+            let variables = self.variables(at.frame);
+            match instruction {
+                Instruction::Jump => {}
+                Instruction::Branch(test, then) => {
+                    if variables.holds(test) {
+                        next = *then;
                     }
                 }
-                Stmt::Switch(index, cases) => {
-                    if let Some(case) = cases.get(self.value(index).cast_unsigned() as usize) {
-                        self.block(case)?;
-                    }
+                Instruction::Switch(index, cases) => {
+                    let case = cases.get(variables.value(index).cast_unsigned() as usize);
+                    next = case.copied().unwrap_or(next);
                 }
-                Stmt::While(condition, body) => {
-                    while self.value(condition) != 0 {
-                        self.block(body)?;
-                    }
+                Instruction::SetSlot(slot, term) => {
+                    self.memory.target[usize::from(*slot)] = narrow(variables.value(term));
                 }
-                Stmt::Goto(block) => return Err(Exit::Goto(*block)),
-                Stmt::Choose(var, count) => {
-                    let count = self.value(count);
-                    if count > MAX_CHOICES {
-                        return Err(Exit::Fail("a choice has more than 255 alternatives"));
-                    }
-                    if self.choices == self.path.len() {
-                        self.path.push((0, count));
-                    }
-                    self.assign(*var, self.path[self.choices].0);
-                    self.choices += 1;
+                Instruction::SetScratch(index, term) => {
+                    self.memory.stack[*index] = variables.value(term)
                 }
-                Stmt::Call {
-                    procedure,
-                    args,
-                    results,
-                } => {
-                    let procedure = &self.system.procedures[*procedure];
-                    let (caller, callee) = (self.frame, self.stack.len());
+                Instruction::SetLocal(index, term) => {
+                    self.memory.stack[at.frame + index] = variables.value(term)
+                }
+                Instruction::Choose(local, all) => {
+                    self.memory.stack[at.frame + local] = self.choose(all, at, forced, first)?;
+                    first = 0;
+                }
+                Instruction::Call(procedure, args, _) => {
+                    let (frame, call) = (self.memory.stack.len(), self.memory.calls.len());
                     for arg in args {
-                        self.stack.push(self.value(arg));
+                        let value = self.variables(at.frame).value(arg);
+                        self.memory.stack.push(value);
                     }
-                    self.stack.resize(callee + procedure.locals, 0);
-                    self.frame = callee;
-                    self.run(procedure)?;
-                    for (local, result) in results.clone().zip(&procedure.results) {
-                        self.stack[caller + local] = self.value(result);
+                    self.memory.calls.push(at);
+                    (at.procedure, at.frame, at.call) = (Some(*procedure), frame, call);
+                    code = code_at(at);
+                    self.memory.stack.resize(frame + code.locals, 0);
+                    next = code.entry;
+                }
+                Instruction::Return if at.procedure.is_none() => return Ok(()),
+                Instruction::Return => {
+                    let (frame, results) = (at.frame, &code.results);
+                    at = self.memory.calls[at.call];
+                    code = code_at(at);
+                    let (Instruction::Call(_, _, locals), after) = &code.instructions[at.address]
+                    else {
+                        unreachable!("a procedure returns to a call")
+                    };
+                    for (local, result) in locals.clone().zip(results) {
+                        self.memory.stack[at.frame + local] = self.variables(frame).value(result);
                     }
-                    self.stack.truncate(callee);
-                    self.frame = caller;
+                    self.memory.stack.truncate(frame);
+                    next = *after;
                 }
-                Stmt::Observe(event) => self.observe(event),
-                Stmt::Violate(property) => self.violate([*property].into_iter().collect()),
-                Stmt::CountFault => self.kind.faults += 1,
-                Stmt::Fail(error) => return Err(Exit::Fail(error)),
-                Stmt::Discard(cutoff) => {
-                    cutoff.iter().for_each(|it| self.findings.cutoffs.note(*it));
-                    return Err(Exit::Discard);
-                }
-                Stmt::Lag(class) => {
-                    self.findings.inexact_ranks[usize::from(*class)].store(true, Ordering::Relaxed);
-                }
-                Stmt::Line(code, pc) => {
-                    self.lines += 1;
-                    if self.lines > MAX_LINES {
+                Instruction::Line(code, pc) => {
+                    self.path.lines += 1;
+                    if self.path.lines > MAX_LINES {
                         return Err(Exit::Fail("a step does not terminate"));
                     }
-                    self.findings.coverage.line(*code, *pc);
+                    findings.coverage.line(*code, *pc);
                 }
-                Stmt::Side(code, pc, side) => self.findings.coverage.side(*code, *pc, *side),
+                Instruction::Side(code, pc, side) => findings.coverage.side(*code, *pc, *side),
+                Instruction::Observe(event, operands) => self.observe(event, operands, at.frame),
+                Instruction::Violate(property) => self.violate([*property].into_iter().collect()),
+                Instruction::CountFault => self.path.kind.faults += 1,
+                Instruction::Fail(error) => return Err(Exit::Fail(error)),
+                Instruction::Discard(cutoff) => {
+                    cutoff.iter().for_each(|it| findings.cutoffs.note(*it));
+                    return Err(Exit::Discard);
+                }
+                Instruction::Lag(class) => {
+                    findings.inexact_ranks[usize::from(*class)].store(true, Ordering::Relaxed);
+                }
             }
-        }
-        Ok(())
-    }
-
-    #[inline]
-    fn assign(&mut self, var: Var, value: i32) {
-        match var {
-            Var::Slot(slot) => self.target[usize::from(slot)] = narrow(value),
-            Var::Scratch(index) => self.stack[index] = value,
-            Var::Local(index) => self.stack[self.frame + index] = value,
+            at.address = next;
         }
     }
 
-    #[inline]
-    fn value(&self, expr: &Expr) -> i32 {
-        self.expr(
-            expr,
-            if self.target.is_empty() {
-                self.source
-            } else {
-                self.target
-            },
-        )
-    }
-
-    /// Handles the most frequent leaves without a call.
     #[inline(always)]
-    fn expr(&self, expr: &Expr, state: &[u16]) -> i32 {
-        match expr {
-            Expr::Const(value) => *value,
-            Expr::Var(Var::Slot(slot)) => state[*slot as usize].into(),
-            _ => self.node(expr, state),
-        }
-    }
-
-    fn node(&self, expr: &Expr, state: &[u16]) -> i32 {
-        match expr {
-            Expr::Const(_) | Expr::Var(Var::Slot(_)) => self.expr(expr, state),
-            Expr::Var(Var::Scratch(index)) => self.stack[*index],
-            Expr::Var(Var::Local(index)) => self.stack[self.frame + index],
-            Expr::Remaining(timer) => {
-                i32::from(state[usize::from(timer.slot)]) - i32::from(timer.base)
-            }
-            Expr::Not(inner) => (self.expr(inner, state) == 0).into(),
-            Expr::Binary(op, pair) => {
-                op.apply(self.expr(&pair[0], state), self.expr(&pair[1], state))
-            }
-            Expr::All(operands) => operands.iter().all(|it| self.expr(it, state) != 0).into(),
-            Expr::Any(operands) => operands.iter().any(|it| self.expr(it, state) != 0).into(),
-            Expr::Select(index, from) => {
-                self.expr(&from[selected(self.expr(index, state), from.len())], state)
-            }
-            Expr::Old(inner) => self.node(inner, self.source),
-            Expr::Changed(inner) => {
-                (self.node(inner, state) != self.node(inner, self.source)).into()
-            }
+    fn variables(&self, frame: usize) -> Variables<'_> {
+        Variables {
+            state: &self.memory.target,
+            source: self.source,
+            stack: &self.memory.stack,
+            frame,
         }
     }
 
     fn monitor_state(&mut self) -> &mut [u16] {
         let slots = &self.system.monitor_slots;
-        &mut self.target[usize::from(slots.start)..usize::from(slots.end)]
+        &mut self.memory.target[usize::from(slots.start)..usize::from(slots.end)]
     }
 
-    fn observe(&mut self, event: &Event) {
+    #[inline(never)]
+    fn observe(&mut self, event: &Event, operands: &[Term], frame: usize) {
         let monitors = &self.system.monitors;
         match event {
             Event::Fixed(observation) => self.run_monitors(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
-                self.kind.marks |= output.marks;
+                self.path.kind.marks |= output.marks;
                 self.violate(output.violated.checks());
                 output
                     .cutoffs()
                     .for_each(|it| self.findings.cutoffs.note(it));
             }
             _ => {
-                if let Some((observation, is_new)) = event.observation(|it| self.value(it)) {
+                let mut values = operands.iter().map(|it| self.variables(frame).value(it));
+                let value = |_: &Expr| values.next().expect("each operand has a term");
+                if let Some((observation, is_new)) = event.observation(value) {
                     self.run_monitors(&observation, is_new);
                 }
             }
@@ -341,7 +410,7 @@ impl<'a> Evaluator<'a> {
             .system
             .monitors
             .observe_with(self.monitor_state(), observation, is_new);
-        self.kind.marks |= verdict.marks;
+        self.path.kind.marks |= verdict.marks;
         if verdict.is_full {
             self.findings.cutoffs.note(Cutoff::Jobs);
         }
@@ -353,7 +422,7 @@ impl<'a> Evaluator<'a> {
             && let Some((_, properties)) = &self.system.violated
         {
             for (bit, property) in properties.iter().enumerate() {
-                self.violated |= u16::from(violated.contains(*property)) << bit;
+                self.path.violated |= u16::from(violated.contains(*property)) << bit;
             }
         }
     }
@@ -430,4 +499,12 @@ impl Event {
 #[inline]
 fn narrow(value: i32) -> u16 {
     u16::try_from(value).expect("lowering checks the range of every stored value")
+}
+
+/// Moves the last `len` saved values back.
+fn restore<T: Copy>(saved: &mut Vec<T>, len: usize, to: &mut Vec<T>) {
+    let first = saved.len() - len;
+    to.clear();
+    to.extend_from_slice(&saved[first..]);
+    saved.truncate(first);
 }

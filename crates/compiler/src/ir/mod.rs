@@ -10,12 +10,14 @@
 //! - Monitor slots are written only by [`Stmt::Observe`].
 
 mod analysis;
+mod code;
 mod domain;
 mod eval;
 mod fold;
+mod term;
 
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{
     ClassId, ClientId, CodeId, Domain, LockId, Pc, Program, ServerId, ThreadId,
@@ -26,7 +28,8 @@ use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
-pub(crate) use self::analysis::{Analysis, unite};
+pub(crate) use self::analysis::{Analysis, Footprint, Restriction, unite};
+use self::code::Code;
 pub(crate) use self::eval::{Evaluator, Findings};
 pub(crate) use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
 pub use crate::layout::{MAX_RAISES, Sort};
@@ -35,6 +38,7 @@ pub use crate::layout::{MAX_RAISES, Sort};
 pub const MAX_LINES: u32 = 10_000;
 /// A [`Stmt::Choose`] among more alternatives than this fails.
 pub const MAX_CHOICES: i32 = 255;
+pub(crate) const TOO_MANY_CHOICES: &str = "a choice has more than 255 alternatives";
 
 /// A lowered program.
 ///
@@ -98,11 +102,22 @@ pub struct Command {
     pub disabling: &'static [u16],
     /// Its atomic effect.
     pub body: Procedure,
+    /// How many statements at the end of the body update a deadline or a property's status. Each has no effect unless the
+    /// transition has written a slot that it uses.
+    pub(crate) updates: usize,
     /// The fairness marks of its transitions.
     pub marks: u32,
     /// The client that acts: by its code or its messages, as the target of a fault, or as the first client that a rule
     /// or a declared fault binds.
     pub actor: Option<ClientId>,
+}
+
+impl Command {
+    /// A body is a single block: source code is always in a procedure of its own.
+    pub(crate) fn add_update(&mut self, procedure: usize) {
+        self.body.blocks[0].push(Stmt::call(procedure));
+        self.updates += 1;
+    }
 }
 
 /// A function of the state.
@@ -115,6 +130,7 @@ pub struct Query {
     pub prelude: Block,
     /// The result.
     pub value: Expr,
+    pub(crate) code: OnceLock<Code>,
 }
 
 /// A condition under which time cannot pass.
@@ -184,6 +200,7 @@ pub struct Procedure {
     pub blocks: Vec<Block>,
     /// The results, evaluated on return.
     pub results: Vec<Expr>,
+    pub(crate) code: OnceLock<Code>,
 }
 
 /// A sequence of statements.
@@ -314,6 +331,8 @@ pub enum Stmt {
     Goto(usize),
     /// Nondeterministically assigns one of `0..count`, where the count is at least 1.
     Choose(Var, Expr),
+    /// Nondeterministically assigns the position of a condition that holds, or the number of conditions if none does.
+    Pick(Var, Vec<Expr>),
     /// Calls a procedure.
     Call {
         /// An index into [`System::procedures`].

@@ -152,6 +152,7 @@ impl<'a> Builder<'a> {
             b.start(action.code, actor, &arguments(instance), |_| true);
         })
         .actor = bound_client(instance);
+        self.index_by_guard();
     }
 
     pub(super) fn declared_fault_commands(&mut self) {

@@ -4,6 +4,7 @@
 //! evaluated where it is used: one that must survive a write has to go through [`Builder::save`].
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::OnceLock;
 
 use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, Pc, Program, ThreadId};
 use fencepost_semantics::cancel;
@@ -362,6 +363,7 @@ impl Builder<'_> {
             locals: frame.locals,
             prelude: frame.block,
             value,
+            code: OnceLock::new(),
         }
     }
 
@@ -461,7 +463,7 @@ impl Frame {
         Procedure {
             locals: self.locals,
             blocks,
-            results: Vec::new(),
+            ..Procedure::default()
         }
     }
 }

@@ -8,7 +8,7 @@ use fencepost_semantics::cancel;
 use fencepost_semantics::next_state::Group;
 
 use super::builder::Builder;
-use crate::ir::{Command, Expr, Stmt, TRUE, Urgent, all};
+use crate::ir::{BinOp, Command, Expr, Stmt, TRUE, Urgent, Var, all};
 
 /// Highest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,10 +67,31 @@ impl Builder<'_> {
             nonzero: None,
             disabling: &[],
             body,
+            updates: 0,
             marks: 0,
             actor: None,
         });
         &mut self.out.commands[index]
+    }
+
+    /// Declares the simple tests in the last command's guard, so that the search skips it where they fail.
+    pub(super) fn index_by_guard(&mut self) {
+        let (Some(command), Some(group)) =
+            (self.out.commands.last_mut(), self.out.groups.last_mut())
+        else {
+            return;
+        };
+        let guard = &command.guard;
+        for test in conjuncts(&guard.value)
+            .iter()
+            .filter(|it| runs_only_if(&guard.prelude, it))
+        {
+            match slot_test(test) {
+                Some((slot, value, true)) => group.needs.push((slot, value)),
+                Some((slot, 0, false)) => (command.nonzero, command.disabling) = (Some(slot), &[0]),
+                _ => {}
+            }
+        }
     }
 
     /// Records the actor of the commands that `declare` appends.
@@ -122,5 +143,38 @@ impl Builder<'_> {
 
     pub(super) fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
         (0..).take(self.program.clients.len())
+    }
+}
+
+fn conjuncts(condition: &Expr) -> &[Expr] {
+    match condition {
+        Expr::All(all) => all,
+        one => std::slice::from_ref(one),
+    }
+}
+
+/// Whether a block does nothing, and so cannot fail, unless a test holds.
+fn runs_only_if(block: &[Stmt], test: &Expr) -> bool {
+    block.iter().all(|stmt| {
+        matches!(stmt, Stmt::If(condition, then, otherwise)
+            if otherwise.is_empty() && (conjuncts(condition).contains(test) || runs_only_if(then, test)))
+    })
+}
+
+/// For `slot == value` or its negation: the slot, the value, and whether they must be equal.
+fn slot_test(test: &Expr) -> Option<(u16, u16, bool)> {
+    match test {
+        Expr::Var(Var::Slot(slot)) => Some((*slot, 0, false)),
+        Expr::Not(inner) => {
+            slot_test(inner).map(|(slot, value, is_equal)| (slot, value, !is_equal))
+        }
+        Expr::Binary(op, pair) => match (op, &**pair) {
+            (BinOp::Eq, [Expr::Var(Var::Slot(slot)), Expr::Const(value)]) => {
+                Some((*slot, u16::try_from(*value).ok()?, true))
+            }
+            (BinOp::Lt, [Expr::Const(0), Expr::Var(Var::Slot(slot))]) => Some((*slot, 0, false)),
+            _ => None,
+        },
+        _ => None,
     }
 }

@@ -10,7 +10,7 @@ use fencepost_semantics::next_state::IDS_PER_POOL;
 use super::builder::{Builder, Scratch};
 use super::scope::{Actor, Cells, Scope};
 use super::value::{Item, Number, Value};
-use crate::ir::{Expr, TRUE, any, sum};
+use crate::ir::{Expr, MAX_CHOICES, Stmt, TOO_MANY_CHOICES, TRUE, any, sum};
 use crate::layout::{MAX_FRESH_IDS, Shape, Sort, to_i32};
 
 /// A larger expression is saved in a local. Operands are duplicated, so nesting could otherwise cost exponential time.
@@ -291,14 +291,11 @@ impl Builder<'_> {
             let members: Vec<&Value> = items.iter().map(|it| &it.1).collect();
             return Value::select(&self.choose(items.len()), &members);
         }
-        let choice = self.choose(sum(&eligible).max(1));
-        let (skip, found) = (self.variable(choice), self.variable(items.len()));
-        for (index, eligible) in eligible.into_iter().enumerate() {
-            self.when(eligible, |b| {
-                b.when(skip.get().is(0), |b| b.assign(found, index));
-                b.increment(skip, -1);
-            });
+        if to_i32(items.len()) > MAX_CHOICES {
+            self.fail_if(sum(&eligible).gt(MAX_CHOICES), TOO_MANY_CHOICES);
         }
+        let found = self.local();
+        self.emit(Stmt::Pick(found, eligible));
         member_at(&found.get(), items)
     }
 

@@ -39,7 +39,7 @@ use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use self::builder::{Builder, Frame, Output};
-use crate::ir::{Analysis, Evaluator, Findings, Stmt, System, unite};
+use crate::ir::{Analysis, Evaluator, Findings, System, unite};
 use crate::layout::Layout;
 use crate::{Options, merge};
 
@@ -111,13 +111,11 @@ pub fn lower(
     }
 
     let (mut initial, findings) = (system.initial.clone(), Findings::new(&system.program));
-    let mut evaluator = Evaluator::new(&system, &findings, &[], &mut initial);
-
-    deadlines
-        .iter()
-        .map(|it| it.1)
-        .chain(status_update)
-        .for_each(|it| evaluator.update(&system.procedures[it]));
+    Evaluator::with(&system, &findings, &[], |evaluator| {
+        for update in deadlines.iter().map(|it| it.1).chain(status_update) {
+            evaluator.update(&system.procedures[update], &mut initial);
+        }
+    });
     system.derive(&mut initial);
     system.initial = initial;
     Ok(system)
@@ -200,8 +198,7 @@ fn add_dependencies(system: &mut System, deadlines: &[(u16, usize)]) {
                 .iter()
                 .any(|it| it != deadline && group.writes.binary_search(it).is_ok())
             {
-                // A body is a single block: source code is always in a procedure of its own.
-                command.body.blocks[0].push(Stmt::call(*update));
+                command.add_update(*update);
                 unite(&mut group.reads, reads);
                 unite(&mut group.writes, &[*deadline]);
             }

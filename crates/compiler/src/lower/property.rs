@@ -215,7 +215,7 @@ pub(super) fn add_status_update(system: &mut System, update: usize) {
     }
     for (command, group) in system.commands.iter_mut().zip(&mut system.groups) {
         if is_affected(&group.writes) {
-            command.body.blocks[0].push(Stmt::call(update));
+            command.add_update(update);
             unite(&mut group.reads, &own.reads);
             unite(&mut group.writes, &own.writes);
         }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeSet, HashSet};
 
 use fencepost_semantics::naive::{rename, transitions};
-use fencepost_semantics::next_state::{NextState, TransitionLabel};
+use fencepost_semantics::next_state::{Group, NextState, TransitionLabel};
 use fencepost_test_support::rng::{Rng, seeds};
 
 use super::{each_random_program, load, study_guide};
@@ -13,7 +13,7 @@ use crate::lockstep::{all, whole};
 use crate::{Compiled, Options};
 
 /// The first states in breadth-first order. A state with a model error has no successors.
-fn some_states(system: &dyn NextState, max_states: usize) -> Vec<Vec<u16>> {
+pub(super) fn some_states(system: &dyn NextState, max_states: usize) -> Vec<Vec<u16>> {
     let mut initial = system.initial();
     rename(system, &mut initial);
     let mut visited = HashSet::from([initial.clone()]);
@@ -33,9 +33,9 @@ fn some_states(system: &dyn NextState, max_states: usize) -> Vec<Vec<u16>> {
     states
 }
 
-type Fired = Result<Vec<(TransitionLabel, Vec<u16>)>, String>;
+pub(super) type Fired = Result<Vec<(TransitionLabel, Vec<u16>)>, String>;
 
-fn fire(system: &dyn NextState, group: usize, state: &[u16]) -> Fired {
+pub(super) fn fire(system: &dyn NextState, group: usize, state: &[u16]) -> Fired {
     let mut all = Vec::new();
     system.fire(group, state, &mut |kind, after| {
         all.push((kind, after.to_vec()));
@@ -44,7 +44,12 @@ fn fire(system: &dyn NextState, group: usize, state: &[u16]) -> Fired {
 }
 
 /// `state` on the slots in `kept`, and `other` elsewhere.
-fn mixed(system: &dyn NextState, state: &[u16], other: &[u16], kept: &[u16]) -> Vec<u16> {
+pub(super) fn mixed(
+    system: &dyn NextState,
+    state: &[u16],
+    other: &[u16],
+    kept: &[u16],
+) -> Vec<u16> {
     let mut mixed = other.to_vec();
     for slot in kept {
         mixed[usize::from(*slot)] = state[usize::from(*slot)];
@@ -54,15 +59,14 @@ fn mixed(system: &dyn NextState, state: &[u16], other: &[u16], kept: &[u16]) -> 
 }
 
 /// How a group behaves differently in two states that agree on its read set.
-fn difference(
+pub(super) fn difference(
     system: &dyn NextState,
-    group: usize,
+    declared: &Group,
+    fire: &dyn Fn(&[u16]) -> Fired,
     state: &[u16],
     mixed: &[u16],
 ) -> Option<String> {
-    let declared = &system.groups()[group];
-    let (one, other) = (fire(system, group, state), fire(system, group, mixed));
-    let (one, other) = match (one, other) {
+    let (one, other) = match (fire(state), fire(mixed)) {
         (Ok(one), Ok(other)) => (one, other),
         (Err(_), Err(_)) => return None,
         (one, other) => return Some(format!("{one:?} or {other:?}")),
@@ -120,7 +124,13 @@ pub(super) fn check(
             }
             let other = &states[rng.below(states.len())];
             let mixed = mixed(system, &state, other, &system.groups()[group].reads);
-            if let Some(difference) = difference(system, group, &state, &mixed) {
+            if let Some(difference) = difference(
+                system,
+                &system.groups()[group],
+                &|it| fire(system, group, it),
+                &state,
+                &mixed,
+            ) {
                 return Err(format!(
                     "{}: {difference}\n{state:?}\n{mixed:?}",
                     system.groups()[group].label

@@ -5,6 +5,7 @@ mod counter_keys;
 mod dependencies;
 mod lockstep;
 mod random_models;
+mod split;
 mod study_guide;
 
 use std::ops::Range;

@@ -1,0 +1,219 @@
+//! Expressions in the form that the evaluator runs.
+//!
+//! A variable carries its constant addend, a comparison with a constant is one range test, and nested sums are flat. So most
+//! operands and conditions need no call.
+
+use super::fold::selected;
+use super::{BinOp, Expr, Var};
+
+#[derive(Debug)]
+pub(super) enum Term {
+    Const(i32),
+    /// A slot plus a constant.
+    Slot(u16, i32),
+    /// A local plus a constant.
+    Local(usize, i32),
+    Node(Box<Node>),
+}
+
+#[derive(Debug)]
+pub(super) enum Node {
+    Scratch(usize),
+    Test(Test),
+    All(Vec<Test>),
+    Any(Vec<Test>),
+    /// A constant, plus terms, plus the number of tests that hold.
+    Sum(i32, Vec<Term>, Vec<Test>),
+    Binary(BinOp, Term, Term),
+    Select(Term, Vec<Term>),
+    Old(Term),
+}
+
+/// Whether a term is in a range, which may wrap around.
+#[derive(Debug)]
+pub(super) struct Test {
+    term: Term,
+    first: i32,
+    /// The distance to the last value.
+    span: u32,
+}
+
+impl Term {
+    pub(super) fn new(expr: &Expr) -> Term {
+        let tests = |all: &[Expr]| all.iter().map(Test::new).collect();
+        Term::Node(Box::new(match expr {
+            Expr::Const(value) => return Term::Const(*value),
+            Expr::Var(Var::Slot(slot)) => return Term::Slot(*slot, 0),
+            Expr::Var(Var::Local(index)) => return Term::Local(*index, 0),
+            Expr::Remaining(timer) => return Term::Slot(timer.slot, -i32::from(timer.base)),
+            Expr::Binary(BinOp::Add, _) => return Term::sum(expr),
+            Expr::Var(Var::Scratch(index)) => Node::Scratch(*index),
+            Expr::Not(_) => Node::Test(Test::new(expr)),
+            Expr::Binary(op, pair) => match range(expr) {
+                Some(_) => Node::Test(Test::new(expr)),
+                None => Node::Binary(*op, Term::new(&pair[0]), Term::new(&pair[1])),
+            },
+            Expr::All(all) => Node::All(tests(all)),
+            Expr::Any(all) => Node::Any(tests(all)),
+            Expr::Select(index, all) => Node::Select(Term::new(index), Term::all(all)),
+            Expr::Old(inner) => Node::Old(Term::new(inner)),
+            Expr::Changed(inner) => return Term::new(&inner.is(Expr::Old(inner.clone())).not()),
+        }))
+    }
+
+    pub(super) fn all(exprs: &[Expr]) -> Vec<Term> {
+        exprs.iter().map(Term::new).collect()
+    }
+
+    fn sum(expr: &Expr) -> Term {
+        let (mut constant, mut terms, mut tests) = (0_i32, Vec::new(), Vec::new());
+        let mut addends = vec![expr];
+        while let Some(addend) = addends.pop() {
+            match addend {
+                Expr::Binary(BinOp::Add, pair) => addends.extend(&**pair),
+                Expr::Const(value) => constant = constant.wrapping_add(*value),
+                _ if range(addend).is_some() => tests.push(Test::new(addend)),
+                _ => terms.push(Term::new(addend)),
+            }
+        }
+        match (&terms[..], &tests[..]) {
+            ([Term::Slot(slot, own)], []) => Term::Slot(*slot, own.wrapping_add(constant)),
+            ([Term::Local(index, own)], []) => Term::Local(*index, own.wrapping_add(constant)),
+            _ => Term::Node(Box::new(Node::Sum(constant, terms, tests))),
+        }
+    }
+}
+
+/// For a comparison with a constant: the other operand, and the first and last value that satisfy it.
+fn range(expr: &Expr) -> Option<(&Expr, i32, i32)> {
+    match expr {
+        Expr::Binary(op, pair) => match (op, &**pair) {
+            (BinOp::Eq, [it, Expr::Const(value)]) => Some((it, *value, *value)),
+            (BinOp::Lt, [it, Expr::Const(bound)]) => Some((it, i32::MIN, bound.checked_sub(1)?)),
+            (BinOp::Lt, [Expr::Const(bound), it]) => Some((it, bound.checked_add(1)?, i32::MAX)),
+            _ => None,
+        },
+        Expr::Not(inner) => {
+            let (it, first, last) = range(inner).unwrap_or((inner, 1, -1));
+            Some((it, last.wrapping_add(1), first.wrapping_sub(1)))
+        }
+        _ => None,
+    }
+}
+
+impl Test {
+    /// Whether an expression is not 0.
+    pub(super) fn new(expr: &Expr) -> Test {
+        let (operand, first, last) = range(expr).unwrap_or((expr, 1, -1));
+        Test {
+            term: Term::new(operand),
+            first,
+            span: last.wrapping_sub(first).cast_unsigned(),
+        }
+    }
+
+    #[inline(always)]
+    fn accepts(&self, value: i32) -> bool {
+        value.wrapping_sub(self.first).cast_unsigned() <= self.span
+    }
+}
+
+/// The variables that a term can read.
+#[derive(Clone, Copy)]
+pub(super) struct Variables<'a> {
+    pub(super) state: &'a [u16],
+    pub(super) source: &'a [u16],
+    /// The scratch variables, then the locals of each active procedure.
+    pub(super) stack: &'a [i32],
+    /// The position of the first local.
+    pub(super) frame: usize,
+}
+
+impl Variables<'_> {
+    #[inline(always)]
+    pub(super) fn value(self, term: &Term) -> i32 {
+        self.leaf(term).unwrap_or_else(|node| { self }.node(node))
+    }
+
+    #[inline(always)]
+    pub(super) fn holds(self, test: &Test) -> bool {
+        test.accepts(self.value(&test.term))
+    }
+
+    #[inline(always)]
+    fn leaf<'t>(&self, term: &'t Term) -> Result<i32, &'t Node> {
+        match term {
+            Term::Const(value) => Ok(*value),
+            Term::Slot(slot, plus) => Ok(i32::from(self.state[*slot as usize]).wrapping_add(*plus)),
+            Term::Local(index, plus) => Ok(self.stack[self.frame + index].wrapping_add(*plus)),
+            Term::Node(node) => Err(node),
+        }
+    }
+
+    /// As [`Variables::value`], without a copy of `self`.
+    #[inline(always)]
+    fn operand(&self, term: &Term) -> i32 {
+        self.leaf(term).unwrap_or_else(|node| self.node(node))
+    }
+
+    fn node(&self, node: &Node) -> i32 {
+        match node {
+            Node::Scratch(index) => self.stack[*index],
+            Node::Test(it) => it.accepts(self.operand(&it.term)).into(),
+            Node::All(all) => all
+                .iter()
+                .all(|it| it.accepts(self.operand(&it.term)))
+                .into(),
+            Node::Any(all) => all
+                .iter()
+                .any(|it| it.accepts(self.operand(&it.term)))
+                .into(),
+            Node::Sum(constant, terms, tests) => {
+                let mut sum = *constant;
+                for term in terms {
+                    sum = sum.wrapping_add(self.operand(term));
+                }
+                for test in tests {
+                    sum = sum.wrapping_add(test.accepts(self.operand(&test.term)).into());
+                }
+                sum
+            }
+            Node::Binary(op, left, right) => op.apply(self.operand(left), self.operand(right)),
+            Node::Select(index, all) => {
+                self.operand(&all[selected(self.operand(index), all.len())])
+            }
+            Node::Old(inner) => Variables {
+                state: self.source,
+                ..*self
+            }
+            .operand(inner),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn range_tests_agree_with_comparisons_at_the_ends_of_the_integers() {
+        let numbers = [i32::MIN, i32::MIN + 1, -1, 0, 1, i32::MAX - 1, i32::MAX];
+        for (x, bound) in numbers.iter().flat_map(|x| numbers.map(|it| (*x, it))) {
+            let variables = Variables {
+                state: &[],
+                source: &[],
+                stack: &[x],
+                frame: 0,
+            };
+            let local = Var::Local(0).get();
+            for (expr, expected) in [
+                (local.is(bound), x == bound),
+                (local.lt(bound), x < bound),
+                (local.gt(bound), x > bound),
+            ] {
+                assert_eq!(variables.value(&Term::new(&expr)), i32::from(expected));
+                assert_eq!(variables.holds(&Test::new(&expr.not())), !expected);
+            }
+        }
+    }
+}

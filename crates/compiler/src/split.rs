@@ -1,0 +1,213 @@
+//! Splits a command into parts that read less, so that the transition cache needs fewer entries.
+//!
+//! A part fixes the command's first choices, or the values of some slots, such as an index or a program counter. It runs the
+//! command's own code; only the dependency analysis uses what is fixed.
+//!
+//! Invariant: in every state, the transitions of the parts, one part after the other, are those of the command. Choices are
+//! enumerated depth first, and only one value of a slot applies.
+
+use std::sync::Arc;
+
+use fencepost_semantics::next_state::{Group, Slots, TransitionLabel};
+
+use crate::Compiled;
+use crate::ir::{Analysis, Footprint, Procedure, Restriction, Stmt, unite};
+
+/// The most parts of one command.
+pub(crate) const MAX_PARTS: usize = 512;
+/// The most alternatives of a choice, or values of a slot, at which a part is split.
+const MAX_WIDTH: u8 = 32;
+/// The most choices that a part fixes.
+const MAX_DEPTH: usize = 8;
+/// How many slots are tried. Guards and indices come before what they select, so these are the first that are read.
+const CANDIDATES: usize = 8;
+/// A split must leave at most this share of the keys.
+const MAX_SHARE: f64 = 0.6;
+
+/// Some of the transitions of a command.
+#[derive(Clone, Debug)]
+pub struct Part {
+    compiled: Arc<Compiled>,
+    command: usize,
+    restriction: Restriction,
+    /// The command's body, without the updates that this part does not need.
+    body: Arc<Procedure>,
+    footprint: Footprint,
+    /// Into how many parts it may be split.
+    allowance: usize,
+}
+
+impl Part {
+    /// All transitions of a group.
+    #[must_use]
+    pub fn whole(compiled: &Arc<Compiled>, group: usize) -> Part {
+        let slots = compiled.system().groups[group].needs.clone();
+        Part::new(
+            compiled,
+            group,
+            Restriction {
+                slots,
+                choices: Vec::new(),
+            },
+            MAX_PARTS,
+        )
+    }
+
+    fn new(
+        compiled: &Arc<Compiled>,
+        index: usize,
+        restriction: Restriction,
+        allowance: usize,
+    ) -> Part {
+        let system = compiled.system();
+        let (command, violated) = (
+            &system.commands[index],
+            system.violated.as_ref().map(|it| it.0),
+        );
+        let procedure = |block: &[Stmt]| Procedure {
+            locals: command.body.locals,
+            blocks: vec![block.to_vec()],
+            ..Procedure::default()
+        };
+        let all = &command.body.blocks[0];
+        let (own, updates) = all.split_at(all.len() - command.updates);
+        let mut body = procedure(own);
+        let mut footprint =
+            Analysis::restricted(system, &restriction).footprint(Some(&command.guard), Some(&body));
+        for update in updates.chunks(1) {
+            let used =
+                Analysis::new(system, &system.derived).footprint(None, Some(&procedure(update)));
+            if footprint
+                .writes
+                .iter()
+                .any(|it| used.reads.contains(it) || used.writes.contains(it))
+            {
+                body.blocks[0].extend_from_slice(update);
+                unite(&mut footprint.reads, &used.reads);
+                unite(&mut footprint.writes, &used.writes);
+            }
+        }
+        unite(&mut footprint.writes, violated.as_slice());
+        Part {
+            compiled: Arc::clone(compiled),
+            command: index,
+            restriction,
+            body: Arc::new(body),
+            footprint,
+            allowance,
+        }
+    }
+
+    /// Its label, its read and write sets, and the values that it needs.
+    #[must_use]
+    pub fn group(&self) -> Group {
+        let (needs, mut reads) = (self.restriction.slots.clone(), self.footprint.reads.clone());
+        needs.iter().for_each(|it| unite(&mut reads, &[it.0]));
+        Group {
+            label: self.compiled.system().groups[self.command].label.clone(),
+            reads,
+            writes: self.footprint.writes.clone(),
+            needs,
+        }
+    }
+
+    /// Visits each of its transitions with its successor, before normalisation.
+    ///
+    /// # Errors
+    /// On a run-time error in the model.
+    pub fn fire(
+        &self,
+        state: &Slots,
+        visit: &mut dyn FnMut(TransitionLabel, &Slots),
+    ) -> Result<(), String> {
+        let Restriction { slots, choices } = &self.restriction;
+        if slots.iter().all(|it| state[usize::from(it.0)] == it.1) {
+            self.compiled
+                .transitions(self.command, Some((&self.body, choices)), state, visit)?;
+        }
+        Ok(())
+    }
+
+    /// Smaller parts with the same transitions, if they read less.
+    #[must_use]
+    pub fn split(&self) -> Option<Vec<Part>> {
+        self.split_at_choices().or_else(|| self.split_at_slot())
+    }
+
+    /// A choice may narrow the reads only together with later ones, so this goes all the way down.
+    fn split_at_choices(&self) -> Option<Vec<Part>> {
+        if self.restriction.choices.len() == MAX_DEPTH {
+            return None;
+        }
+        let children = self.children(self.footprint.alternatives, &|it, value| {
+            it.choices.push(value)
+        })?;
+        let leaves = |it: Part| it.split_at_choices().unwrap_or_else(|| vec![it]);
+        let parts: Vec<_> = children.into_iter().flat_map(leaves).collect();
+        // Each of the others would repeat the beginning of the command, and gain nothing.
+        let narrower = parts.iter().filter(|it| self.share(it) <= MAX_SHARE);
+        (2 * narrower.count() >= parts.len()).then_some(parts)
+    }
+
+    fn split_at_slot(&self) -> Option<Vec<Part>> {
+        let (mut tried, mut best, mut least) = (Vec::new(), None, MAX_SHARE);
+        for &slot in &self.footprint.ordered_reads {
+            if tried.len() < CANDIDATES
+                && !tried.contains(&slot)
+                && self.values(slot) > 1
+                && let Some(parts) = self.children(self.values(slot), &|it, value| {
+                    it.slots.push((slot, value.into()))
+                })
+            {
+                tried.push(slot);
+                let share = parts.iter().map(|it| self.share(it)).sum();
+                if share < least {
+                    (best, least) = (Some(parts), share);
+                }
+            }
+        }
+        best
+    }
+
+    /// A part for each of `0..count`, without those that do nothing. `None` if they would be too many.
+    fn children(&self, count: i32, fix: &dyn Fn(&mut Restriction, u8)) -> Option<Vec<Part>> {
+        let count = u8::try_from(count).ok().filter(|it| *it <= MAX_WIDTH)?;
+        let allowance = self
+            .allowance
+            .checked_div(count.into())
+            .filter(|it| *it > 0)?;
+        let child = |value| {
+            let mut restriction = self.restriction.clone();
+            fix(&mut restriction, value);
+            Part::new(&self.compiled, self.command, restriction, allowance)
+        };
+        // A prelude can fail or record coverage, even if the guard is false.
+        let has_prelude = !self.compiled.system().commands[self.command]
+            .guard
+            .prelude
+            .is_empty();
+        Some(
+            (0..count)
+                .map(child)
+                .filter(|it| has_prelude || it.footprint.is_enabled)
+                .collect(),
+        )
+    }
+
+    /// How many values a slot can have in a source state.
+    fn values(&self, slot: u16) -> i32 {
+        match self.restriction.slots.iter().any(|it| it.0 == slot) {
+            true => 1,
+            false => i32::from(self.compiled.system().slots[usize::from(slot)].most) + 1,
+        }
+    }
+
+    /// The number of possible keys of another part, relative to this one.
+    fn share(&self, other: &Part) -> f64 {
+        let bits = |part: &Part| -> f64 {
+            let reads = part.footprint.reads.iter();
+            reads.map(|it| f64::from(part.values(*it)).log2()).sum()
+        };
+        (bits(other) - bits(self)).exp2()
+    }
+}
