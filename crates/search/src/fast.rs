@@ -11,7 +11,6 @@ use fencepost_language::program::ClassId;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::next_state::NextState;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};
@@ -19,7 +18,7 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop};
 use crate::limits::Limits;
 use crate::parallel::cluster::ClusterSession;
-use crate::parallel::{Goal, ParallelSearch};
+use crate::parallel::{Goal, Model, ParallelSearch};
 pub use crate::reductions::Reductions;
 use crate::sequential::guarded;
 use crate::symbolic;
@@ -143,7 +142,7 @@ impl Fast {
     fn compile_and(
         &self,
         pass: &Pass,
-        search: impl FnOnce(&Arc<dyn NextState>) -> Result<Option<Findings>, Failure>,
+        search: impl FnOnce(&Model) -> Result<Option<Findings>, Failure>,
     ) -> Result<Findings, Abort> {
         let options = Options {
             merges_servers: self.reductions.servers,
@@ -153,7 +152,7 @@ impl Fast {
         let compiled = Compiled::new(&pass.program, pass.asked.into(), options)
             .map_err(|message| Failure::new(Cause::Model, message))?;
         let compiled = Arc::new(compiled);
-        let findings = search(&(Arc::<Compiled>::clone(&compiled) as Arc<dyn NextState>));
+        let findings = search(&Model::from(&compiled));
         if let Some(reason) = restart_reason(pass, &compiled) {
             return Err(reason.into());
         }

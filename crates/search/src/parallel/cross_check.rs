@@ -31,6 +31,10 @@ impl CrossCheck {
         }
     }
 
+    pub(super) fn is_complete(self) -> bool {
+        self.period == 1
+    }
+
     /// Counts one state and returns whether to check it.
     pub(super) fn selects_next(&mut self) -> bool {
         self.position = (self.position + 1) % self.period;

@@ -98,12 +98,11 @@ impl Expander {
         facts[0]
     }
 
-    /// Whether any of these urgency conditions holds in one state.
-    pub(super) fn is_any_urgent(&mut self, urgency_guards: &[usize], state: &[u64]) -> bool {
+    /// Whether a recurring urgency condition holds in one state.
+    pub(super) fn is_any_urgent(&mut self, state: &[u64]) -> bool {
         self.single.load([state]);
         let mut urgent = self.single.all();
-        self.successors
-            .retain_urgent(urgency_guards, &self.single, &mut urgent);
+        self.successors.retain_urgent(&self.single, &mut urgent);
         !urgent.is_empty()
     }
 }

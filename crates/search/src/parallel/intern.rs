@@ -138,7 +138,10 @@ impl Interner {
     ) -> Result<(), Full> {
         self.find_all(words, numbers);
         let view = self.view();
-        for (number, word) in numbers.iter_mut().zip(words).filter(|it| *it.0 == ABSENT) {
+        let mut next = 0;
+        while let Some(skipped) = first_absent(&numbers[next..]) {
+            let (number, word) = (&mut numbers[next + skipped], &words[next + skipped]);
+            next += skipped + 1;
             if spare.start == spare.end {
                 let has_room =
                     |end: u32| ((end as usize) < view.words.len()).then_some(end + RESERVATION);
@@ -252,6 +255,14 @@ impl View<'_> {
             at = at.wrapping_add(1);
         }
     }
+}
+
+/// Most words are known, so this skips whole chunks first.
+#[inline]
+fn first_absent(numbers: &[u32]) -> Option<usize> {
+    let is_known = |chunk: &&[u32; 16]| chunk.iter().fold(true, |all, it| all & (*it != ABSENT));
+    let known = 16 * numbers.as_chunks().0.iter().take_while(is_known).count();
+    Some(known + numbers[known..].iter().position(|it| *it == ABSENT)?)
 }
 
 /// The first position to probe, and the bits that an entry keeps.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_compiler::Compiled;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::CheckId;
 
@@ -15,6 +16,31 @@ use super::plan::Plan;
 use super::renaming::Renamings;
 use super::transition_cache::TransitionCache;
 use crate::reductions::Reductions;
+
+/// The model of a search.
+pub(crate) struct Model {
+    pub(super) system: Arc<dyn NextState>,
+    /// The same model, if the compiler has made it and can split its groups.
+    pub(super) compiled: Option<Arc<Compiled>>,
+}
+
+impl From<&Arc<dyn NextState>> for Model {
+    fn from(system: &Arc<dyn NextState>) -> Model {
+        Model {
+            system: Arc::clone(system),
+            compiled: None,
+        }
+    }
+}
+
+impl From<&Arc<Compiled>> for Model {
+    fn from(compiled: &Arc<Compiled>) -> Model {
+        Model {
+            system: Arc::<Compiled>::clone(compiled),
+            compiled: Some(Arc::clone(compiled)),
+        }
+    }
+}
 
 /// [`Job::new`] derives all of it from the model, the limits and the goal.
 #[derive(Debug)]

@@ -60,6 +60,7 @@ impl KeyTable {
     pub(super) fn find(&self, keys: &[Column<u64>], first: usize, values: &mut [u32]) {
         match self {
             KeyTable::Dense(table) => {
+                let table = &table[..];
                 for (value, key) in values.iter_mut().zip(&keys[0][first..]) {
                     *value = table.get(index(*key)).map_or(0, |it| it.load(SeqCst));
                 }

@@ -63,6 +63,7 @@ pub use self::cross_check::cross_checked;
 pub(crate) use self::goal::Goal;
 use self::goal::LivenessMode;
 use self::job::Job;
+pub(crate) use self::job::Model;
 use self::job::{InitialState, ViolationBits};
 use self::locality::Locality;
 use self::normalise::Normaliser;
@@ -135,18 +136,18 @@ impl ParallelSearch {
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
-        self.search_unless(system, limits, goal, &mut |_| false)
+        self.search_unless(&system.into(), limits, goal, &mut |_| false)
     }
 
     /// While nothing is violated, `is_proved` gets the number of states after each level, and can end the search.
     pub(crate) fn search_unless(
         &self,
-        system: &Arc<dyn NextState>,
+        model: &Model,
         limits: &Limits,
         goal: Goal,
         is_proved: &mut dyn FnMut(u64) -> bool,
     ) -> Result<Findings, Failure> {
-        let job = Job::new(system, limits, *self, goal)?;
+        let job = Job::new(model, limits, *self, goal)?;
         threads::check(job.threads)?;
         let explored = explore::explore(&job, None, is_proved)?;
         job.conclude(explored.store, &explored.summary, explored.edges)
@@ -155,19 +156,19 @@ impl ParallelSearch {
 
 impl Job {
     fn new(
-        system: &Arc<dyn NextState>,
+        model: &Model,
         limits: &Limits,
         search: ParallelSearch,
         goal: Goal,
     ) -> Result<Arc<Job>, Failure> {
-        let prepared = guarded(|| Job::prepare(system, limits, search, goal), Vec::new);
+        let prepared = guarded(|| Job::prepare(model, limits, search, goal), Vec::new);
         prepared
             .map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))?
             .map(Arc::new)
     }
 
     fn prepare(
-        system: &Arc<dyn NextState>,
+        model: &Model,
         limits: &Limits,
         ParallelSearch {
             threads,
@@ -175,18 +176,26 @@ impl Job {
         }: ParallelSearch,
         goal: Goal,
     ) -> Result<Job, Failure> {
-        let packing = Packing::new(system);
-        let normaliser = Normaliser::of(&**system);
+        let system = &model.system;
+        let packing = Arc::new(Packing::new(system));
+        let normaliser = Arc::new(Normaliser::of(&**system));
         let invalid = |error: pack::ExpandError| Failure::new(INTERNAL_ERROR, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
             .pack(&system.initial(), &mut initial)
             .map_err(invalid)?;
-        let (plan, tables) = Plan::new(&**system, &packing, &normaliser);
         let budget = Arc::new(Budget::new(limits));
+        let cache = Arc::new(TransitionCache::new(packing.words(), &budget));
+        let plan = Plan::new(
+            system,
+            model.compiled.clone(),
+            &packing,
+            &normaliser,
+            &cache,
+        );
         let mut job = Job {
             threads: threads.max(1),
-            cache: Arc::new(TransitionCache::new(tables, packing.words(), &budget)),
+            cache,
             renamings: Renamings::new(),
             plan: Arc::new(plan),
             locality: Locality::new(&**system, &packing),
@@ -197,8 +206,8 @@ impl Job {
             goal,
             merges_clients: reductions.clients && symmetry::merges_clients(&**system),
             system: Arc::clone(system),
-            packing: Arc::new(packing),
-            normaliser: Arc::new(normaliser),
+            packing,
+            normaliser,
             reductions,
             budget,
             initial: InitialState {

@@ -10,6 +10,8 @@ use std::sync::Arc;
 use fencepost_language::collections::{IntoTree, OrderBy};
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
+use super::word::unequal_slots;
+
 /// The position of a slot in a packed state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Field {
@@ -161,6 +163,32 @@ impl Packing {
             state[usize::from(field.slot)] = field.of(packed);
         }
         self.system.derive(state);
+    }
+
+    /// As [`Packing::pack`], where `packed` holds a state `before` that differs in few slots.
+    pub(super) fn repack(
+        &self,
+        before: &Slots,
+        state: &Slots,
+        packed: &mut [u64],
+    ) -> Result<(), ExpandError> {
+        for (first, (old, new)) in (0..)
+            .step_by(64)
+            .zip(before.chunks(64).zip(state.chunks(64)))
+        {
+            let mut changed = unequal_slots(old, new);
+            while changed != 0 {
+                let slot = first + changed.trailing_zeros() as usize;
+                changed &= changed - 1;
+                match self.by_slot[slot].map(usize::from) {
+                    Some(at) if state[slot] <= self.bounds[at] => {
+                        self.fields[at].put(state[slot], packed)
+                    }
+                    _ => return self.pack(state, packed),
+                }
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn pack(&self, state: &Slots, packed: &mut [u64]) -> Result<(), ExpandError> {

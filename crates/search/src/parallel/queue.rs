@@ -1,4 +1,4 @@
-//! FIFO queue of state roots, bit-packed in chunks that are charged to the memory budget.
+//! FIFO queue of state roots, packed in chunks that are charged to the memory budget.
 
 use std::collections::VecDeque;
 
@@ -13,12 +13,12 @@ pub(super) struct Queue {
     last: Vec<Root>,
 }
 
-/// Roots, with each half packed to the width of its largest value.
+/// Roots, with each half packed to the width of its largest value. Each root takes whole bytes.
 #[derive(Debug)]
 pub(super) struct PackedRoots {
     widths: Widths,
     len: usize,
-    words: Box<[u64]>,
+    bytes: Box<[u8]>,
 }
 
 impl Queue {
@@ -63,24 +63,16 @@ impl Queue {
 impl PackedRoots {
     pub(super) fn of(roots: &[Root]) -> PackedRoots {
         let widths = Widths::of(roots.iter().fold(0, |all, root| all | root));
-        let total = widths.total() as usize;
-        // A root is read from two words, so there is a spare one.
-        let mut words = vec![0; roots.len() * total / 64 + 2];
-        let mut open = 0_u128;
+        let size = widths.total().div_ceil(8) as usize;
+        // A root is accessed as a word, so the last one needs padding.
+        let mut bytes = vec![0; roots.len() * size + 8];
         for (number, root) in roots.iter().enumerate() {
-            let (word, shift) = (number * total / 64, number * total % 64);
-            open |= u128::from(widths.pack(*root)) << shift;
-            (words[word], words[word + 1]) = halves(open);
-            open = if shift + total >= 64 {
-                open >> 64
-            } else {
-                open
-            };
+            bytes[number * size..][..8].copy_from_slice(&widths.pack(*root).to_le_bytes());
         }
         PackedRoots {
             widths,
             len: roots.len(),
-            words: words.into_boxed_slice(),
+            bytes: bytes.into_boxed_slice(),
         }
     }
 
@@ -89,7 +81,7 @@ impl PackedRoots {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        size_of_val(&*self.words)
+        self.bytes.len()
     }
 
     /// Replaces the contents of `to` by the roots.
@@ -99,20 +91,16 @@ impl PackedRoots {
     }
 
     pub(super) fn roots(&self) -> impl Iterator<Item = Root> + '_ {
-        let total = self.widths.total() as usize;
+        let (widths, bytes) = (self.widths, &self.bytes[..]);
+        let size = widths.total().div_ceil(8) as usize;
         let mask = u64::MAX.checked_shr(64 - self.widths.total()).unwrap_or(0);
         (0..self.len).map(move |number| {
-            let (word, shift) = (number * total / 64, number * total % 64);
-            let both = u128::from(self.words[word]) | u128::from(self.words[word + 1]) << 64;
-            self.widths.unpack(halves(both >> shift).0 & mask)
+            let word = bytes[number * size..]
+                .first_chunk()
+                .map_or(0, |it| u64::from_le_bytes(*it));
+            widths.unpack(word & mask)
         })
     }
-}
-
-#[inline]
-#[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
-fn halves(both: u128) -> (u64, u64) {
-    (both as u64, (both >> 64) as u64)
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ pub(crate) fn slot_values(
         reductions: Reductions::NONE,
     };
     if let Ok(job) = Job::new(
-        system,
+        &system.into(),
         limits,
         search,
         Goal::complete(LivenessMode::LeaveOpen),

@@ -5,7 +5,7 @@ use std::sync::{Arc, PoisonError};
 use super::Job;
 use super::shard::{Shard, Sharding};
 use super::store::Store;
-use super::tree::{Root, Scratch, Tree};
+use super::tree::{Root, Scratch, States, Tree};
 
 #[derive(Debug)]
 pub(super) struct Space {
@@ -74,7 +74,7 @@ impl Space {
     /// The number of a packed representative.
     pub(super) fn find(&self, scratch: &mut Scratch, state: &[u64]) -> Option<u32> {
         let mut found = None;
-        let roots = self.tree.find(state, scratch);
+        let roots = self.tree.find(States::Concatenated(state), scratch);
         self.numbers(roots, |_, number| found = Some(number));
         found
     }

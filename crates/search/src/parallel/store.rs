@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::Job;
 use super::shard::{Shard, Sharding};
-use super::tree::{Scratch, Tree};
+use super::tree::{Scratch, States, Tree};
 use crate::{Limit, threads};
 
 #[derive(Debug)]
@@ -43,7 +43,7 @@ impl Store {
 
     /// Compresses concatenated states, and inserts them as settled.
     pub(super) fn add(&self, states: &[u64], scratch: &mut Scratch) -> Result<(), Limit> {
-        let all = self.tree.intern(states, scratch)?;
+        let all = self.tree.intern(States::Concatenated(states), scratch)?;
         for (index, shard) in self.shards.iter().enumerate() {
             let own = all
                 .iter()

@@ -5,7 +5,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::columns::{BATCH, Column, Columns};
 use super::expand::Expander;
 use super::space::Space;
-use super::tree::{Root, Scratch};
+use super::tree::{Root, Scratch, States};
 use crate::cancel;
 
 pub(super) struct StoredSuccessors<'a> {
@@ -107,7 +107,7 @@ impl<'a> StoredSuccessors<'a> {
             return;
         }
         roots.iter().for_each(|_| cancel::checkpoint());
-        space.tree.unfold(roots, batch);
+        space.tree.unfold(roots, batch, scratch);
         match filter.needs_facts() {
             true => expander.successors.facts(batch, facts),
             false => facts[..roots.len()].fill(0),
@@ -115,7 +115,7 @@ impl<'a> StoredSuccessors<'a> {
         let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
         // The exploration has recorded the errors.
         expander.expand(batch, &batch.all(), keeps, |transitions| {
-            let targets = space.tree.find(&transitions.targets, scratch);
+            let targets = space.tree.find(States::Targets(transitions), scratch);
             space.numbers(targets, |index, to| {
                 let from = numbers[usize::from(transitions.sources[index])];
                 visit(from, transitions.kinds[index], to);

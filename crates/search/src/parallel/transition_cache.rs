@@ -19,7 +19,7 @@ const MAX_BYTES: usize = 64 << 20;
 
 #[derive(Debug)]
 pub(super) struct TransitionCache {
-    empty_tables: Vec<Arc<KeyTable>>,
+    empty_tables: Mutex<Vec<Arc<KeyTable>>>,
     /// The number of zeros that can be read at the start 0.
     padding: usize,
     budget: Arc<Budget>,
@@ -46,23 +46,26 @@ pub(super) struct CacheHandle {
 }
 
 impl TransitionCache {
-    pub(super) fn new(
-        empty_tables: Vec<Arc<KeyTable>>,
-        padding: usize,
-        budget: &Arc<Budget>,
-    ) -> Self {
+    pub(super) fn new(padding: usize, budget: &Arc<Budget>) -> Self {
         TransitionCache {
-            empty_tables,
+            empty_tables: Mutex::default(),
             padding,
             budget: Arc::clone(budget),
             current: Mutex::default(),
         }
     }
 
+    /// Returns the number of a new table.
+    pub(super) fn add(&self, empty: KeyTable) -> usize {
+        let mut tables = lock(&self.empty_tables);
+        tables.push(Arc::new(empty));
+        tables.len() - 1
+    }
+
     pub(super) fn handle(self: &Arc<Self>) -> CacheHandle {
         let empty = || {
             Arc::new(Mutex::new(Contents {
-                tables: self.empty_tables.clone(),
+                tables: Vec::new(),
                 lists: SharedLists::new(self.padding),
                 claim: Claim::new(&self.budget),
             }))
@@ -72,7 +75,7 @@ impl TransitionCache {
         CacheHandle {
             cache: Arc::clone(self),
             contents,
-            tables: self.empty_tables.clone(),
+            tables: Vec::new(),
             lists,
             has_added: false,
         }
@@ -103,12 +106,38 @@ impl CacheHandle {
         starts: &mut [u32],
         learn: &mut dyn FnMut(usize, &mut Vec<u64>) -> bool,
     ) {
+        if table >= self.tables.len() {
+            self.update_tables();
+        }
         self.tables[table].find(keys, 0, starts);
         let last = u32::try_from(self.lists.len() - 1).unwrap_or(u32::MAX);
         let is_missing = |start: &u32| start.wrapping_sub(1) >= last;
         if starts.iter().fold(false, |any, it| any | is_missing(it)) {
             self.add_missing(table, keys, starts, learn);
         }
+    }
+
+    #[cold]
+    fn update_tables(&mut self) {
+        let tables = &mut lock(&self.contents).tables;
+        tables.extend_from_slice(&lock(&self.cache.empty_tables)[tables.len()..]);
+        self.tables.clone_from(tables);
+    }
+
+    /// Frees the keys of a table. Tables share their lists, so those go with the whole cache, once they are many. That
+    /// invalidates all starts.
+    pub(super) fn clear(&mut self, table: usize) {
+        self.update_tables();
+        self.tables[table] = Arc::clone(&lock(&self.cache.empty_tables)[table]);
+        lock(&self.contents).tables[table] = Arc::clone(&self.tables[table]);
+        if size_of_val(self.lists()) > MAX_BYTES / 16 {
+            self.replace();
+        }
+    }
+
+    fn replace(&mut self) {
+        lock(&self.cache.current).take_if(|it| Arc::ptr_eq(it, &self.contents));
+        *self = self.cache.handle();
     }
 
     #[cold]
@@ -140,8 +169,7 @@ impl CacheHandle {
     #[inline]
     pub(super) fn trim(&mut self) {
         if std::mem::take(&mut self.has_added) && lock(&self.contents).is_full() {
-            lock(&self.cache.current).take_if(|it| Arc::ptr_eq(it, &self.contents));
-            *self = self.cache.handle();
+            self.replace();
         }
     }
 }
@@ -157,11 +185,9 @@ mod tests {
             memory,
             ..Limits::default()
         };
-        let (budget, tables) = (
-            Arc::new(Budget::new(&limits)),
-            vec![Arc::new(KeyTable::hashed(0, 1))],
-        );
-        Arc::new(TransitionCache::new(tables, 1, &budget))
+        let cache = TransitionCache::new(1, &Arc::new(Budget::new(&limits)));
+        cache.add(KeyTable::hashed(0, 1));
+        Arc::new(cache)
     }
 
     /// Looks up keys whose list is the key itself, except that 0 cannot be cached. Returns how many it learned.

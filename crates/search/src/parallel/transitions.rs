@@ -37,7 +37,7 @@ impl Transitions {
         self.targets.clear();
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn push(
         &mut self,
         source: u8,

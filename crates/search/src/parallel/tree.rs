@@ -2,14 +2,17 @@
 //!
 //! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child indices is interned in
 //! the table of its *part*. The top pair, the *root*, identifies the state. A one-word state is its own root.
+//!
+//! A transition changes few parts. The others keep the indices that they have in its source, and are not looked up.
 
 use std::ops::Range;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use super::budget::{Budget, Claim};
-use super::columns::{BATCH, Columns};
+use super::columns::{BATCH, Column, Columns};
 use super::intern::{Full, Interner};
 use super::pack::Packing;
+use super::transitions::Transitions;
 use super::word::split;
 use crate::Limit;
 
@@ -76,53 +79,119 @@ struct Shape {
 /// One thread's buffers for compressing states in one tree, which goes table by table.
 #[derive(Debug, Default)]
 pub(super) struct Scratch {
+    /// For each part, its value and its index in each state that was last unfolded.
+    sources: Vec<(Column<u64>, Column<u32>)>,
     /// For each part, its index in each state.
     numbers: Vec<Vec<u32>>,
-    /// The values to look up in one table, and at last the roots.
-    values: Vec<u64>,
+    changes: Changes,
+    roots: Vec<Root>,
     /// For each table, the indices that this thread has reserved.
     spare: Vec<Range<u32>>,
 }
 
+/// The values to look up in one table, the positions of their states, and the results.
+#[derive(Debug, Default)]
+struct Changes {
+    values: Vec<u64>,
+    positions: Vec<usize>,
+    numbers: Vec<u32>,
+}
+
+/// States to compress.
+#[derive(Clone, Copy)]
+pub(super) enum States<'a> {
+    Concatenated(&'a [u64]),
+    /// Successors of the states that were last [unfolded](Tree::unfold) with the same [`Scratch`].
+    Targets(&'a Transitions),
+}
+
+impl Changes {
+    /// Lists the values that differ from their source's, and returns their count. Writes the index of each other value.
+    #[inline(never)]
+    fn list(
+        &mut self,
+        value_at: impl Fn(usize) -> u64,
+        states: States<'_>,
+        (known_values, known_numbers): &(Column<u64>, Column<u32>),
+        numbers: &mut [u32],
+    ) -> usize {
+        let (values, positions) = (
+            &mut self.values[..numbers.len()],
+            &mut self.positions[..numbers.len()],
+        );
+        let States::Targets(Transitions { sources, .. }) = states else {
+            for position in 0..numbers.len() {
+                (values[position], positions[position]) = (value_at(position), position);
+            }
+            return numbers.len();
+        };
+        let mut len = 0;
+        for (position, &source) in sources[..numbers.len()].iter().enumerate() {
+            let value = value_at(position);
+            numbers[position] = known_numbers[usize::from(source)];
+            (values[len], positions[len]) = (value, position);
+            len += usize::from(value != known_values[usize::from(source)]);
+        }
+        len
+    }
+}
+
 impl Scratch {
-    /// Writes the roots of concatenated states. `look_up` gets a part, values and the reserved indices, and writes the
-    /// values' indices. If it fails, that part is returned.
+    fn reserve(&mut self, parts: usize, states: usize) {
+        self.sources.resize_with(parts, || ([0; BATCH], [0; BATCH]));
+        self.spare.resize(parts, 0..0);
+        self.numbers.resize(parts, Vec::new());
+        if self.changes.values.len() < states {
+            self.changes.values.resize(states, 0);
+            self.changes.positions.resize(states, 0);
+            self.changes.numbers.resize(states, 0);
+            self.numbers.iter_mut().for_each(|it| it.resize(states, 0));
+        }
+    }
+
+    /// Writes the roots of states. `look_up` gets a part, values and the reserved indices, and writes the values' indices.
+    /// If it fails, that part is returned.
     #[inline]
     fn compress(
         &mut self,
         shape: &Shape,
-        states: &[u64],
+        states: States<'_>,
         mut look_up: impl FnMut(usize, &[u64], &mut [u32], &mut Range<u32>) -> Result<(), Full>,
     ) -> Result<(), usize> {
-        self.spare.resize(shape.parts(), 0..0);
-        self.numbers.resize(shape.parts(), Vec::new());
+        let words = match states {
+            States::Concatenated(words) => words,
+            States::Targets(transitions) => &transitions.targets,
+        };
+        let (count, stride) = (words.len() / shape.words, shape.words);
+        self.reserve(shape.parts(), count);
         for part in 0..shape.parts() {
-            match part.checked_sub(shape.words) {
-                None => self.list_words(states, shape.words, part),
-                Some(node) => self.list_pairs(shape.nodes[node]),
+            let (children, own) = self.numbers.split_at_mut(part);
+            let (numbers, known, changes) =
+                (&mut own[0][..count], &self.sources[part], &mut self.changes);
+            let len = match part.checked_sub(shape.words) {
+                None => changes.list(move |at| words[at * stride + part], states, known, numbers),
+                Some(node) => changes.list(
+                    pairs(children, shape.nodes[node], count),
+                    states,
+                    known,
+                    numbers,
+                ),
+            };
+            let found = &mut changes.numbers[..len];
+            look_up(part, &changes.values[..len], found, &mut self.spare[part])
+                .map_err(|Full| part)?;
+            for (position, number) in changes.positions.iter().zip(found) {
+                numbers[*position] = *number;
             }
-            let numbers = &mut self.numbers[part];
-            numbers.resize(self.values.len(), 0);
-            look_up(part, &self.values, numbers, &mut self.spare[part]).map_err(|Full| part)?;
         }
+        self.roots.clear();
         match shape.words {
-            1 => self.list_words(states, 1, 0),
-            _ => self.list_pairs(shape.root),
+            1 => self.roots.extend_from_slice(words),
+            _ => self
+                .roots
+                .extend((0..count).map(pairs(&self.numbers, shape.root, count))),
         }
         Ok(())
-    }
-
-    fn list_words(&mut self, states: &[u64], words: usize, word: usize) {
-        self.values.clear();
-        self.values
-            .extend(states.chunks_exact(words).map(|it| it[word]));
-    }
-
-    fn list_pairs(&mut self, (left, right): (usize, usize)) {
-        let children = self.numbers[left].iter().zip(&self.numbers[right]);
-        self.values.clear();
-        self.values
-            .extend(children.map(|(left, right)| pair(*left, *right)));
     }
 }
 
@@ -172,31 +241,32 @@ impl Tree {
     }
 
     /// Decompresses at most [`BATCH`] states.
-    pub(super) fn unfold(&self, roots: &[Root], to: &mut Columns) {
-        to.len = roots.len();
-        match self.shape.words {
-            1 => to.words[0][..roots.len()].copy_from_slice(roots),
-            _ => self.unfold_pairs(&self.read().0, roots, self.shape.root, to),
+    pub(super) fn unfold(&self, roots: &[Root], to: &mut Columns, scratch: &mut Scratch) {
+        let (shape, len) = (&self.shape, roots.len());
+        to.len = len;
+        if shape.words == 1 {
+            return to.words[0][..len].copy_from_slice(roots);
         }
-    }
-
-    fn unfold_pairs(
-        &self,
-        tables: &[Interner],
-        pairs: &[u64],
-        children: (usize, usize),
-        to: &mut Columns,
-    ) {
-        for (part, shift) in [(children.0, 0), (children.1, u32::BITS)] {
-            let numbers = pairs.iter().map(|pair| split(pair >> shift).0);
-            match part.checked_sub(self.shape.words) {
-                None => tables[part].get_all(numbers, &mut to.words[part]),
-                Some(node) => {
-                    let mut inner = [0; BATCH];
-                    tables[part].get_all(numbers, &mut inner);
-                    self.unfold_pairs(tables, &inner[..pairs.len()], self.shape.nodes[node], to);
+        scratch.reserve(shape.parts(), 0);
+        let tables = &self.read().0;
+        let unfold = |pairs: &[u64],
+                      (left, right): (usize, usize),
+                      parts: &mut [(Column<u64>, Column<u32>)]| {
+            for (part, shift) in [(left, 0), (right, u32::BITS)] {
+                let (values, numbers) = &mut parts[part];
+                for (number, pair) in numbers.iter_mut().zip(pairs) {
+                    *number = split(pair >> shift).0;
                 }
+                tables[part].get_all(numbers[..len].iter().copied(), values);
             }
+        };
+        unfold(roots, shape.root, &mut scratch.sources);
+        for (node, children) in shape.nodes.iter().enumerate().rev() {
+            let (lower, own) = scratch.sources.split_at_mut(shape.words + node);
+            unfold(&own[0].0[..len], *children, lower);
+        }
+        for (column, (values, _)) in to.words.iter_mut().zip(&scratch.sources) {
+            column[..len].copy_from_slice(&values[..len]);
         }
     }
 
@@ -227,10 +297,10 @@ impl Tree {
         }
     }
 
-    /// Compresses concatenated states.
+    /// Compresses states.
     pub(super) fn intern<'a>(
         &self,
-        states: &[u64],
+        states: States<'_>,
         scratch: &'a mut Scratch,
     ) -> Result<&'a [Root], Limit> {
         loop {
@@ -240,7 +310,7 @@ impl Tree {
             });
             drop(tables);
             let Err(full) = result else {
-                return Ok(&scratch.values);
+                return Ok(&scratch.roots);
             };
             let (tables, claim) = &mut *self.tables.write().unwrap_or_else(PoisonError::into_inner);
             tables[full].grow(claim)?;
@@ -248,14 +318,14 @@ impl Tree {
     }
 
     /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index [`ABSENT`](super::intern::ABSENT).
-    pub(super) fn find<'a>(&self, states: &[u64], scratch: &'a mut Scratch) -> &'a [Root] {
+    pub(super) fn find<'a>(&self, states: States<'_>, scratch: &'a mut Scratch) -> &'a [Root] {
         let tables = &self.read().0;
         let result = scratch.compress(&self.shape, states, |part, values, numbers, _| {
             tables[part].find_all(values, numbers);
             Ok(())
         });
         result.expect("looking up cannot fail");
-        &scratch.values
+        &scratch.roots
     }
 }
 
@@ -273,7 +343,13 @@ fn node(first: usize, end: usize, words: usize, nodes: &mut Vec<(usize, usize)>)
     words + nodes.len() - 1
 }
 
+/// The value of a node in each of the first `count` states, from the indices of its children.
 #[inline]
-fn pair(left: u32, right: u32) -> u64 {
-    u64::from(left) | u64::from(right) << 32
+fn pairs(
+    numbers: &[Vec<u32>],
+    (left, right): (usize, usize),
+    count: usize,
+) -> impl Fn(usize) -> u64 {
+    let (left, right) = (&numbers[left][..count], &numbers[right][..count]);
+    move |at| u64::from(left[at]) | u64::from(right[at]) << u32::BITS
 }

@@ -3,7 +3,8 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::next_state::{NextState, SlotSet, Slots, TransitionLabel};
+use fencepost_compiler::Part;
+use fencepost_semantics::next_state::{Group, NextState, SlotSet, Slots, TransitionLabel};
 
 use super::normalise::{Normaliser, Ranks};
 use super::pack::{ExpandError, Packing};
@@ -16,6 +17,10 @@ pub(super) struct Unpacked {
     names: Arc<Normaliser>,
     /// The source state.
     pub(super) state: Vec<u16>,
+    /// Its packed form.
+    packed: Vec<u64>,
+    /// The last state at each index of a batch, in both forms. Several bundles may need it.
+    recent: Vec<(Vec<u64>, Vec<u16>)>,
     /// The last group's successors before normalisation, concatenated.
     after: Vec<u16>,
     kinds: Vec<TransitionLabel>,
@@ -34,6 +39,8 @@ impl Unpacked {
             system: Arc::clone(system),
             packing: Arc::clone(packing),
             names: Arc::clone(names),
+            packed: Vec::new(),
+            recent: Vec::new(),
             after: Vec::new(),
             kinds: Vec::new(),
             next: Vec::new(),
@@ -41,13 +48,23 @@ impl Unpacked {
         }
     }
 
-    /// Sets the source state.
-    pub(super) fn open(&mut self, packed: &[u64]) {
-        self.packing.unpack(packed, &mut self.state);
+    /// Sets the source state, which has this index in its batch.
+    pub(super) fn open(&mut self, packed: &[u64], index: u8) {
+        let index = usize::from(index);
+        if self.recent.len() <= index {
+            self.recent.resize_with(index + 1, Default::default);
+        }
+        let (known, state) = &mut self.recent[index];
+        if known != packed {
+            self.packing.unpack(packed, state);
+            packed.clone_into(known);
+        }
+        self.packed.clone_from(known);
+        self.state.clone_from(state);
     }
 
-    /// Fires a group and returns the number of transitions.
-    pub(super) fn fire(&mut self, group: usize) -> Result<usize, ExpandError> {
+    /// Fires a group, or a part of it, and returns the number of transitions.
+    pub(super) fn fire(&mut self, group: usize, part: Option<&Part>) -> Result<usize, ExpandError> {
         self.after.clear();
         self.kinds.clear();
         let (after, kinds) = (&mut self.after, &mut self.kinds);
@@ -55,9 +72,11 @@ impl Unpacked {
             kinds.push(kind);
             after.extend_from_slice(state);
         };
-        self.system
-            .fire(group, &self.state, &mut visit)
-            .map_err(ExpandError::Model)?;
+        let fired = match part {
+            Some(part) => part.fire(&self.state, &mut visit),
+            None => self.system.fire(group, &self.state, &mut visit),
+        };
+        fired.map_err(ExpandError::Model)?;
         Ok(self.kinds.len())
     }
 
@@ -106,7 +125,8 @@ impl Unpacked {
         for pool in &self.ranks[self.names.counters..] {
             self.system.note_live_ids(pool.len());
         }
-        self.packing.pack(&self.next, packed)?;
+        packed.copy_from_slice(&self.packed);
+        self.packing.repack(&self.state, &self.next, packed)?;
         self.check_derived()?;
         Ok(&self.ranks)
     }
@@ -132,7 +152,8 @@ impl Unpacked {
         }
     }
 
-    /// Perturbs slots of the source state, to test whether a group overwrites them.
+    /// Perturbs slots of the source state, to test whether a group overwrites them. Restore it before the next
+    /// successor is packed.
     pub(super) fn alter(&mut self, slots: &[u16]) {
         let known = self.system.slots();
         for slot in slots {
@@ -150,10 +171,10 @@ impl Unpacked {
         mut visit: impl FnMut(TransitionLabel, &[u64]),
     ) -> Result<(), ExpandError> {
         for group in 0..self.system.groups().len() {
-            if !self.is_possible(group) {
+            if !self.is_possible(&self.system.groups()[group]) {
                 continue;
             }
-            for number in 0..self.fire(group)? {
+            for number in 0..self.fire(group, None)? {
                 self.take(number, next)?;
                 visit(self.kinds[number], next);
             }
@@ -168,8 +189,8 @@ impl Unpacked {
     }
 
     /// Whether the group's guard conjuncts hold.
-    pub(super) fn is_possible(&self, group: usize) -> bool {
-        let mut needs = self.system.groups()[group].needs.iter();
+    pub(super) fn is_possible(&self, group: &Group) -> bool {
+        let mut needs = group.needs.iter();
         needs.all(|(slot, number)| self.state[usize::from(*slot)] == *number)
     }
 }

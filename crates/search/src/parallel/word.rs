@@ -1,6 +1,6 @@
 //! Operations on 64-bit words.
 
-use wide::u8x16;
+use wide::{CmpEq, i16x8, u8x16};
 
 /// A hash of one word, which is the same in every process.
 #[inline]
@@ -31,4 +31,18 @@ pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
         .rev()
         .map(|it| u64::from(equal(it).cast_unsigned()));
     masks.fold(0, |all, mask| all << 16 | mask)
+}
+
+/// One bit for each of at most 64 pairs, which is set if they differ.
+#[inline(always)]
+pub(super) fn unequal_slots(left: &[u16], right: &[u16]) -> u64 {
+    let ((left, left_rest), (right, right_rest)) = (left.as_chunks(), right.as_chunks());
+    let lanes = |chunk: &[u16; 8]| i16x8::new(chunk.map(u16::cast_signed));
+    let rest = left_rest
+        .iter()
+        .zip(right_rest)
+        .rfold(0, |all, (a, b)| all << 1 | u64::from(a != b));
+    left.iter().zip(right).rfold(rest, |all, (a, b)| {
+        all << 8 | u64::from(lanes(a).cmp_eq(lanes(b)).move_mask().cast_unsigned() ^ 0xFF)
+    })
 }

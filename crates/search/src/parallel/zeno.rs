@@ -16,8 +16,7 @@ const GREEDY_STEPS: usize = 8;
 
 /// One worker's check for stopped time. A state is *busy* if a recurring urgency condition holds in it.
 pub(super) struct TimeCheck {
-    urgency_guards: Vec<usize>,
-    /// The bits that they read.
+    /// The bits that those conditions read.
     reads: Vec<u64>,
     expander: Expander,
     traps: Traps<Vec<u64>>,
@@ -36,7 +35,6 @@ impl TimeCheck {
             .flatten();
         let reads = job.packing.mask(reads);
         (!urgency_guards.is_empty()).then(|| TimeCheck {
-            urgency_guards,
             reads,
             expander: Expander::new(job),
             traps: Traps::default(),
@@ -61,7 +59,6 @@ impl TimeCheck {
     /// The states that stay busy along one fault-free path. They are few.
     fn suspects(&mut self, states: &Columns, first: &Transitions) -> Selection {
         let TimeCheck {
-            urgency_guards,
             reads,
             expander: Expander { successors, .. },
             descendants,
@@ -69,7 +66,7 @@ impl TimeCheck {
             ..
         } = self;
         let mut suspects = first.expanded.clone();
-        successors.retain_urgent(urgency_guards, states, &mut suspects);
+        successors.retain_urgent(states, &mut suspects);
         descendants.words.clone_from(&states.words);
         for step in 0..GREEDY_STEPS {
             if suspects.is_empty() {
@@ -90,20 +87,17 @@ impl TimeCheck {
                 &suspects,
                 descendants,
             );
-            successors.retain_urgent(urgency_guards, descendants, &mut suspects);
+            successors.retain_urgent(descendants, &mut suspects);
         }
         suspects
     }
 
     fn is_trapped(&mut self, job: &Job, state: &Vec<u64>) -> bool {
         let TimeCheck {
-            urgency_guards,
-            expander,
-            traps,
-            ..
+            expander, traps, ..
         } = self;
         let trap = traps.find(state, |state| {
-            if !expander.is_any_urgent(urgency_guards, state) {
+            if !expander.is_any_urgent(state) {
                 return None;
             }
             let steps = expander.concrete(state).ok()?.steps();

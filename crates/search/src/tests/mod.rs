@@ -12,6 +12,7 @@ mod symbolic;
 mod timed_threads;
 mod user_properties;
 mod vacuity;
+mod wide_commands;
 mod zeno;
 
 use std::ops::Range;

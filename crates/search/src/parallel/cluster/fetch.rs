@@ -100,7 +100,9 @@ impl Marks<'_> {
         let mut marked = Vec::new();
         for roots in roots.chunks(BATCH) {
             roots.iter().for_each(|_| cancel::checkpoint());
-            self.store.tree.unfold(roots, &mut batch);
+            self.store
+                .tree
+                .unfold(roots, &mut batch, &mut Scratch::default());
             let (states, mut leads_on) = (&batch, [false; BATCH]);
             if may_lead_on {
                 let has_marks = |_, kind| self.hashes.contains_key(&after(cost, kind));

@@ -10,6 +10,7 @@ use super::channel::Channel;
 use super::handshake::Subject;
 use super::session::ClusterSession;
 use super::{fetch, handshake};
+use crate::parallel::Model;
 use crate::parallel::explore::{Explored, Summary, explore};
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch, word};
 use crate::result::SearchResult;
@@ -30,7 +31,7 @@ impl ParallelSearch {
     ) -> Result<Option<SearchResult>, Failure> {
         let goal = Goal::complete(LivenessMode::FindLassos);
         Ok(self
-            .search_together(system, limits, session, goal)?
+            .search_together(&system.into(), limits, session, goal)?
             .map(Into::into))
     }
 
@@ -47,13 +48,13 @@ impl ParallelSearch {
     ) -> Result<Option<SearchResult>, Failure> {
         let goal = Goal::complete(LivenessMode::RuleOut);
         Ok(self
-            .search_together(system, limits, session, goal)?
+            .search_together(&system.into(), limits, session, goal)?
             .map(Into::into))
     }
 
     pub(crate) fn search_together(
         &self,
-        system: &Arc<dyn NextState>,
+        model: &Model,
         limits: &Limits,
         session: &ClusterSession,
         goal: Goal,
@@ -66,7 +67,7 @@ impl ParallelSearch {
             threads: session.threads,
             ..*self
         };
-        let job = Job::new(system, &limits, local, goal)?;
+        let job = Job::new(model, &limits, local, goal)?;
         threads::check(job.threads)?;
         let subject = Subject {
             digest: digest(&job),
@@ -86,7 +87,9 @@ impl ParallelSearch {
                 .map(Some),
             None => {
                 drop(job);
-                local.search(system, &limits, goal).map(Some)
+                local
+                    .search_unless(model, &limits, goal, &mut |_| false)
+                    .map(Some)
             }
         }
     }

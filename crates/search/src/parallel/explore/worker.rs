@@ -11,7 +11,7 @@ use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
 use crate::parallel::outbox::Outbox;
 use crate::parallel::pack::ExpandError;
-use crate::parallel::tree::{Root, Scratch};
+use crate::parallel::tree::{Root, Scratch, States};
 use crate::parallel::zeno::TimeCheck;
 use crate::sequential::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
@@ -88,7 +88,7 @@ impl Worker {
             match task {
                 Task::Store(faults, states) => {
                     let tree = &shared.store.tree;
-                    let roots = tree.intern(&states, &mut self.scratch)?;
+                    let roots = tree.intern(States::Concatenated(&states), &mut self.scratch)?;
                     self.sink.add(shared, roots, repeat(faults))?;
                 }
                 Task::Settle => self.sink.add(shared, &roots, repeat(0))?,
@@ -125,7 +125,10 @@ impl Worker {
 
     /// Decompresses a batch and records its violations.
     pub(super) fn load(&mut self, shared: &Shared<'_>, roots: &[Root], cost: Cost) {
-        shared.store.tree.unfold(roots, &mut self.batch);
+        shared
+            .store
+            .tree
+            .unfold(roots, &mut self.batch, &mut self.scratch);
         let violated = shared.job.violations.field.map_or(0, |field| {
             let words = &self.batch.words[usize::from(field.word)][..roots.len()];
             field.in_word(words.iter().fold(0, |all, it| all | it))
@@ -152,7 +155,10 @@ impl Worker {
             self.summary.transitions += all.len() as u64;
             let own = self.outbox.as_mut().map_or(all, |it| it.route(job, all));
             stored = stored.and_then(|()| {
-                let roots = shared.store.tree.intern(&own.targets, &mut self.scratch)?;
+                let roots = shared
+                    .store
+                    .tree
+                    .intern(States::Targets(own), &mut self.scratch)?;
                 if let Some(recorder) = &mut self.recorder {
                     recorder.add(own, roots);
                 }

@@ -11,7 +11,7 @@ use crate::parallel::Job;
 use crate::parallel::columns::Columns;
 use crate::parallel::normalise::{Normaliser, RankedSlot, Ranks};
 use crate::parallel::pack::{ExpandError, Packing};
-use crate::parallel::plan::{Bundle, Plan, Tick};
+use crate::parallel::plan::{Bundle, Member, Plan, Tick};
 use crate::parallel::renaming::Renamings;
 use crate::parallel::unpacked::Unpacked;
 use crate::sequential::guarded;
@@ -30,6 +30,8 @@ pub(super) struct Learner {
     before: Vec<u64>,
     packed: Vec<u64>,
     pub(super) renamings: Renamings,
+    /// The calls of [`Learner::moves`].
+    pub(super) misses: u64,
 }
 
 impl Learner {
@@ -43,6 +45,7 @@ impl Learner {
             before: Vec::new(),
             packed: vec![0; job.packing.words()],
             renamings: job.renamings.clone(),
+            misses: 0,
         }
     }
 
@@ -56,7 +59,7 @@ impl Learner {
         self.before.clear();
         self.before.extend(self.plan.source(states, index));
         let run = || {
-            self.unpacked.open(&self.before);
+            self.unpacked.open(&self.before, index);
             evaluate(self)
         };
         guarded(run, Vec::new).map_err(|panicked| ExpandError::Panic(panicked.message))?
@@ -67,6 +70,27 @@ impl Learner {
         visit: impl FnMut(TransitionLabel, &[u64]),
     ) -> Result<(), ExpandError> {
         self.unpacked.all(&mut self.packed, visit)
+    }
+
+    /// Visits the transitions of a bundle. Returns false if they are too many.
+    pub(super) fn fire(
+        &mut self,
+        bundle: &Bundle,
+        mut visit: impl FnMut(TransitionLabel, &[u64]),
+    ) -> Result<bool, ExpandError> {
+        for member in &bundle.members {
+            if self.unpacked.is_possible(&member.group) {
+                let count = self.unpacked.fire(member.index, member.part.as_ref())?;
+                if count > MAX_MOVES {
+                    return Ok(false);
+                }
+                for number in 0..count {
+                    self.unpacked.take(number, &mut self.packed)?;
+                    visit(self.unpacked.kind(number), &self.packed);
+                }
+            }
+        }
+        Ok(true)
     }
 
     pub(super) fn facts(&self) -> u64 {
@@ -109,11 +133,15 @@ impl Learner {
     ) -> Result<Option<bool>, ExpandError> {
         let (words, mut total, mut renames) = (self.before.len(), 0, false);
         list.push(0);
-        for group in bundle.groups.clone() {
-            if !self.unpacked.is_possible(group) {
+        self.misses += 1;
+        for member in &bundle.members {
+            if !self.unpacked.is_possible(&member.group) {
                 continue;
             }
-            let (first, count) = (list.len(), self.unpacked.fire(group)?);
+            let (first, count) = (
+                list.len(),
+                self.unpacked.fire(member.index, member.part.as_ref())?,
+            );
             total += count;
             if total > MAX_MOVES {
                 return Ok(None);
@@ -131,11 +159,11 @@ impl Learner {
                 };
                 let at = list.len();
                 list.resize(at + 2 * words, 0);
-                self.record_change(group, bundle, number, &mut list[at..])?;
+                self.record_change(member, bundle, number, &mut list[at..])?;
                 list.push(trailer);
                 renames |= changes;
             }
-            self.resolve_blind_writes(group, bundle, &mut list[first..])?;
+            self.resolve_blind_writes(member, bundle, &mut list[first..])?;
         }
         list[0] = total as u64;
         Ok(Some(renames))
@@ -168,12 +196,12 @@ impl Learner {
     /// Computes a transition's keep and flip masks, except for slots written without being read.
     fn record_change(
         &mut self,
-        group: usize,
+        member: &Member,
         bundle: &Bundle,
         number: usize,
         change: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let known = &self.system.groups()[group];
+        let known = &member.group;
         let is_undeclared = |(slot, (before, after)): (u16, (&u16, &u16))| {
             before != after
                 && known.writes.binary_search(&slot).is_err()
@@ -189,7 +217,7 @@ impl Learner {
         for (word, masks) in change.as_chunks_mut().0.iter_mut().enumerate() {
             let (read, violated) = (bundle.mask[word], self.plan.violated[word]);
             *masks = [
-                (read | !self.plan.writes[group][word]) & !violated,
+                (read | !member.writes[word]) & !violated,
                 (self.packed[word] ^ self.before[word]) & (read | violated),
             ];
         }
@@ -200,11 +228,11 @@ impl Learner {
     /// other values in them.
     fn resolve_blind_writes(
         &mut self,
-        group: usize,
+        member: &Member,
         bundle: &Bundle,
         moves: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let known = &self.system.groups()[group];
+        let known = &member.group;
         let is_unseen = |slot: &&u16| {
             self.packing.field(**slot).is_some_and(|field| {
                 let bits = bundle.mask[usize::from(field.word)]
@@ -231,7 +259,7 @@ impl Learner {
             })
             .collect();
         self.unpacked.alter(&unseen);
-        let count = self.unpacked.fire(group)?;
+        let count = self.unpacked.fire(member.index, member.part.as_ref())?;
         let undeclared_access = || ExpandError::Group(known.label.clone());
         if count != first.len() {
             return Err(undeclared_access());
@@ -254,7 +282,7 @@ impl Learner {
                 }
             }
         }
-        self.unpacked.open(&self.before);
+        self.unpacked.state = once;
         Ok(())
     }
 }

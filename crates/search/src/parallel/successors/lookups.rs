@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_semantics::next_state::TransitionLabel;
+
 use super::learn::Learner;
 use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Column, Columns};
@@ -9,6 +11,7 @@ use crate::parallel::pack::ExpandError;
 use crate::parallel::plan::{Bundle, Lookup, Plan};
 use crate::parallel::renaming::RankedFields;
 use crate::parallel::transition_cache::CacheHandle;
+use crate::parallel::transitions::Transitions;
 
 /// Writes the list for the learner's state. Returns `false` if it cannot be cached.
 type Learn<'a> = dyn Fn(&mut Learner, &mut Vec<u64>) -> Result<bool, ExpandError> + 'a;
@@ -66,6 +69,27 @@ impl Lookups {
             &mut starts[..selection.len()],
             &mut learn,
         );
+    }
+
+    /// Adds the transitions of a bundle in the selected states, without the cache.
+    pub(super) fn bypass(
+        &mut self,
+        bundle: &Bundle,
+        states: &Columns,
+        selection: &[u8],
+        keeps: &dyn Fn(u8, TransitionLabel) -> bool,
+        out: &mut Transitions,
+    ) {
+        for &index in selection {
+            let fired = self.learner.attempt(states, index, |learner| {
+                learner.fire(bundle, |kind, target| {
+                    if keeps(index, kind) {
+                        out.push(index, kind, target.iter().copied());
+                    }
+                })
+            });
+            record(&mut self.exceptions, index, fired);
+        }
     }
 
     /// As [`Lookups::find`], in the table of a bundle's transitions that change a counter or id.

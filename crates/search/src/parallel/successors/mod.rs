@@ -7,32 +7,39 @@ mod learn;
 mod lookups;
 mod moves;
 mod tick;
+mod usage;
 
 use std::sync::Arc;
 
 use fencepost_semantics::next_state::TransitionLabel;
 
 use self::lookups::Lookups;
+use self::usage::Usage;
 use super::Job;
 use super::columns::{BATCH, Column, Columns, Selection, StateSet};
 use super::cross_check::CrossCheck;
 use super::pack::ExpandError;
-use super::plan::Plan;
+use super::plan::{Bundle, Plan};
 use super::transitions::Transitions;
+
+/// The misses that a bundle may have before it is split. They take about as long as splitting it.
+const WARM_UP: u64 = 2048;
 
 /// Reuses its buffers from batch to batch.
 #[derive(Debug)]
 pub(super) struct Successors {
     plan: Arc<Plan>,
     lookups: Lookups,
+    /// For each bundle, at the number of its table.
+    usage: Vec<Usage>,
     /// The result of each of the plan's comparisons.
     compared: Vec<StateSet>,
     /// The states in which a bundle may be enabled.
     enabled: Selection,
     /// The start of each one's list in the cache.
     starts: Column<u32>,
-    /// The moves of a bundle, each with its source and its position in the cache.
-    moves: Vec<(u8, usize)>,
+    /// The transitions of a bundle that rename counters or ids, each with its renaming.
+    renamed: Vec<(usize, usize)>,
     tick_kind: TransitionLabel,
     cross_check: CrossCheck,
 }
@@ -45,10 +52,11 @@ impl Successors {
         Successors {
             plan: Arc::clone(&job.plan),
             lookups: Lookups::new(job),
+            usage: Vec::new(),
             compared: Vec::new(),
             enabled: Selection::default(),
             starts: [0; BATCH],
-            moves: Vec::new(),
+            renamed: Vec::new(),
             tick_kind: job.system.tick_kind(),
             cross_check: job.cross_check,
         }
@@ -69,9 +77,9 @@ impl Successors {
         let end = selection.last().map_or(0, |it| usize::from(*it) + 1);
         plan.comparisons.evaluate(states, end, &mut self.compared);
         let selected = StateSet::of(selection);
-        for bundle in &plan.bundles {
+        for (conjuncts, bundle) in &plan.bundles {
             self.enabled
-                .assign(bundle.conjuncts.filter(selected, &self.compared));
+                .assign(conjuncts.filter(selected, &self.compared));
             if !self.enabled.is_empty() {
                 self.fire(bundle, states, keeps, out);
             }
@@ -90,6 +98,62 @@ impl Successors {
             self.cross_check(states, keeps, out);
         }
         failed.into_iter().collect()
+    }
+
+    /// Adds the bundle's transitions in the states of `self.enabled`.
+    fn fire(
+        &mut self,
+        bundle: &Bundle,
+        states: &Columns,
+        keeps: &impl Fn(u8, TransitionLabel) -> bool,
+        out: &mut Transitions,
+    ) {
+        if let Some(Some(parts)) = bundle.parts.get() {
+            let all = self.enabled.clone();
+            for part in parts {
+                self.enabled.clone_from(&all);
+                for (field, value) in &part.needs {
+                    let value_in = states.field(*field);
+                    self.enabled.retain(|_, index| value_in(index) == *value);
+                }
+                if !self.enabled.is_empty() {
+                    self.fire(part, states, keeps, out);
+                }
+            }
+            return;
+        }
+        let (table, count) = (bundle.lookup.table, self.enabled.len());
+        if self.usage.len() <= table {
+            self.usage.resize(table + 1, Usage::default());
+        }
+        match self.usage[table].is_cached() {
+            true => self.fire_cached(bundle, states, keeps, out),
+            false => self
+                .lookups
+                .bypass(bundle, states, &self.enabled, keeps, out),
+        }
+        let misses = std::mem::take(&mut self.lookups.learner.misses);
+        self.usage[table].add(count, misses);
+        if misses > 0 {
+            self.adapt(bundle);
+        }
+    }
+
+    /// Splits a bundle that misses often, or else suspends its cache if that does not pay.
+    #[cold]
+    fn adapt(&mut self, bundle: &Bundle) {
+        // Differential tests have small models, and should take every path.
+        let warm_up = if self.cross_check.is_complete() {
+            16
+        } else {
+            WARM_UP
+        };
+        let usage = &mut self.usage[bundle.lookup.table];
+        if usage.misses_often(warm_up) && self.plan.split(bundle) || !usage.pays(warm_up) {
+            usage.suspend();
+            self.lookups.cache.clear(bundle.lookup.table);
+            self.lookups.cache.clear(bundle.renaming_table);
+        }
     }
 
     /// As [`Successors::expand`], for one state and without the cache.

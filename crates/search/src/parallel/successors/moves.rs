@@ -38,7 +38,7 @@ fn from_trailer(trailer: u64) -> (TransitionLabel, Option<usize>) {
 impl Successors {
     /// Adds the bundle's transitions in the states of `self.enabled`.
     #[inline]
-    pub(super) fn fire(
+    pub(super) fn fire_cached(
         &mut self,
         bundle: &Bundle,
         states: &Columns,
@@ -46,36 +46,45 @@ impl Successors {
         out: &mut Transitions,
     ) {
         self.find_moves(bundle, states);
-        let (lists, stride) = (self.lookups.cache.lists(), 2 * out.words + 1);
-        let (first, moves) = (out.len(), &mut self.moves);
-        moves.clear();
-        for (source, start) in self.enabled.iter().zip(&self.starts) {
-            let start = *start as usize;
-            for number in 0..usize::try_from(lists[start]).unwrap_or(0) {
-                let at = start + 1 + number * stride;
-                if keeps(*source, from_trailer(lists[at + stride - 1]).0) {
-                    moves.push((*source, at));
-                }
-            }
-        }
-        let trailers = moves
-            .iter()
-            .map(|(_, at)| from_trailer(lists[at + stride - 1]));
-        out.sources.extend(moves.iter().map(|it| it.0));
-        out.kinds.extend(trailers.clone().map(|it| it.0));
-        out.targets.resize(out.len() * out.words, 0);
-        let targets = &mut out.targets[first * out.words..];
         // The usual lengths are constants for the optimiser.
         match out.words {
-            1 => apply(&states.words[..1], lists, moves, targets),
-            2 => apply(&states.words[..2], lists, moves, targets),
-            3 => apply(&states.words[..3], lists, moves, targets),
-            _ => apply(&states.words, lists, moves, targets),
+            1 => self.apply(&states.words[..1], keeps, out),
+            2 => self.apply(&states.words[..2], keeps, out),
+            3 => self.apply(&states.words[..3], keeps, out),
+            4 => self.apply(&states.words[..4], keeps, out),
+            _ => self.apply(&states.words, keeps, out),
         }
-        for (target, (_, renaming)) in targets.chunks_exact_mut(out.words).zip(trailers) {
-            if let Some(renaming) = renaming {
-                let table = self.lookups.learner.renamings.table(renaming);
-                self.plan.ranked.translate(&bundle.outside, table, target);
+        for (number, renaming) in self.renamed.drain(..) {
+            let table = self.lookups.learner.renamings.table(renaming);
+            let target = &mut out.targets[number * out.words..][..out.words];
+            self.plan.ranked.translate(&bundle.outside, table, target);
+        }
+    }
+
+    /// Adds the transitions of the lists that were found, and notes which need renaming.
+    #[inline(always)]
+    fn apply(
+        &mut self,
+        sources: &[Column<u64>],
+        keeps: &impl Fn(u8, TransitionLabel) -> bool,
+        out: &mut Transitions,
+    ) {
+        let (lists, words) = (self.lookups.cache.lists(), sources.len());
+        for (&source, &start) in self.enabled.iter().zip(&self.starts) {
+            let mut at = start as usize + 1;
+            for _ in 0..lists[at - 1] {
+                let (masks, trailer) = lists[at..at + 2 * words + 1].split_at(2 * words);
+                let (kind, renaming) = from_trailer(trailer[0]);
+                at += 2 * words + 1;
+                if keeps(source, kind) {
+                    if let Some(renaming) = renaming {
+                        self.renamed.push((out.len(), renaming));
+                    }
+                    let word = |it: usize| {
+                        sources[it][usize::from(source)] & masks[2 * it] ^ masks[2 * it + 1]
+                    };
+                    out.push(source, kind, (0..words).map(word));
+                }
             }
         }
     }
@@ -91,7 +100,7 @@ impl Successors {
         } = self;
         lookups.find(&bundle.lookup, states, enabled, starts, &|learner, list| {
             let renames = learner.moves(bundle, list)?;
-            if renames == Some(true) && bundle.outside.iter().any(|it| it.keeps) {
+            if renames == Some(true) && bundle.may_rename {
                 *list = vec![RENAMES];
             }
             Ok(renames.is_some())
@@ -104,9 +113,10 @@ impl Successors {
             start > ZERO_LIST
         });
         let lists = lookups.lists();
-        if starts[..kept]
-            .iter()
-            .any(|it| lists[*it as usize] == RENAMES)
+        if bundle.may_rename
+            && starts[..kept]
+                .iter()
+                .any(|it| lists[*it as usize] == RENAMES)
         {
             let mut positions = Selection::first(enabled.len());
             positions.retain(|position, _| lists[starts[position] as usize] == RENAMES);
@@ -124,18 +134,6 @@ impl Successors {
             for (position, start) in positions.iter().zip(found) {
                 starts[usize::from(*position)] = start;
             }
-        }
-    }
-}
-
-/// Writes the targets of moves, each given by its source and its position in `lists`.
-#[inline(always)]
-fn apply(sources: &[Column<u64>], lists: &[u64], moves: &[(u8, usize)], targets: &mut [u64]) {
-    let words = sources.len();
-    for (target, (source, at)) in targets.chunks_exact_mut(words).zip(moves) {
-        let masks = lists[*at..][..2 * words].as_chunks().0;
-        for ((target, column), [kept, flipped]) in target.iter_mut().zip(sources).zip(masks) {
-            *target = column[usize::from(*source)] & kept ^ flipped;
         }
     }
 }

@@ -5,20 +5,20 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::Successors;
 use crate::parallel::columns::{BATCH, Columns, Selection};
 use crate::parallel::pack::{Field, sort_fields};
+use crate::parallel::plan::Urgency;
 use crate::parallel::shared_lists::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 
 impl Successors {
-    /// Keeps the selected states in which one of these urgency conditions holds.
+    /// Keeps the selected states in which a recurring urgency condition holds.
     pub(in crate::parallel) fn retain_urgent(
         &mut self,
-        urgency_guards: &[usize],
         states: &Columns,
         selection: &mut Selection,
     ) {
         self.lookups.begin();
         self.enabled.clone_from(selection);
-        self.remove_urgent(urgency_guards.iter().copied(), states);
+        self.remove_urgent(|it| it.recurs, states);
         let mut is_due = [true; BATCH];
         self.enabled
             .iter()
@@ -26,7 +26,7 @@ impl Successors {
         selection.retain(|_, index| is_due[usize::from(index)]);
     }
 
-    fn remove_urgent(&mut self, urgency_guards: impl Iterator<Item = usize>, states: &Columns) {
+    fn remove_urgent(&mut self, counts: fn(&Urgency) -> bool, states: &Columns) {
         let Successors {
             plan,
             lookups,
@@ -34,20 +34,15 @@ impl Successors {
             starts,
             ..
         } = self;
-        for guard in urgency_guards {
+        for guard in plan.urgency_guards.iter().filter(|it| counts(it)) {
             if enabled.is_empty() {
                 break;
             }
-            lookups.find(
-                &plan.urgency_guards[guard],
-                states,
-                enabled,
-                starts,
-                &|learner, list| {
-                    list.push(learner.is_due(guard).into());
-                    Ok(true)
-                },
-            );
+            lookups.find(&guard.lookup, states, enabled, starts, &|learner, list| {
+                let is_due = guard.conditions.iter().any(|it| learner.is_due(*it));
+                list.push(is_due.into());
+                Ok(true)
+            });
             enabled.retain(|position, _| starts[position] <= ZERO_LIST);
         }
     }
@@ -63,7 +58,7 @@ impl Successors {
     ) {
         self.enabled
             .select(selection, |it| keeps(it, self.tick_kind));
-        self.remove_urgent(0..self.plan.urgency_guards.len(), states);
+        self.remove_urgent(|_| true, states);
         if !self.enabled.is_empty() {
             self.tick_enabled(states, out);
         }

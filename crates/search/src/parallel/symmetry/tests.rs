@@ -55,7 +55,7 @@ fn compare_on_random_walk(
         reductions,
     };
     let goal = Goal::complete(LivenessMode::LeaveOpen);
-    let job = Job::new(&system, &Limits::default(), search, goal).unwrap();
+    let job = Job::new(&(&system).into(), &Limits::default(), search, goal).unwrap();
     let (mut expander, mut reducer) = (Expander::new(&job), Expander::new(&job));
     let mut reduce = |state: &[u64]| {
         let mut state = state.to_vec();
