@@ -9,6 +9,14 @@ use crate::command::{Fallible, Fencepost, Run};
 /// Properties that hold in every measured model, so that a search for them visits all states.
 pub(crate) const SAFETY: &str = "--property grant-overlap --property double-grant";
 
+/// Adds [`SAFETY`] to a model's arguments, unless they name a property.
+pub(crate) fn with_safety(model: &str) -> String {
+    match model.contains("--property") {
+        true => model.to_owned(),
+        false => format!("{model} {SAFETY}"),
+    }
+}
+
 pub(crate) struct Check {
     pub(crate) run: Run,
     pub(crate) states: u64,
@@ -29,7 +37,7 @@ impl Check {
 
     /// Checks a model for [`SAFETY`].
     pub(crate) fn safety(fencepost: &Fencepost, model: &str, threads: u8) -> Fallible<Check> {
-        Check::new(fencepost, &format!("{model} {SAFETY}"), threads)
+        Check::new(fencepost, &with_safety(model), threads)
     }
 
     /// Runs commands side by side, of which one prints a report.

@@ -33,7 +33,7 @@ struct Options {
     /// Measure this model instead of a table's own, such as 'zookeeper --variant pauses' (repeatable)
     #[arg(long, value_name = "ARGUMENTS")]
     model: Vec<String>,
-    /// How often `spin`, `threads`, `properties`, `symbolic` and `systems` repeat each row
+    /// How often each row is repeated, except in `bytes`, `cluster` and `three`
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     rounds: u8,
     /// The time limit of each row of `three`
@@ -47,6 +47,10 @@ struct Options {
 enum Name {
     /// One thread against SPIN, which must be installed with a C compiler
     Spin,
+    /// The same, on published algorithms
+    Published,
+    /// The same, on models whose only command reads the whole state
+    OneCommand,
     /// Two threads against two independent searches
     Threads,
     /// All properties against safety, per state
@@ -89,7 +93,9 @@ fn main() -> Fallible<()> {
     let mut failed = 0;
     for name in names {
         let result = match name {
-            Name::Spin => speed::against_spin(&options),
+            Name::Spin => speed::against_spin(&options, &models::SAFETY),
+            Name::Published => speed::against_spin(&options, &models::PUBLISHED),
+            Name::OneCommand => speed::against_spin(&options, &models::ONE_COMMAND),
             Name::Threads => speed::two_threads(&options),
             Name::Properties => speed::all_properties(&options),
             Name::Symbolic => symbolic::against_explicit(&options),

@@ -14,6 +14,19 @@ pub(crate) const SAFETY: [&str; 8] = [
     "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20 --set client.candidate.copies=3",
 ];
 
+/// Algorithms that others have specified, at their published sizes.
+pub(crate) const PUBLISHED: [&str; 3] = [
+    "lamport-mutex --variant as-published --set processes=3 --property mutex",
+    "filter-lock --variant as-published --set processes=4 --property mutex",
+    "mcs-lock --variant as-published --set processes=4 --property mutex",
+];
+
+/// One command that reads the whole state. The compiler can split the first, but not the second.
+pub(crate) const ONE_COMMAND: [&str; 2] = [
+    "benches/search/one-action.toml --property mutex",
+    "benches/search/unsplittable.toml --property bounded",
+];
+
 /// More than five million states, so that the executable and the model take little of the memory.
 pub(crate) const LARGE: [&str; 5] = [
     "redis-single --variant as-documented --set ttl=200",

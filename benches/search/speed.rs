@@ -1,12 +1,12 @@
 //! The tables that compare the times of two searches.
 
-use crate::check::{Check, SAFETY};
+use crate::check::{Check, with_safety};
 use crate::command::{Fallible, Run, median};
 use crate::spin::Verifier;
 use crate::table::{self, count, range};
 use crate::{Options, models};
 
-pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
+pub(crate) fn against_spin(options: &Options, models: &[&str]) -> Fallible<()> {
     let columns = [
         "States",
         "Time (s)",
@@ -14,7 +14,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
         "SPIN: memory",
         "SPIN's compilation (s)",
     ];
-    let ratios = table::print(&columns, &options.select(models::SAFETY), |model| {
+    let ratios = table::print(&columns, &options.select(models.iter().copied()), |model| {
         let check = || Check::safety(&options.fencepost, model, 1);
         let states = check()?.states;
         let verifier = Verifier::build(&options.fencepost, model, states)?;
@@ -25,7 +25,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
         })?;
         let ratio = median(&rounds, |(own, spin)| spin.seconds / own.seconds);
         let cells = format!(
-            "{} | {:.1} | {ratio:.1} | {:.0} | {:.0}",
+            "{} | {:.2} | {ratio:.1} | {:.0} | {:.0}",
             count(states),
             median(&rounds, |(own, _)| own.seconds),
             median(&rounds, |(own, spin)| spin.bytes / own.bytes),
@@ -53,7 +53,7 @@ pub(crate) fn two_threads(options: &Options) -> Fallible<()> {
     ];
     let fencepost = &options.fencepost;
     let shares = table::print(&columns, &options.select(models::SAFETY), |model| {
-        let search = || Check::command(fencepost, &format!("{model} {SAFETY}"), 1);
+        let search = || Check::command(fencepost, &with_safety(model), 1);
         let rounds = options.repeat(|| {
             let one = Check::of(&mut [search()])?;
             let two = Check::safety(fencepost, model, 2)?;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 
-use crate::check::SAFETY;
+use crate::check::with_safety;
 use crate::command::{Fallible, Fencepost, Run};
 
 const BUILD: [&str; 2] = [
@@ -27,7 +27,8 @@ impl Verifier {
     pub(crate) fn build(fencepost: &Fencepost, model: &str, states: u64) -> Fallible<Verifier> {
         let directory = TempDir::new()?;
         let export = fencepost.run(&format!(
-            "export {model} {SAFETY} --repeat-notices --format promela"
+            "export {} --repeat-notices --format promela",
+            with_safety(model)
         ))?;
         std::fs::write(directory.path().join("model.pml"), export.output)?;
         let begin = Instant::now();
@@ -46,7 +47,7 @@ impl Verifier {
         let mut verifier = Verifier {
             directory,
             compilation: begin.elapsed(),
-            depth: 4 * states,
+            depth: (4 * states).max(20_000_000),
             width: states.ilog2() + 2,
         };
         let output = verifier.search()?.0.output;
