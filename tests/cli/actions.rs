@@ -54,7 +54,12 @@ fn only_the_faults_of_servers_are_tried() {
         0,
         &["without faults", "adversary.s.restart=1"],
     );
-    assert!(!text.contains("pauses") && !text.contains("lost"), "{text}");
+    assert!(
+        ["pauses", "lost", "partition"]
+            .iter()
+            .all(|it| !text.contains(it)),
+        "{text}"
+    );
 }
 
 #[test]
@@ -62,6 +67,7 @@ fn what_needs_a_client_is_an_error_without_one() {
     for (code, tables) in [
         ("operation get\n  return n", ""),
         ("state\n  owner: grant", ""),
+        ("  effect pay", ""),
         ("state\n  seen: yes/no per client", ""),
         ("", "[adversary]\npauses = 'any'"),
         ("", "[network]\ndelay = 1"),

@@ -208,6 +208,10 @@ impl CheckResult {
             |row: &PropertyResult| row.checks_nothing() && !self.plan.expected.contains(&row.id);
         if self.error.is_some() {
             None
+        } else if self.properties.is_empty() && self.plan.model.program.clients.is_empty() {
+            Some(
+                "nothing was checked: a model without clients needs a `[property.NAME]` table or an `assert`",
+            )
         } else if self.properties.is_empty() {
             Some(
                 "nothing was checked: no property applies to this model; declare the lock as a `grant` \

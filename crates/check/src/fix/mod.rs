@@ -262,7 +262,7 @@ fn margin_key(check: &CheckResult, violated: PropertyId) -> Option<String> {
             .filter(|it| candidates::is_of_system(&it.key, &settings));
         Some(of_system.max_by_key(|it| it.configured)?.key)
     };
-    let pause = valid("pause");
+    let pause = valid("pause").filter(|_| !plan.model.program.clients.is_empty());
     match row.trace()?.faults().pauses {
         0 => longest().or(pause),
         _ => pause.or_else(longest),

@@ -85,11 +85,13 @@ pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
             all.push(delay(program, id, &service.name));
         }
     }
-    all.push(fault(
-        Kind::Partition,
-        "1 partition of any length".into(),
-        ["network.partition=1".into()],
-    ));
+    if !program.clients.is_empty() || program.services.iter().any(|it| it.servers > 1) {
+        all.push(fault(
+            Kind::Partition,
+            "1 partition of any length".into(),
+            ["network.partition=1".into()],
+        ));
+    }
     all.extend(clocks(program));
     all
 }

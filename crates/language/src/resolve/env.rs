@@ -253,6 +253,11 @@ pub(super) fn initial_value_count(env: &Env<'_>, ty: &Type) -> Option<usize> {
 }
 
 impl Env<'_> {
+    /// Whether the model has actions in place of clients.
+    pub(super) fn has_only_actions(&self) -> bool {
+        self.clients.is_empty() && self.services.iter().any(|it| !it.actions.is_empty())
+    }
+
     pub(super) fn can_restart(&self, is_it: impl Fn(&Machine) -> bool) -> bool {
         let rules = self.crashes.iter().filter(|rule| rule.count != Some(0));
         rules.flat_map(|rule| &rule.of).any(is_it)

@@ -77,6 +77,12 @@ impl Lower<'_, '_> {
     fn statement(&mut self, statement: &Spanned<Stmt>) {
         let span = &statement.span;
         match &statement.node {
+            Stmt::Effect { .. } | Stmt::Notify { .. } if self.env.has_only_actions() => {
+                self.report
+                    .error(span, "the model has no clients")
+                    .label("effects and notices belong to a client")
+                    .help("record the event in a variable, or add a `[client.NAME]` table");
+            }
             Stmt::Label { name, body } => self.label(name, body),
             Stmt::Assign { targets, value } => self.assign(targets, value, span),
             Stmt::Grant {

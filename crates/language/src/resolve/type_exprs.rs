@@ -120,9 +120,7 @@ pub(super) fn type_of(
                 optional: false,
             })
         }
-        TypeExpr::Client
-            if env.clients.is_empty() && env.services.iter().any(|it| !it.actions.is_empty()) =>
-        {
+        TypeExpr::Client if env.has_only_actions() => {
             report
                 .error(&ty.span, "the model has no clients")
                 .help("number the processes, as in `1..3`, or add a `[client.NAME]` table");

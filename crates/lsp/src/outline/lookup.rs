@@ -92,7 +92,12 @@ fn typed_spans(lines: &[Line<'_>]) -> Vec<std::ops::Range<usize>> {
     let items = top_level(lines).into_iter();
     let typed = items.filter_map(|item| match item.lines[0].span() {
         _ if item.members().is_some() => Some(item.span),
-        head if is_head(&item.lines[0]) => Some(head.start..head.end + 2),
+        // In any other head, a colon belongs to a quantifier.
+        head if is_head(&item.lines[0])
+            && matches!(item.lines[0].text(0), "operation" | "procedure") =>
+        {
+            Some(head.start..head.end + 2)
+        }
         _ => None,
     });
     typed.collect()

@@ -95,11 +95,12 @@ fn hover_explains_properties_in_the_words_of_reports() {
 #[test]
 fn an_action_and_a_quantifier_bind_their_variables() {
     let text = "name = 'm'\n[service.s]\ncode = '''\nstate\n  on: yes/no per 1..2\n\
-                action turn for any p in 1..2, when all q in 1..2: not on[q]\n  on[p] = yes\n'''\n";
+                action turn for any p in 1..2, when all q in 1..2: on[q]\n  on[p] = yes\n'''\n";
     let mut client = Client::with(text);
     for (from, to) in [
         ("on[|p]", "p in"),
         ("on[|q]", "q in"),
+        ("|on[q]", "on: yes"),
         ("action |turn", "turn"),
     ] {
         let found = client.ask_at("definition", from);

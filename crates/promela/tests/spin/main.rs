@@ -421,3 +421,11 @@ fn spin_agrees_on_rival_threads() {
         compare(&model.program, safety(&model), &Reference, 5_000)
     }));
 }
+
+#[test]
+#[ignore = "needs spin and cc"]
+fn actions_and_quantifiers_have_the_same_states() {
+    for text in (0..5).map(fencepost_test_support::random_actions::text) {
+        assert_eq!(violations(&text, &model(&text), &Reference), []);
+    }
+}

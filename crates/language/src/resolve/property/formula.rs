@@ -213,12 +213,17 @@ impl Lower<'_, '_> {
                 .chain(kinds)
                 .chain(env.services.iter().map(|it| it.name))
                 .collect();
+            let mut known = self.visible();
+            known.extend(names.iter().map(ToString::to_string));
             self.report
                 .error(
                     span,
-                    format!("there is no client kind or service {}", quoted(name)),
+                    format!(
+                        "there is no collection, client kind or service {}",
+                        quoted(name)
+                    ),
                 )
-                .nearest(name, &names)
+                .nearest(name, &known)
                 .note(format!(
                     "a variable ranges over numbers, a collection, {}",
                     listed(&names, "or")
