@@ -31,7 +31,8 @@ fn four_processes_have_the_states_of_beem() {
 #[test]
 #[ignore = "exhaustive"]
 fn the_broken_filter_lock_has_the_states_and_the_path_of_beem() {
-    let unchecked = "--set wait-for-equals=false --set property.mutex.always=yes";
+    let unchecked =
+        "--set wait-for-equals=false --set property.mutex.always=filter.goal[1]>=filter.level[1]";
     assert_eq!(size("filter-lock", 3, unchecked), (124_704, 52));
     let output = run("check filter-lock --variant passes-equals --set processes=3");
     shows(&output, 1, &["counterexample to mutex: 22 steps"]);

@@ -68,15 +68,7 @@ fn errors_in_an_operation_show_what_to_write() {
             "return\nfor any c in (any p in jobs).all, when n > 0\n  n = 0",
             "on an earlier line",
         ),
-        (
-            "wait until all k in 0..3: k > n",
-            "only in a property or an `assert`",
-        ),
-        (
-            "refuse if some j in jobs: j.who is caller",
-            "`for each x in …`",
-        ),
-        ("n = (count c in client: c is caller)", "`for each x in …`"),
+        ("refuse if some j in job: j.who is caller", "`jobs`"),
         ("refuse if me is 3", "`lock` has no server 3"),
     ] {
         let service = format!("{STATE}operation get\n  {line}");

@@ -111,7 +111,13 @@ fn random_text(seed: u64) -> String {
 
 /// A model of the catalogue, with only one of its variants. Consecutive seeds cycle through the models.
 fn catalogue_text(seed: u64) -> String {
-    let (entries, seed) = (catalogue::entries(), usize::try_from(seed).unwrap());
+    // The laws compare built-in properties, which need clients.
+    let entries = Vec::from_iter(
+        catalogue::entries()
+            .iter()
+            .filter(|it| it.1.contains("[client")),
+    );
+    let seed = usize::try_from(seed).unwrap();
     let (name, text) = &entries[seed % entries.len()];
     let mut parts = text.split("\n[[variant]]");
     let (base, variants) = (parts.next().unwrap(), Vec::from_iter(parts));
