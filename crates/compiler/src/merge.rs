@@ -70,14 +70,7 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         .iter()
         .map(|it| it.code)
         .chain(service.faults.iter().map(|it| it.code));
-    // A quantifier or a loop can ask this of each server, without a variable of that type.
-    let mut detects_failures = false;
-    program.each_expression(&mut |code, it| {
-        detects_failures |=
-            matches!(it, Expr::IsUp(_)) && service_code.clone().any(|own| own == code);
-    });
     !can_diverge
-        && !detects_failures
         && !is_distinguished
         && program
             .codes
