@@ -106,6 +106,8 @@ pub(crate) enum Premise {
     LateWrite { has_lost_lease: bool },
     /// Any other repetition of a write after a fault.
     Repetition,
+    /// Without a fault, a copy exits after the server has refused the write that its rival has just made.
+    Collision,
     /// Requests keep finding a key that was claimed without an expiry.
     NoExpiry,
     /// A copy sends no more of its usual requests after it has lost a connection or got an error.

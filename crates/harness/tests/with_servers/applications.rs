@@ -64,14 +64,14 @@ fn each_kind_of_bug_fails_its_check() {
             "--kinds reset",
             "late/A:",
             "2",
-            "the late write",
+            "safe to repeat",
         ),
         (
             "",
             "--kinds lag-failover --replicas 1",
             "late/A:1:lag-failover",
             "2",
-            "the late write",
+            "safe to repeat",
         ),
     ] {
         let report = test(options, habits, ONCE);

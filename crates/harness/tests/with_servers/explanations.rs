@@ -116,3 +116,22 @@ fn the_error_of_a_failing_run_is_quoted_without_advice_on_locks() {
         assert!(report.brief_text().contains("!  error: "));
     }
 }
+
+#[test]
+#[ignore = "needs Redis"]
+fn an_exit_without_a_fault_names_the_rivals_request_and_blames_no_write() {
+    let lines =
+        "$redis SET n 1; test $($redis EXISTS s) = 1 || $redis -e XGROUP CREATE s g 0 MKSTREAM";
+    let report = run_application("--schedule none --deny-warnings", &script(":", lines)).unwrap();
+    let (diagnosis, text) = (&report.diagnoses()[0], report.text());
+    for part in [
+        "A's #3 and B's #3 are the same request",
+        "gets the error `BUSYGROUP",
+    ] {
+        assert!(diagnosis.cause.contains(part), "{diagnosis:?}");
+    }
+    assert!(
+        diagnosis.repair.is_some() && !text.contains("extra:"),
+        "{text}"
+    );
+}

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use fencepost_document::collections::{IntoTree, OrderBy};
 
 use super::difference::{Difference, Finding, Runs};
-use super::errors::{self, new_errors};
+use super::errors::{self, NewError, new_errors};
 use super::excerpt::excerpt;
 use super::fact::Fact;
 use super::writes::{Targets, Write, WriteKind, writes};
@@ -125,7 +125,8 @@ impl PassingRuns {
 
     pub(super) fn compare(&self, record: &Record, harm: &Harm<'_>) -> Comparison {
         // A copy can fail in the run without faults, although the checks hold.
-        let together = if record.faults().next().is_none() && harm.result.is_some() {
+        let is_exit_without_fault = record.faults().next().is_none() && harm.result.is_some();
+        let together = if is_exit_without_fault {
             &PassingRun::default()
         } else {
             &self.together
@@ -143,6 +144,11 @@ impl PassingRuns {
             true => runs.missing(),
             false => runs.first_difference(record),
         };
+        // A write after an exit has not led to it.
+        let finding = finding.filter(|it| {
+            matches!(it.difference, Difference::Missing)
+                || harm.result.is_none_or(|exit| it.write.position() <= exit)
+        });
         let (mut facts, mut end, mut premise) = (Vec::new(), harm.end, None);
         let harmful = finding
             .as_ref()
@@ -162,6 +168,10 @@ impl PassingRuns {
             facts.push(fact);
         } else if !is_refused {
             facts.extend(expiry);
+        }
+        if is_exit_without_fault && let Some(fact) = errors.iter().find_map(NewError::collision) {
+            premise.get_or_insert(Premise::Collision);
+            facts.push(fact);
         }
         let is_missing = harmful.is_none();
         facts.extend(errors.iter().map(|it| it.fact(harm.message)));
@@ -183,7 +193,7 @@ impl PassingRuns {
         let (mut remarks, mut sentences) = (Vec::new(), String::new());
         for fact in facts {
             targets.merge(&fact.targets);
-            sentences += &format!(" {}", fact.sentence);
+            sentences += format!(" {}", fact.sentence).trim_end();
             remarks.push((fact.position, fact.remark));
         }
         Comparison {

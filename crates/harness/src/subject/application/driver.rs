@@ -216,12 +216,16 @@ impl Driver for Copies {
                     .map(|it| format!(": {it}"))
                     .unwrap_or_default();
             let output = process.output_tail();
-            let last_words = error.clone().or_else(|| process.last_lines(1).pop());
+            let last_line = process.last_lines(1).pop();
             run.keep_output(copy);
             run.add_repeatable_step(copy, text);
             // The test itself kills copies.
             if !status.success() && status.signal() != Some(SIGKILL) {
-                let text = printed.take().or(last_words).unwrap_or_default();
+                let text = error
+                    .clone()
+                    .or(printed.take())
+                    .or(last_line)
+                    .unwrap_or_default();
                 run.record
                     .add_error(copy, ErrorSource::Exit(ending(status)), text);
             }

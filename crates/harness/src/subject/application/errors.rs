@@ -117,6 +117,25 @@ impl<'a> NewError<'a> {
         self.all.len() > 1 && self.outlasts_faults() && !has_success
     }
 
+    /// The rival's write that has come first, if the refused request is the same.
+    pub(super) fn collision(&self) -> Option<Fact> {
+        let refused = self.request()?;
+        let earlier = self.record.exchanges.iter().rfind(|it| {
+            it.point.at < refused.point.at && it.is_write && it.parts().0 == refused.parts().0
+        })?;
+        let (first, second) = (place(earlier.point), place(refused.point));
+        (earlier.point.worker != refused.point.worker && !earlier.operations.is_empty()).then(
+            || Fact {
+                position: earlier.point.at.step + 1,
+                targets: Targets::default(),
+                remark: format!("first: {second} is the same request"),
+                sentence: format!(
+                    "{first} and {second} are the same request, and the first succeeds."
+                ),
+            },
+        )
+    }
+
     /// `known` is what the report says already.
     pub(super) fn fact(&self, known: &str) -> Fact {
         let first = self.first();
@@ -129,6 +148,8 @@ impl<'a> NewError<'a> {
             Some(text) => text.replace("\\\"", "\""),
             None => first.text.clone(),
         };
+        let is_known =
+            !text.is_empty() && without_identifiers(known).contains(&without_identifiers(&text));
         let (event, remark) = match &first.source {
             ErrorSource::Reply(index) => {
                 let request = &self.record.exchanges[*index];
@@ -141,9 +162,7 @@ impl<'a> NewError<'a> {
             ErrorSource::Exit(ending) => (
                 match () {
                     () if text.is_empty() => format!("At {time}, {copy} {ending}"),
-                    () if without_identifiers(known).contains(&without_identifiers(&text)) => {
-                        format!("The first such exit is {copy}'s, at {time}")
-                    }
+                    () if is_known => format!("The first such exit is {copy}'s, at {time}"),
                     () => format!("At {time}, {copy} {ending}: `{text}`"),
                 },
                 "a lone copy never ends like this".to_owned(),
@@ -165,7 +184,10 @@ impl<'a> NewError<'a> {
             position: first.at.step,
             targets: Targets::of(self.request()),
             remark: format!("error: {remark}"),
-            sentence: format!("{event}. This happens {count}{sequel}."),
+            sentence: match is_known && self.all.len() == 1 && self.request().is_none() {
+                true => String::new(),
+                false => format!("{event}. This happens {count}{sequel}."),
+            },
         }
     }
 }

@@ -9,5 +9,6 @@ pub(super) struct Fact {
     pub(super) targets: Targets,
     /// For the timeline.
     pub(super) remark: String,
+    /// Empty if the report says it already.
     pub(super) sentence: String,
 }

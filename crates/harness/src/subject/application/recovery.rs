@@ -202,6 +202,7 @@ impl ApplicationTest {
     pub(super) fn compare_failed_copy(&self, record: &mut Record, violations: &[Violation]) {
         for violation in violations {
             let copy = violation.evidence[0].worker;
+            let is_loop = violation.defects().contains(&Defect::CrashLoop);
             let is_stalled = violation.defects().contains(&Defect::StalledCopy);
             let mut exits = record
                 .exits
@@ -210,7 +211,9 @@ impl ApplicationTest {
                 .map(|it| it.at);
             let (end, start) = (exits.next_back(), exits.next_back().unwrap_or_default());
             let requests = record.exchanges.iter().filter(|it| {
-                it.point.worker == copy && (start..end.unwrap_or(start)).contains(&it.point.at)
+                is_loop
+                    && it.point.worker == copy
+                    && (start..end.unwrap_or(start)).contains(&it.point.at)
             });
             let harm = Harm {
                 message: &violation.message,
