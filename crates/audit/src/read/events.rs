@@ -13,6 +13,7 @@ use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::History;
 use crate::place::Place;
+use crate::stamp;
 
 /// The lines of one file that are about other things.
 #[derive(Debug, Default)]
@@ -34,7 +35,7 @@ pub(super) struct Events {
     pub(super) is_lossy: bool,
     /// Whether it has events with an `op`, and so needs no profile.
     has_events: bool,
-    import: Import,
+    pub(super) import: Import,
     /// For each file without a lock event, its name and the error.
     quiet_files: Vec<(String, Error)>,
     has_plain_times: bool,
@@ -183,7 +184,23 @@ impl Events {
         let history = &mut self.history;
         self.has_plain_times |= fields.is_plain_number(START);
         history.has_plain_ttl |= fields.is_plain_number(TTL);
-        let mut event = fields.event(history.unit, dialect)?;
+        let (event, zones) = (
+            fields.event(history.unit, dialect),
+            self.import.file_zones(),
+        );
+        zones.has_known |= event.is_ok();
+        let mut event = event.or_else(|why| {
+            for time in fields.values[START..=END]
+                .iter()
+                .filter(|it| it.is_present())
+            {
+                let refusal = stamp::unclear_in_rfc_2822(time.text().trim(), dialect.zone);
+                zones.of_event(Err(refusal.ok_or(&why)?), line, None)?;
+            }
+            fields.event_with(history.unit, dialect, |_, it| {
+                Ok(stamp::rfc_2822(it.trim()).ok_or(&why)?)
+            })
+        })?;
         self.has_empty_lock |= matches!(fields.values[LOCK], Scalar::Empty);
         if event.op == Op::Write && matches!(fields.values[BASED_ON], Scalar::Empty) {
             event.based_on = Some("".into());
@@ -203,8 +220,7 @@ impl Events {
         let has_events = self.has_lines() || is_jepsen;
         (self.has_events, self.is_lossy) = (false, false);
         let is_recognised = self.import.has_lines() && dialect.profile.is_none();
-        self.import
-            .end_file(name, &mut self.history, dialect.zone)?;
+        self.import.end_file(name, &mut self.history, dialect)?;
         let other = std::mem::take(&mut self.other);
         let broken =
             |line| format!("lines that are not valid JSON are skipped, first at {name}:{line}");

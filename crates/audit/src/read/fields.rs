@@ -95,6 +95,16 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn event(&self, unit: Unit, dialect: &Dialect) -> Result<Event<'_>, String> {
+        self.event_with(unit, dialect, |unit, text| unit.time(text, dialect.zone))
+    }
+
+    /// The same, with another reader of times.
+    pub(super) fn event_with(
+        &self,
+        unit: Unit,
+        dialect: &Dialect,
+        time: impl Fn(Unit, &str) -> Result<Nanos, String> + Copy,
+    ) -> Result<Event<'_>, String> {
         if let Some(field) = self.repeated {
             return Err(format!("duplicate field `{}`", dialect.name(field)));
         }
@@ -128,7 +138,6 @@ impl<'a> Fields<'a> {
         let client = client
             .name()?
             .ok_or_else(|| missing(CLIENT, "the name of the process"))?;
-        let time = |unit: Unit, text: &str| unit.time(text, dialect.zone);
         let start = start.nanos(unit, time)?;
         let start = start.ok_or_else(|| missing(START, "the time just before the call"))?;
         let end = end.nanos(unit, time)?;

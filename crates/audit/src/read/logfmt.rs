@@ -52,9 +52,11 @@ fn spaced_time(text: &str) -> Option<usize> {
     let until_key = text
         .split_once('=')
         .map_or(Some(text), |it| Some(it.0.rsplit_once(' ')?.0))?;
-    let first_word = until_key.find(' ')?;
-    let (place, _) = stamp::in_text(until_key, None).next()?;
-    (place.start == 0 && place.end > first_word).then_some(place.end)
+    let first_word = until_key.find(':').and_then(|_| until_key.find(' '))?;
+    let (place, stamp) = stamp::in_text(until_key, None).next()?;
+    let number = stamp.ok().and_then(|it| it.later_number);
+    let end = place.end + number.map_or(0, |_| " 000".len());
+    (place.start == 0 && end > first_word).then_some(end)
 }
 
 /// The escapes are those of JSON. A value that has others is kept as it is written.

@@ -15,6 +15,7 @@ mod names;
 mod profile;
 mod syntax;
 mod table;
+mod unclear_zones;
 mod unwrap;
 
 use std::borrow::Cow;
@@ -106,6 +107,7 @@ impl Reader {
         let file = Some(name.to_owned());
         read.and(ended)
             .map_err(|(line, message)| Error::at(Place { file, line }, message))?;
+        self.events.import.zones.check()?;
         match &self.jepsen {
             Some(jepsen) if self.files > 1 => Err(Error::new(format!(
                 "{jepsen} is a Jepsen history, which has its own clock and processes; audit it alone"

@@ -60,7 +60,7 @@ const OTHERS: &str = "
     +08:00 BNT CHOT CST IRKT MYT PHT PST ULAT WITA
     +08:45 ACWST
     +09:00 PWT TLT WIT YAKT
-    +10:00 CHST ChST CHUT PGT VLAT
+    +10:00 CHST CHUT PGT VLAT
     +10:30 LHST
     +11:00 BST KOST LHDT MAGT NCT NFT PONT SAKT SBT SRET VUT
     +12:00 ANAT FJT GILT MHT NFST NRT PETT TVT WAKT WFT
@@ -72,6 +72,11 @@ const OTHERS: &str = "
 /// In free text, these are more likely part of the message.
 const WORDS: [&str; 12] = [
     "ACT", "BOT", "EAST", "GET", "IOT", "LINT", "MART", "NFT", "NUT", "RET", "SBT", "TOT",
+];
+
+/// So are these, unless they are in capitals.
+const LOWER_CASE_WORDS: [&str; 11] = [
+    "AMT", "ART", "AST", "CAT", "COT", "EAT", "MET", "MUT", "PET", "WEST", "WIT",
 ];
 
 #[derive(Default)]
@@ -99,27 +104,40 @@ static ALL: LazyLock<BTreeMap<&str, Abbreviation>> = LazyLock::new(|| {
 
 impl Abbreviation {
     pub(super) fn named(name: &str) -> Option<&'static Abbreviation> {
-        ALL.get(name)
+        let capitals = (2..=5)
+            .contains(&name.len())
+            .then(|| name.to_ascii_uppercase())?;
+        ALL.get(&*capitals)
     }
 
-    pub(super) fn is_also_a_word(&self) -> bool {
-        WORDS.contains(&self.name)
+    pub(super) fn is_also_a_word(&self, has_capitals: bool) -> bool {
+        WORDS.contains(&self.name) || !has_capitals && LOWER_CASE_WORDS.contains(&self.name)
+    }
+
+    pub(super) fn is_common(&self) -> bool {
+        self.usual.is_some()
     }
 
     pub(super) fn may_mean(&self, offset: Offset) -> bool {
         self.meanings.contains(&offset)
     }
 
-    /// Its meaning in the zone that the user has given, or else its usual one.
-    pub(super) fn offset(&self, local: Nanos, given: Option<Zone>) -> Result<Offset, String> {
-        if let (Some(only), [_]) = (self.usual, &self.meanings[..]) {
+    /// Its meaning in the zone that the user has given, or else its usual one, if it is surely a zone.
+    pub(super) fn offset(
+        &self,
+        local: Nanos,
+        given: Option<Zone>,
+        is_sure: bool,
+    ) -> Result<Offset, String> {
+        let usual = self.usual.filter(|_| is_sure);
+        if let (Some(only), [_]) = (usual, &self.meanings[..]) {
             return Ok(only);
         }
         let mut offsets = given
             .into_iter()
             .flat_map(|it| it.offsets_called(self.name, local));
         let confirmed = offsets.find(|it| self.may_mean(*it));
-        confirmed.or(self.usual).ok_or_else(|| {
+        confirmed.or(usual).ok_or_else(|| {
             let meanings = Vec::from_iter(self.meanings.iter().map(Offset::to_string));
             format!(
                 "`{}` may mean {}; give the log's offset or the name of its zone with `--time-zone=FILE=ZONE`",

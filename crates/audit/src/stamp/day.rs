@@ -56,6 +56,17 @@ pub(super) struct Day {
 impl Day {
     /// Nothing, unless every word has a meaning.
     pub(super) fn parse(text: &str) -> Option<Day> {
+        // The most common form is read faster.
+        if text.len() == 11
+            && text.ends_with([' ', 'T'])
+            && let Ok(date) = text[..10].parse::<Date>()
+        {
+            return Some(Day {
+                year: Some(date.year()),
+                month_and_day: Some((date.month(), date.day())),
+                ..Day::default()
+            });
+        }
         let (mut words, mut weekday) = (Vec::with_capacity(3), None);
         for word in text.split(|it: char| !it.is_alphanumeric()) {
             let letters = word.trim_start_matches(|it: char| it.is_ascii_digit());

@@ -4,64 +4,23 @@
 
 mod abbreviation;
 mod day;
+mod patterns;
 mod suffix;
 
 use std::ops::Range;
-use std::sync::LazyLock;
 
 use jiff::civil::Time;
-use regex::Regex;
+use jiff::fmt::rfc2822::DateTimeParser;
 
 use crate::date::Missing;
 use crate::time::{Nanos, since_1970};
 use crate::zone::{Offset, Zone};
 use day::Day;
+use patterns::{LATER_DATE, OTHER_DATE, SHORT_TIME, STAMP};
 use suffix::Suffix;
 
 pub(crate) const NOT_VALID: &str =
     "it is ambiguous or not valid; log times such as `2026-03-04 10:00:00.250+01:00`";
-
-/// They also match dates that are then refused, so that their times are not taken for times without a date.
-struct Patterns {
-    /// Up to the seconds.
-    stamp: Regex,
-    /// A date that follows its time.
-    later_date: Regex,
-    /// The end of a text that has a date in another form or language.
-    other_date: Regex,
-    /// The times that only a field has: without seconds, padding or colons.
-    short_time: Regex,
-}
-
-static PATTERNS: LazyLock<Patterns> = LazyLock::new(|| {
-    let [month, weekday] = day::name_patterns();
-    let day = r"\d\d?(?:st|nd|rd|th)?";
-    let whole = format!(
-        r"\d{{4}}[-/._](?:\d\d?|{month})[-/._]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{{4}}|{day}\.?[-/ ]{month},?[-/ ]\d{{4}}|{month} +{day},? \d{{4}}|[IWEF]?20\d{{6}}"
-    );
-    let other = format!(
-        r"[IWEF]\d{{4}}|\d{{8}}|\d{{1,4}}[-/.]\d\d?(?:[-/.]\d{{1,4}})?|{month}(?: +|-){day}|\d\d?[- ]{month}|\d\d?[-/]{month}[-/]\d\d"
-    );
-    let date = format!(
-        r"(?:{weekday},? +)?(?:(?:{whole})(?: {weekday}| at)?(?:[Tt]|[-_:,;|@\[\]\s]+)|(?:{other})(?:[T_]|,?\s+| @ ))"
-    );
-    let compile = |text: &str| {
-        let ascii = text.replace(r"\d", "[0-9]").replace(r"\b", r"(?-u:\b)");
-        Regex::new(&ascii).expect("a valid pattern")
-    };
-    Patterns {
-        stamp: compile(&format!(
-            r"(?:^\[?20\d\d {month} +{day} |\b(?:{date})?)\d\d?:\d\d:\d\d"
-        )),
-        later_date: compile(&format!(
-            r"^[-,|)\[\]\s]+(?:{weekday},? +)?(?:{whole})\b(?:[T ]\d\d?:)?"
-        )),
-        other_date: compile(
-            r"(?:(?:^|[\s\[])20\d\d(?:[-/.][\dW]|[^[:ascii:]])|\d[-/.]20\d\d\b|\d\.?[-/ ][^\s\d][^\s\dA-Z]{2,}[-/ ]20\d\d\b)\S*(?:\s+\S+){0,3}\s*$",
-        ),
-        short_time: compile(r"(\d\d?):(\d\d?)(?::(\d\d?))?|T(\d\d)(\d\d)(\d\d)"),
-    }
-});
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stamp {
@@ -69,6 +28,8 @@ pub(crate) struct Stamp {
     pub(crate) local: Nanos,
     pub(crate) zone: Option<Offset>,
     pub(crate) missing: Missing,
+    /// Three digits after its seconds and a space, which may be milliseconds.
+    pub(crate) later_number: Option<u16>,
 }
 
 #[derive(Clone, Debug)]
@@ -76,8 +37,19 @@ pub(crate) struct Refusal {
     text: String,
     /// With the way out.
     why: String,
-    /// The rest of the timestamp, if only its zone is unclear.
-    pub(crate) without_zone: Option<Stamp>,
+    /// Its zone, if all else is clear.
+    pub(crate) unclear: Option<Unclear>,
+}
+
+/// A zone whose offset is not known.
+#[derive(Clone, Debug)]
+pub(crate) struct Unclear {
+    /// Times with the same name have the same offset.
+    pub(crate) name: String,
+    /// Whether it is surely a zone, and not the one that the user has given.
+    pub(crate) is_certain: bool,
+    /// The timestamp without it.
+    pub(crate) rest: Stamp,
 }
 
 pub(crate) type Reading = Result<Stamp, Refusal>;
@@ -87,7 +59,7 @@ impl Refusal {
         Refusal {
             text: format!("{text:.80}"),
             why: why.to_owned(),
-            without_zone: None,
+            unclear: None,
         }
     }
 }
@@ -105,14 +77,14 @@ pub(crate) fn in_text(
 ) -> impl Iterator<Item = (Range<usize>, Reading)> {
     let mut end = 0;
     std::iter::from_fn(move || {
-        let found = PATTERNS.stamp.find_at(text, end)?;
+        let found = STAMP.find_at(text, end)?;
         let before = &text[end..found.start()];
         let (day, clock) = split(found.as_str());
         let mut parts = Parts::new(day, clock, &text[found.end()..], false);
         parts.suffix.add_leading_zone(before);
         let mut start = found.start();
         if day.is_empty()
-            && let Some(date) = PATTERNS.other_date.find(before)
+            && let Some(date) = OTHER_DATE.find(before)
         {
             (parts.day, start) = (None, end + date.start());
         }
@@ -123,13 +95,14 @@ pub(crate) fn in_text(
 
 /// Reads a text that is one timestamp. Nothing, unless it has a time of day.
 pub(crate) fn in_field(text: &str, given: Option<Zone>) -> Option<Reading> {
-    let parts = match PATTERNS.stamp.find(text).filter(|it| it.start() == 0) {
+    let text = text.trim_start_matches(['[', '(']);
+    let parts = match STAMP.find(text).filter(|it| it.start() == 0) {
         Some(found) => {
             let (day, clock) = split(found.as_str());
             Parts::new(day, clock, &text[found.end()..], true)
         }
         None => {
-            let groups = PATTERNS.short_time.captures(text)?;
+            let groups = SHORT_TIME.captures(text)?;
             let mut found = groups.iter().flatten();
             // Without a date, it may be a duration.
             let time = found.next().filter(|it| it.start() > 0)?;
@@ -142,11 +115,40 @@ pub(crate) fn in_field(text: &str, given: Option<Zone>) -> Option<Reading> {
         .rest
         .trim_matches(|it: char| it.is_whitespace() || ")]\"',:;|".contains(it));
     // After the offset, JavaScript names the zone in the user's language, and Go shows its monotonic clock.
-    let is_comment = parts.suffix.has_offset() && (rest.starts_with('(') || rest.starts_with("m="));
-    Some(parts.stamp(text, given).and_then(|stamp| match rest.is_empty() || is_comment {
-        true => Ok(stamp),
-        false => Err(Refusal::new(text, &format!("`{rest:.40}` is no known zone; write the zone as an offset, such as `+01:00`"))),
+    let is_comment = |stamp: &Stamp| {
+        stamp.zone.is_some() && rest.starts_with('(')
+            || parts.suffix.has_offset() && rest.starts_with(char::is_alphabetic)
+    };
+    Some(parts.stamp(text, given).and_then(|stamp| {
+        if rest.is_empty() || is_comment(&stamp) {
+            return Ok(stamp);
+        }
+        let why =
+            format!("`{rest:.40}` is no known zone; write the zone as an offset, such as `+01:00`");
+        let may_be_a_zone = stamp.zone.is_none() && rest.starts_with(char::is_alphabetic);
+        Err(Refusal {
+            unclear: may_be_a_zone.then(|| Unclear {
+                name: rest.to_owned(),
+                is_certain: false,
+                rest: stamp,
+            }),
+            ..Refusal::new(text, &why)
+        })
     }))
+}
+
+/// The nanoseconds since 1970 by RFC 2822, which takes a zone that it does not define for UTC.
+pub(crate) fn rfc_2822(text: &str) -> Option<Nanos> {
+    let time = DateTimeParser::new().parse_timestamp(text).ok()?;
+    time.as_nanosecond().try_into().ok()
+}
+
+/// Nothing, unless the field follows RFC 2822, and only its zone is unclear.
+pub(crate) fn unclear_in_rfc_2822(text: &str, given: Option<Zone>) -> Option<Refusal> {
+    rfc_2822(text)?;
+    let mut refusal = in_field(text, given)?.err()?;
+    refusal.unclear.as_mut()?.is_certain = true;
+    Some(refusal)
 }
 
 /// The nanoseconds since 1970. Nothing, unless the field has a date and a time of day.
@@ -159,7 +161,11 @@ pub(crate) fn instant(text: &str, given: Option<Zone>) -> Option<Result<Nanos, S
     }
     let stamp = match in_field(text, given)? {
         Ok(stamp) => Some(stamp).filter(|it| it.missing == Missing::Nothing)?,
-        Err(refusal) => return Some(Err(refusal.why)),
+        Err(Refusal { why, unclear, .. }) => {
+            let is_defined = |it: Unclear| matches!(&*it.name.to_uppercase(), "CST" | "CDT");
+            let time = unclear.is_some_and(is_defined).then(|| rfc_2822(text));
+            return Some(time.flatten().ok_or(why));
+        }
     };
     let offset = match (stamp.zone, given) {
         (Some(offset), _) => Ok(offset),
@@ -177,7 +183,7 @@ pub(crate) fn instant(text: &str, given: Option<Zone>) -> Option<Result<Nanos, S
         .transpose()
 }
 
-/// The date, hour, minute and second in a match of [`Patterns::stamp`].
+/// The date, hour, minute and second in a match of [`STAMP`].
 fn split(text: &str) -> (&str, [&str; 3]) {
     let (head, tail) = text.split_at(text.len() - ":00:00".len());
     let day = head.trim_end_matches(|it: char| it.is_ascii_digit());
@@ -190,6 +196,7 @@ struct Parts<'a> {
     clock: [&'a str; 3],
     /// With its separator.
     fraction: &'a str,
+    later_number: Option<u16>,
     suffix: Suffix<'a>,
 }
 
@@ -201,13 +208,30 @@ impl<'a> Parts<'a> {
             (rest.len() < digits.len()).then_some(rest)
         };
         let groups = std::iter::successors(group(after, &['.', ',', ':']), |it| group(it, &['.']));
-        let rest = groups.last().unwrap_or(after);
+        let mut rest = groups.last().unwrap_or(after);
         let mut day = Day::parse(date);
         let years = day.as_ref().map_or(0..0, Day::later_years);
         let mut suffix = Suffix::default();
-        suffix.read(rest, years, is_field);
+        suffix.read(rest, years.clone(), is_field);
+        let mut later_number = None;
+        if let Some(later) = group(after, &[' '])
+            && let digits = &after[1..after.len() - later.len()]
+            && matches!(digits.len(), 3 | 6 | 9)
+            && !later
+                .trim_start_matches(['.', ':'])
+                .starts_with(char::is_numeric)
+        {
+            // It is a fraction if the timestamp goes on.
+            let mut longer = Suffix::default();
+            longer.read(later, years, is_field);
+            if is_field || longer.rest.len() < later.len() && !longer.is_malformed {
+                (suffix, rest) = (longer, later);
+            } else if digits.len() == 3 && !later.starts_with(char::is_alphabetic) {
+                later_number = digits.parse().ok();
+            }
+        }
         if date.is_empty()
-            && let Some(later) = PATTERNS.later_date.find(suffix.rest)
+            && let Some(later) = LATER_DATE.find(suffix.rest)
             && !later.as_str().ends_with(':')
         {
             day = Day::parse(later.as_str());
@@ -221,6 +245,7 @@ impl<'a> Parts<'a> {
             day,
             clock,
             fraction,
+            later_number,
             suffix,
         }
     }
@@ -257,6 +282,7 @@ impl<'a> Parts<'a> {
             local,
             zone: None,
             missing,
+            later_number: self.later_number,
         })
     }
 
@@ -267,7 +293,15 @@ impl<'a> Parts<'a> {
         match self.suffix.offset(stamp.local, stamp.missing, given) {
             Ok(zone) => Ok(Stamp { zone, ..stamp }),
             Err(why) => Err(Refusal {
-                without_zone: Some(stamp),
+                unclear: Some(Unclear {
+                    name: self
+                        .suffix
+                        .zone_name(stamp.missing)
+                        .unwrap_or(text)
+                        .to_owned(),
+                    is_certain: self.suffix.is_abbreviation(),
+                    rest: stamp,
+                }),
                 ..Refusal::new(text, &why)
             }),
         }

@@ -25,6 +25,8 @@ static WORD: LazyLock<Regex> = LazyLock::new(|| {
 
 enum Name {
     Short(&'static Abbreviation),
+    /// One in lower case in free text, where it may be the name of a host.
+    Doubtful(&'static Abbreviation),
     Region(TimeZone),
     /// It is a zone, but only an offset beside it tells which.
     Unknown,
@@ -36,6 +38,8 @@ pub(super) struct Suffix<'a> {
     pub(super) rest: &'a str,
     pub(super) is_afternoon: Option<bool>,
     pub(super) year: Option<i16>,
+    /// The parts of its zone, as they are written.
+    zone: String,
     offsets: Vec<Offset>,
     names: Vec<Name>,
     /// Whether it has `UTC` or `GMT`, and no offset from that.
@@ -43,7 +47,7 @@ pub(super) struct Suffix<'a> {
     /// Whether it has `Z`, which by RFC 9557 may be followed by any region.
     is_zulu: bool,
     /// Whether it has a part without a meaning.
-    is_malformed: bool,
+    pub(super) is_malformed: bool,
 }
 
 impl<'a> Suffix<'a> {
@@ -51,7 +55,9 @@ impl<'a> Suffix<'a> {
     pub(super) fn read(&mut self, text: &'a str, years: Range<i16>, is_field: bool) {
         self.rest = text;
         loop {
-            let is_gap = |it: char| it.is_whitespace() || ",()[]|_".contains(it);
+            let is_gap = |it: char| {
+                it.is_whitespace() || matches!(it, ',' | '(' | ')' | '[' | ']' | '|' | '_')
+            };
             let start = self.rest.trim_start_matches(is_gap);
             let name = start.trim_start_matches(['-', '/', ':', ';', ' ']);
             let start = if name.starts_with(char::is_uppercase) {
@@ -60,10 +66,11 @@ impl<'a> Suffix<'a> {
                 start
             };
             let gap = &self.rest[..self.rest.len() - start.len()];
-            let Some(word) = WORD.find(start) else {
+            let Some(length) = word_length(start) else {
                 return;
             };
-            let (word, after) = start.split_at(word.end());
+            let (word, after) = start.split_at(length);
+            let others = (self.year, self.is_afternoon);
             let lacks_year = self.year.is_none();
             let is_part = if word.starts_with(SIGNS) {
                 self.add_offset(word, gap, is_field)
@@ -74,13 +81,17 @@ impl<'a> Suffix<'a> {
                 self.year = Some(year);
                 true
             } else {
-                let precedes_year = lacks_year && year(after.trim_start(), &years).is_some();
+                let precedes_year = lacks_year
+                    && year(after.trim_start_matches([')', ']']).trim_start(), &years).is_some();
                 self.add_word(word, gap, after, is_field || precedes_year)
             };
             if !is_part && (!gap.is_empty() || word.contains(' ')) {
                 return;
             }
             self.is_malformed |= !is_part;
+            if others == (self.year, self.is_afternoon) {
+                self.zone += word;
+            }
             self.rest = after;
         }
     }
@@ -98,7 +109,7 @@ impl<'a> Suffix<'a> {
             " " if self.is_utc => true,
             // Go repeats an offset that has no name.
             _ if self.has_offset() && digits < 4 => offset.is_some_and(|it| self.offsets == [it]),
-            _ if gap.trim().is_empty() => !word.contains('.'),
+            _ if gap.trim().is_empty() => !word.contains('.') && (digits < 5 || offset.is_some()),
             _ if gap.ends_with(['(', '[']) => offset.is_some() && digits > 1,
             _ => offset.is_some() && digits > 2,
         };
@@ -126,16 +137,35 @@ impl<'a> Suffix<'a> {
         } else if word == "Z" && is_adjacent || word == "z" && (gap.is_empty() || is_inside) {
             self.is_zulu = true;
         } else if let Some(name) = Abbreviation::named(word) {
-            // `[WEST]` is rather a region of a cloud.
-            if !is_inside && (name.is_also_a_word() || word == "WEST" && !is_adjacent) {
+            let has_capitals = word.ends_with(char::is_uppercase);
+            let stated = self
+                .offsets
+                .first()
+                .copied()
+                .or((self.is_zulu || self.is_utc).then_some(Offset::UTC));
+            // `[WEST]` is rather a region of a cloud, `[est]` a thread, and `msk-1` a host.
+            let is_message = name.is_also_a_word(has_capitals)
+                || word == "WEST" && !is_adjacent
+                || !has_capitals
+                    && (gap.contains('[')
+                        || starts_a_name
+                        || after.starts_with('.')
+                        || !self.zone.is_empty())
+                || !name.is_common() && stated.is_some_and(|it| !name.may_mean(it));
+            if is_message && !is_inside {
                 return false;
             }
-            self.names.push(Name::Short(name));
+            self.names
+                .push(match has_capitals || is_inside || gap.is_empty() {
+                    true => Name::Short(name),
+                    false => Name::Doubtful(name),
+                });
         } else if word.contains(['/', ' ']) || is_any(&["EST5EDT", "CST6CDT", "MST7MDT", "PST8PDT"])
         {
             self.names
                 .push(TimeZone::get(word).map_or(Name::Unknown, Name::Region));
-        } else if is_inside && word.ends_with('T') && word.bytes().all(|it| it.is_ascii_uppercase())
+        } else if is_adjacent && !starts_a_name && matches!(word, "ET" | "CT" | "MT" | "PT")
+            || is_inside && word.ends_with('T') && word.bytes().all(|it| it.is_ascii_uppercase())
         {
             self.names.push(Name::Unknown);
         } else {
@@ -150,9 +180,21 @@ impl<'a> Suffix<'a> {
             && self.names.is_empty()
             && let Some(word) = before.split_whitespace().next_back()
             && !word.contains('/')
+            && let word = word.trim_matches(['(', ')', '[', ']'])
+            && self.add_word(word, "[", "", false)
         {
-            self.add_word(word.trim_matches(['(', ')', '[', ']']), "[", "", false);
+            self.zone += word;
         }
+    }
+
+    /// Nothing for a region and a whole date, which is unclear only if the region has two offsets then.
+    pub(super) fn zone_name(&self, missing: Missing) -> Option<&str> {
+        let is_region = !self.has_offset() && matches!(self.names[..], [Name::Region(_), ..]);
+        (!is_region || missing != Missing::Nothing).then_some(&self.zone)
+    }
+
+    pub(super) fn is_abbreviation(&self) -> bool {
+        matches!(self.names[..], [Name::Short(_), ..])
     }
 
     pub(super) fn has_offset(&self) -> bool {
@@ -184,10 +226,14 @@ impl<'a> Suffix<'a> {
         let offset = match (utc.or(self.offsets.first().copied()), self.names.first()) {
             (None, None) => return Ok(None),
             (Some(offset), _) => offset,
-            (None, Some(Name::Short(name))) => name.offset(local, given)?,
+            (None, Some(Name::Short(name))) => name.offset(local, given, true)?,
+            (None, Some(Name::Doubtful(name))) => name.offset(local, given, false)?,
             (None, Some(Name::Unknown)) => return error("its zone is not known"),
             (None, Some(Name::Region(zone))) => match in_region(zone) {
                 Some(offset) => offset,
+                None if given.map(|it| it.to_string()).as_deref() == zone.iana_name() => {
+                    return Ok(None);
+                }
                 None if missing == Missing::Nothing => {
                     return error("its zone changes its clocks at this time");
                 }
@@ -195,7 +241,7 @@ impl<'a> Suffix<'a> {
             },
         };
         let agrees = |name: &Name| match name {
-            Name::Short(name) => name.may_mean(offset),
+            Name::Short(name) | Name::Doubtful(name) => name.may_mean(offset),
             Name::Region(zone) => self.is_zulu || in_region(zone).is_none_or(|it| it == offset),
             Name::Unknown => true,
         };
@@ -203,6 +249,16 @@ impl<'a> Suffix<'a> {
             true => Ok(Some(offset)),
             false => error("its zones contradict each other"),
         }
+    }
+}
+
+/// The length of the next [`WORD`]. Most words are plain, and need no pattern.
+fn word_length(text: &str) -> Option<usize> {
+    let after = text.trim_start_matches(|it: char| it.is_ascii_alphanumeric() || it == '_');
+    let is_capitalised = matches!(text.as_bytes(), [b'A'..=b'Z', b'a'..=b'z', ..]);
+    match is_capitalised || text.starts_with(SIGNS) || after.starts_with(['/', '.']) {
+        true => WORD.find(text).map(|it| it.end()),
+        false => Some(text.len() - after.len()).filter(|it| *it > 0),
     }
 }
 

@@ -1,6 +1,6 @@
 //! A timestamp is read with all its parts, or refused.
 
-use fencepost_audit::{Dialect, History, Nanos, Profile};
+use fencepost_audit::{Dialect, History, Nanos, Profile, Reader};
 use jiff::{Timestamp, ZonedDateTime};
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -33,11 +33,12 @@ const PLACES: [(&str, &str); 9] = [
 ];
 
 /// The date and time of common loggers, for `strftime`.
-const LAYOUTS: [&str; 22] = [
+const LAYOUTS: [&str; 23] = [
     "%FT%T%.3fZONE",
     "%FT%T%.9fZONE",
     "%F %T,%3fZONE",
     "%F %T:%3fZONE",
+    "%F %T %3fZONE",
     "%F %T%.6fZONE",
     "%F-%TZONE",
     "%a %F %TZONE",
@@ -91,8 +92,19 @@ fn dialect(pattern: &str, zone: &str) -> Dialect {
     dialect
 }
 
+/// Another line is in UTC, so the zone matters.
 fn start(time: &str, (line, pattern): (&str, &str), zone: &str) -> Result<Nanos, String> {
-    read(&line.replace("TIME", time), pattern, zone).map(|it| it.event(0).start)
+    let other = line
+        .lines()
+        .last()
+        .unwrap()
+        .replace("TIME", "2027-01-01T00:00:00Z");
+    read(
+        &format!("{}\n{other}", line.replace("TIME", time)),
+        pattern,
+        zone,
+    )
+    .map(|it| it.event(0).start)
 }
 
 fn written(time: &ZonedDateTime, layout: &str) -> String {
@@ -151,7 +163,7 @@ fn random_instants_are_read_back_from_every_spelling() {
             }
         }
     }
-    assert!(compared > 3_350, "{compared}");
+    assert!(compared > 3_500, "{compared}");
 }
 
 #[test]
@@ -164,7 +176,7 @@ fn every_abbreviation_of_the_database_is_exact_or_asks_for_its_zone() {
                 .unwrap()
                 .in_tz(region)
                 .unwrap();
-            let line = written(&time, "%F %T %Z a locked");
+            let line = written(&time, "%F %T %Z a locked\n2027-01-01T00:00:00Z b locked");
             let result = read_with(&line, dialect.clone());
             counts[usize::from(result.is_ok())] += 1;
             match result {
@@ -180,6 +192,13 @@ fn every_abbreviation_of_the_database_is_exact_or_asks_for_its_zone() {
 fn rarer_spellings_are_exact() {
     for (time, zone) in [
         ("Wed, 04 Mar 2026 11:00:00 CET", ""),
+        ("Wed, 04 Mar 26 11:00:00 +0100", ""),
+        ("04 Mar 26 11:00:00 +0100", ""),
+        ("[04/Mar/2026:11:00:00 +0100]", ""),
+        ("2026-03-04 11:00:00 +0100 Berlin", ""),
+        ("Wed, 04 Mar 2026 05:00:00 EST (Eastern)", ""),
+        ("Wed, 04 Mar 2026 18:00:00 CST", "Asia/Shanghai"),
+        ("2026-03-04 11:00:00 cet", "Europe/Berlin"),
         ("2026-03-04 15:30:00 GMT+5:30", ""),
         ("2026-03-04 06:30:00 UTC−3:30", ""),
         ("2026-03-04 11:00:00 utc + 1", ""),
@@ -204,6 +223,9 @@ fn rarer_spellings_are_exact() {
         }
     }
     for time in [
+        "Wed, 04 Mar 2026 04:00:00 CST",
+        "4 Mar 2026 05:00 cdt",
+        "2026-03-04 11:00:00 cet",
         "04 Mar 26 11:00 +0100",
         "2026-03-04T11:00+01:00[Europe/Paris]",
         "2026-3-4 10:0:0 UTC",
@@ -219,10 +241,9 @@ fn rarer_spellings_are_exact() {
 #[test]
 fn an_unclear_part_is_refused_although_a_zone_is_given() {
     for (time, why) in [
-        (
-            "Wed, 04 Mar 2026 18:00:00 CST",
-            "-06:00 or -05:00 or +08:00",
-        ),
+        ("2026-03-04 18:00:00 CST", "-06:00 or -05:00 or +08:00"),
+        ("Wed, 04 Mar 2026 15:30:00 IST", "+05:30"),
+        ("2026-03-04 05:00:00 ET", "not known"),
         ("2026-03-04 15:30:00 GMT+5.5", "no valid zone"),
         ("2026-03-04 15:30:00 +530", "no valid zone"),
         ("2026-03-04 15:30:00+05:3", "no valid zone"),
@@ -267,10 +288,125 @@ fn the_start_of_a_message_is_no_zone() {
         "2031",
         "UTC:10.0.0.1(5)",
         "CETUS",
+        "-12345",
+        "cat",
+        "msk-1",
+        "UTC ART",
+        "UTC msk",
+        "192.168.0.1",
+        "250ms",
     ] {
         let time = format!("2026-03-04 10:00:00 {words}");
         assert_eq!(start(&time, PLACES[4], "UTC"), Ok(TEN), "{words}");
     }
+}
+
+/// The milliseconds from the first time to each later one.
+fn gaps(
+    times: &[impl AsRef<str>],
+    (line, pattern): (&str, &str),
+    zone: &str,
+) -> Result<Vec<Nanos>, String> {
+    let lines = times
+        .iter()
+        .map(|it| line.replace("TIME", it.as_ref()) + "\n");
+    let history = read(&String::from_iter(lines), pattern, zone)?;
+    let gap = |it| (history.event(it).start - history.event(0).start) / MS;
+    Ok((1..times.len()).map(gap).collect())
+}
+
+#[test]
+fn an_unclear_zone_is_refused_only_beside_another() {
+    for (name, place) in [
+        ("IST", 0),
+        ("A", 0),
+        ("CST", 2),
+        ("Berlin", 2),
+        ("IST", 3),
+        ("CST", 4),
+        ("cet", 4),
+        ("Cet", 5),
+        ("China Standard Time", 4),
+        ("-1", 4),
+    ] {
+        for given in ["", "UTC"] {
+            let beside = |other| {
+                let times = [
+                    format!("4 Mar 2026 10:00:00 {name}"),
+                    format!("4 Mar 2026 10:00:05 {other}"),
+                ];
+                gaps(&times, PLACES[place], given)
+            };
+            assert_eq!(beside(name), Ok(vec![5000]), "{name}");
+            for other in ["GMT", "NPT"] {
+                assert!(beside(other).unwrap_err().contains("log:1"), "{name}");
+            }
+        }
+    }
+    let repeated_hour = ["40", "50", "10"].map(|it| format!("2026-10-25 02:{it}:00 Europe/Berlin"));
+    assert!(gaps(&repeated_hour, PLACES[4], "").is_err());
+    assert_eq!(
+        gaps(&repeated_hour, PLACES[4], "Europe/Berlin"),
+        Ok(vec![600_000, 1_800_000])
+    );
+}
+
+#[test]
+fn beside_another_file_an_unclear_zone_needs_that_of_its_own() {
+    for (name, zone, is_read) in [
+        ("CST", "", false),
+        ("CST", "UTC", false),
+        ("CST", "+08:00", true),
+        ("China Standard Time", "", false),
+        ("China Standard Time", "Asia/Shanghai", true),
+    ] {
+        let unclear = format!("2026-03-04 18:00:00 {name} a locked");
+        let files = [("a", &*unclear), ("b", "2026-03-04T10:00:00Z b locked")];
+        for files in [files, [files[1], files[0]]] {
+            let mut dialect = dialect(PLAIN, "");
+            dialect
+                .file_zones
+                .extend(zone.parse().map(|it| ("a".to_owned(), it)));
+            let mut reader = Reader::with_dialect(None, dialect);
+            let result = files
+                .iter()
+                .try_for_each(|it| reader.read(it.0, it.1.as_bytes()));
+            if is_read {
+                result.unwrap();
+                let history = reader.finish();
+                assert_eq!([0, 1].map(|it| history.event(it).start), [TEN; 2]);
+            } else {
+                assert!(result.unwrap_err().to_string().contains("a:1"));
+            }
+        }
+    }
+}
+
+#[test]
+fn digits_after_a_space_are_milliseconds_unless_they_behave_like_ids() {
+    let gaps = |seconds: &str, place| {
+        let times = seconds
+            .split(',')
+            .map(|it| format!("2026-03-04 10:00:{it}"));
+        gaps(&Vec::from_iter(times), place, "UTC").unwrap()
+    };
+    for place in PLACES[2..]
+        .iter()
+        .chain([&PLACES[0], &("op=hold start=TIME client=a", "")])
+    {
+        assert_eq!(gaps("00 900,10 100", *place), [9200], "{place:?}");
+    }
+    assert_eq!(gaps("00 900,10.100Z", PLACES[4]), [9200]);
+    assert_eq!(
+        gaps("00 020,00 019,01 020,02 020", PLACES[4]),
+        [-1, 1000, 2000]
+    );
+    assert_eq!(
+        gaps("00 812,01 812,02 345,03 345", PLACES[4]),
+        [1000, 2000, 3000]
+    );
+    assert_eq!(gaps("00 812,00 345", PLACES[4]), [0]);
+    assert_eq!(gaps("00 812,01 1345", PLACES[4]), [1000]);
 }
 
 #[test]

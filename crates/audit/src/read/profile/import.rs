@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use super::log::{Activity, Log, Mark, Shows, StoredTtl};
 use super::source::{Source, header_pid};
 use super::{
-    EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, processes,
-    restart, times,
+    EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, milliseconds,
+    processes, restart, times,
 };
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
@@ -16,7 +16,8 @@ use crate::read::dialect::Dialect;
 use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
-use crate::stamp::{NOT_VALID, Refusal, Stamp};
+use crate::read::unclear_zones::{FileZones, Zones};
+use crate::stamp::{NOT_VALID, Reading, Refusal, Stamp};
 use crate::time::Nanos;
 use crate::zone::Zone;
 
@@ -29,13 +30,13 @@ struct File {
     matched: Option<(usize, u32)>,
     /// It waits for the end of the file, which may turn out to need no profile.
     error: Option<BadLine>,
-    /// The first line that is no event, and whose zone is unclear. That matters only if events have a zone.
-    unclear_zone: Option<BadLine>,
+    zones: FileZones,
 }
 
 #[derive(Debug, Default)]
 pub(in crate::read) struct Import {
     pub(in crate::read) profile: Option<Profile>,
+    pub(in crate::read) zones: Zones,
     marks: Vec<Mark>,
     logs: Vec<Log>,
     file: File,
@@ -47,7 +48,12 @@ impl Import {
         self.file.matched.is_some()
     }
 
-    /// Whether a line of any file has.
+    /// Lines that need no profile count here too.
+    pub(in crate::read) fn file_zones(&mut self) -> &mut FileZones {
+        &mut self.file.zones
+    }
+
+    /// Whether a line of any file has matched.
     pub(in crate::read) fn has_matches(&self) -> bool {
         self.logs.iter().any(|it| it.has_matches)
     }
@@ -147,16 +153,8 @@ impl Import {
             .chain(line.times())
             .chain(line.messages().map(Cow::Borrowed));
         let mut stamps = texts.filter_map(|it| times::leading(&it, dialect.zone));
-        let Some(time) = stamps.find_map(|stamp| {
-            let without_zone = |refusal: Refusal| {
-                let stamp = refusal.without_zone?;
-                self.file
-                    .unclear_zone
-                    .get_or_insert_with(|| (number, refusal.into()));
-                Some(stamp)
-            };
-            stamp.map_or_else(without_zone, Some)
-        }) else {
+        let Some(time) = stamps.find_map(|it| self.file.zones.of_other_line(it, number).ok())
+        else {
             return Ok(());
         };
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
@@ -226,14 +224,20 @@ impl Import {
         let [start, end] =
             [START, END].map(|it| std::mem::replace(&mut fields.values[it], Scalar::Integer(0)));
         let (start, stamp) = match start.is_present() {
-            true => given_time(&start.text(), found, history, dialect)?,
-            false => self
-                .line_time(found, log, dialect.zone)
-                .map(|it| (it.local, Some(it)))?,
+            true => self.given_time(&start.text(), found, line, history, dialect)?,
+            false => {
+                let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
+                let reading = self.line_time(found, log, dialect.zone).ok_or(none)?;
+                let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
+                (stamp.local, Some(stamp))
+            }
         };
         let end = if end.is_present() {
             let zone = dialect.zone.or(self.logs[log].zone.map(Zone::fixed));
-            match (stamp, given_time(&end.text(), found, history, dialect)?) {
+            match (
+                stamp,
+                self.given_time(&end.text(), found, line, history, dialect)?,
+            ) {
                 (Some(start), (_, Some(end))) => end.in_terms_of(start, zone)?,
                 (_, (end, _)) => end,
             }
@@ -282,35 +286,41 @@ impl Import {
     }
 
     /// The timestamp that is closest to the message. A collector's is later, but can tell its zone and year.
-    fn line_time(
-        &mut self,
-        found: &Match<'_>,
-        log: usize,
-        zone: Option<Zone>,
-    ) -> Result<Stamp, String> {
+    fn line_time(&mut self, found: &Match<'_>, log: usize, zone: Option<Zone>) -> Option<Reading> {
         let mut stamps = times::of_match(found, zone).into_iter();
-        let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
-        let own = stamps.next().ok_or(none)?;
+        let own = stamps.next()?;
         let mut outer = stamps.flatten();
-        let own = match own {
-            Ok(own) => own,
-            Err(refusal) => match refusal.without_zone {
-                Some(own) => {
-                    let zone = outer.clone().find_map(|it| own.zone_by(it.absolute()?));
-                    Stamp {
-                        zone: Some(zone.ok_or(refusal)?),
-                        ..own
-                    }
-                }
-                None => outer.next().ok_or(refusal)?,
-            },
-        };
+        let own = own.or_else(|refusal| match refusal.unclear.as_ref().map(|it| it.rest) {
+            Some(own) => {
+                let zone = outer.clone().find_map(|it| own.zone_by(it.absolute()?));
+                zone.map(|_| Stamp { zone, ..own }).ok_or(refusal)
+            }
+            None => outer.next().ok_or(refusal),
+        });
         let log = &mut self.logs[log];
-        if let Some(collected) = outer.find_map(Stamp::absolute) {
+        if let (Ok(own), Some(collected)) = (&own, outer.find_map(Stamp::absolute)) {
             log.zone = own.zone_by(collected).or(log.zone);
             log.last_collected = log.last_collected.max(Some(collected));
+            self.file.zones.has_known |= log.zone.is_some();
         }
-        Ok(own)
+        Some(own)
+    }
+
+    /// A timestamp, or else a number from any origin.
+    fn given_time(
+        &mut self,
+        text: &str,
+        found: &Match<'_>,
+        line: u32,
+        history: &History,
+        dialect: &Dialect,
+    ) -> Result<(Nanos, Option<Stamp>), Refusal> {
+        let Some(reading) = times::of_value(text, found, dialect.zone) else {
+            let number = history.unit.time(text, None);
+            return Ok((number.map_err(|_| Refusal::new(text, NOT_VALID))?, None));
+        };
+        let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
+        Ok((stamp.local, Some(stamp)))
     }
 
     /// Takes back the lines of the current file. Returns their number and the first.
@@ -329,19 +339,18 @@ impl Import {
         &mut self,
         name: &str,
         history: &mut History,
-        zone: Option<Zone>,
+        dialect: &Dialect,
     ) -> Result<(), BadLine> {
         let file = std::mem::take(&mut self.file);
-        for log in file.logs.into_values() {
-            name.clone_into(&mut self.logs[log].file);
-            self.logs[log].given_zone = zone;
+        let own_zone = dialect.file_zones.get(name).copied();
+        self.zones.add(name, file.zones, own_zone, history);
+        let first_log = self.logs.len() - file.logs.len();
+        for log in &mut self.logs[first_log..] {
+            name.clone_into(&mut log.file);
+            log.given_zone = dialect.zone;
         }
         let (first_mark, first_record) =
             (self.marks.len() - file.marks, history.len() - file.marks);
-        let has_zone = |it: &Mark| calendar::zone_of(it, &self.logs[it.log]).is_some();
-        let unclear_zone = file
-            .unclear_zone
-            .filter(|_| self.marks.iter().any(has_zone));
         let marks = &mut self.marks[first_mark..];
         if calendar::is_newest_first(marks) {
             history.records[first_record..].reverse();
@@ -351,8 +360,9 @@ impl Import {
                 .zip(first_record..)
                 .for_each(|(mark, record)| mark.record = record);
         }
-        file.error.or(unclear_zone).map_or(Ok(()), Err)?;
-        if let Some(zone) = zone
+        file.error.map_or(Ok(()), Err)?;
+        milliseconds::complete(history, name, marks, &mut self.logs[first_log..]);
+        if let Some(zone) = dialect.zone
             && let Err(record) = calendar::resolve_repeated_hours(marks, zone)
         {
             return Err((history.place(record).line, zone.ambiguity()));
@@ -438,20 +448,4 @@ fn fields<'a>(
         fields.fill(*field, || found.fill(template));
     }
     Ok(fields)
-}
-
-/// A timestamp, or else a number from any origin.
-fn given_time(
-    text: &str,
-    found: &Match<'_>,
-    history: &History,
-    dialect: &Dialect,
-) -> Result<(Nanos, Option<Stamp>), String> {
-    let time = match times::of_value(text, found, dialect.zone) {
-        Some(stamp) => stamp.map(|it| (it.local, Some(it))),
-        None => (history.unit.time(text, None))
-            .map(|it| (it, None))
-            .map_err(|_| Refusal::new(text, NOT_VALID)),
-    };
-    Ok(time?)
 }

@@ -8,6 +8,7 @@ mod holds;
 pub(super) mod import;
 mod line;
 mod log;
+mod milliseconds;
 mod pattern;
 mod processes;
 mod restart;
@@ -204,10 +205,16 @@ impl Rule {
 impl<'a> Match<'a> {
     /// The message up to the first group that is a field. The pattern may start within the timestamp.
     fn before_fields(&self) -> &'a str {
-        let groups = self.rule.pattern.iter().flat_map(Regex::capture_names);
-        let fields = groups.flatten().filter(|it| index_of(it).is_some());
-        let starts = fields.filter_map(|it| Some(self.captures.as_ref()?.name(it)?.start()));
-        &self.message[..starts.min().unwrap_or(self.message.len())]
+        let start = self
+            .rule
+            .pattern
+            .as_ref()
+            .zip(self.captures.as_ref())
+            .and_then(|(pattern, captures)| {
+                let mut names = pattern.capture_names().enumerate();
+                names.find_map(|(group, name)| index_of(name?).and(captures.get(group)))
+            });
+        &self.message[..start.map_or(self.message.len(), |it| it.start())]
     }
 
     /// A group of the pattern, or else a field of the line.

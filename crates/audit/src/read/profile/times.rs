@@ -80,5 +80,6 @@ fn since_1970(text: &str) -> Option<Stamp> {
         local,
         zone: Some(Offset::UTC),
         missing: Missing::Nothing,
+        later_number: None,
     })
 }

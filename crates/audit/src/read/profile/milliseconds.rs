@@ -1,0 +1,43 @@
+//! In `10:00:00 250`, the number may be milliseconds, a process id or a status. The file as a whole shows which.
+
+use std::collections::BTreeSet;
+
+use super::log::{Log, Mark};
+use crate::history::History;
+use crate::stamp::Stamp;
+use crate::time::{Nanos, SECOND};
+
+/// Adds these numbers to the times of one file if they are milliseconds, and states the choice.
+pub(super) fn complete(history: &mut History, file: &str, marks: &mut [Mark], logs: &mut [Log]) {
+    let stamps = marks.iter().filter_map(|it| it.stamp);
+    let plain = stamps.filter(|it| it.local % SECOND == 0 && it.zone.is_none());
+    let times: Option<Vec<_>> = plain.map(|it| Some((it.local, it.later_number?))).collect();
+    let Some(times) = times.filter(|it| !it.is_empty()) else {
+        return;
+    };
+    // An id or a status has no leading zero, repeats, and has no order within a second.
+    let numbers = BTreeSet::from_iter(times.iter().map(|it| it.1));
+    let is_ordered = times
+        .windows(2)
+        .all(|it| it[0].0 != it[1].0 || it[0] <= it[1]);
+    let is_padded = numbers.len() > 1 && numbers.iter().any(|it| *it < 100);
+    let are_milliseconds = is_padded || is_ordered && 2 * numbers.len() > times.len();
+    let not = if are_milliseconds { "" } else { "not " };
+    history.assume(&format!(
+        "in {file}, the three digits after the seconds are {not}milliseconds (or capture the time as `start` in the profile)"
+    ));
+    if !are_milliseconds {
+        return;
+    }
+    let add = |it: &mut Stamp| it.local += it.later_number.map_or(0, Nanos::from) * (SECOND / 1000);
+    for mark in marks {
+        if let Some(stamp) = &mut mark.stamp {
+            add(stamp);
+            let record = &mut history.records[mark.record];
+            (record.start, record.end) = (stamp.local, record.end.max(stamp.local));
+        }
+    }
+    for line in logs.iter_mut().flat_map(|it| &mut it.other_lines) {
+        add(&mut line.time);
+    }
+}
