@@ -1,7 +1,6 @@
 //! Atomic file output: writes a temporary file beside the destination, then renames it.
 //!
 //! A replaced file keeps its Unix permissions, and a symlink to it stays one. A pipe or a device is written directly.
-//! A read-only file is refused.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, Seek, Write};
@@ -14,7 +13,7 @@ use tempfile::NamedTempFile;
 pub(crate) struct Staged {
     file: NamedTempFile,
     destination: PathBuf,
-    /// The old file, if renaming would change its owner or leave its hard links behind. It is overwritten instead.
+    /// The old file, if renaming would change its owner or leave its hard links behind. It is overwritten instead, if it is writable.
     in_place: Option<File>,
 }
 
@@ -66,12 +65,7 @@ pub(crate) fn directory_of(file: &Path) -> &Path {
 fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
     let destination = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     let old = match fs::metadata(&destination) {
-        Ok(old) if old.is_file() && old.permissions().readonly() => {
-            let why = "it is read-only; make it writable first";
-            return Err(io::Error::new(io::ErrorKind::PermissionDenied, why));
-        }
-        // Renaming needs only the right to write to the directory.
-        Ok(old) if old.is_file() => Some((old, File::options().write(true).open(&destination)?)),
+        Ok(old) if old.is_file() => Some(old),
         Ok(old) if old.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
         Ok(_) => return Ok(None),
         Err(error) if error.kind() == io::ErrorKind::NotFound => None,
@@ -85,7 +79,9 @@ fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
         builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     }
     let file = builder.tempfile_in(directory_of(&destination))?;
-    let in_place = old.and_then(|(old, open)| (!take_over(&old, file.as_file())).then_some(open));
+    let in_place = old
+        .filter(|it| !take_over(it, file.as_file()))
+        .and_then(|_| File::options().write(true).open(&destination).ok());
     Ok(Some(Staged {
         file,
         destination,

@@ -133,6 +133,7 @@ fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
     let encoded = |(path, text): &(&Path, Formatted)| {
         let (_, encoding) = read::text_and_encoding(path, "the file").map_err(spec_error)?;
         let content = encoding.encode(&text.after);
+        write::check_editable(path)?;
         read::check_length(path, &content).map_err(spec_error)?;
         Ok((path.to_path_buf(), content))
     };

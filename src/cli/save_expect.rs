@@ -65,6 +65,7 @@ pub(super) fn save(
         let Some(update) = recording.update(model).map_err(not_saved)? else {
             continue;
         };
+        write::check_editable(&recording.path)?;
         read::check_length(&recording.path, &update.content).map_err(spec_error)?;
         if !recording.is_current() {
             return Err(CliError::invalid(format!(

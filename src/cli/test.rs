@@ -174,6 +174,9 @@ impl Test {
             }
             write::check_file(file)?;
         }
+        self.save_expect
+            .as_deref()
+            .map_or(Ok(()), write::check_editable)?;
         let others = saved.into_iter().chain(&self.options.expect);
         (self.outputs).check_files(self.worker_files().chain(others.map(PathBuf::as_path)))
     }

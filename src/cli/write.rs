@@ -31,6 +31,18 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     atomic_file::probe(file).map_err(|error| write_error(file, &error.to_string()))
 }
 
+/// Refuses a read-only file that the user maintains. Replacing it would need only the right to write to its directory.
+pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
+    match fs::metadata(file).ok().filter(fs::Metadata::is_file) {
+        Some(old) if old.permissions().readonly() => {
+            Err(write_error(file, "it is read-only; make it writable first"))
+        }
+        Some(_) => (fs::File::options().write(true).open(file).map(drop))
+            .map_err(|error| write_error(file, &error.to_string())),
+        None => Ok(()),
+    }
+}
+
 /// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
 pub(super) fn check_directory(directory: &Path) -> Result<(), CliError> {
     let entries = match fs::read_dir(directory) {

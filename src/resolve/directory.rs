@@ -78,10 +78,15 @@ impl Skipped {
         is_recursive: bool,
     ) -> Result<Vec<PathBuf>, SpecError> {
         let listing = Listing::of(directory, is_recursive)?;
-        let kinds = listing.files.into_iter().map(|it| (FileKind::of(&it), it));
-        let (models, files): (BTreeMap<_, _>, _) = kinds
-            .map(|(kind, path)| (path, kind))
-            .partition(|(_, kind)| *kind == FileKind::Model);
+        let split = |kind_of: fn(&Path) -> FileKind| -> (BTreeMap<_, _>, _) {
+            let kinds = listing.files.iter().map(|it| (it.clone(), kind_of(it)));
+            kinds.partition(|(_, kind)| *kind == FileKind::Model)
+        };
+        let (mut models, mut files) = split(FileKind::of);
+        if models.is_empty() {
+            // Only its hidden models can be meant.
+            (models, files) = split(FileKind::of_content);
+        }
         let subdirectories = listing.subdirectories.into_iter().collect();
         if models.is_empty() {
             let error = SpecError::new("the directory has no models")

@@ -19,6 +19,9 @@ const MODEL_TABLES: [&str; 9] = [
     "clock",
 ];
 
+/// What `test --save-expect` writes first.
+const EXPECTATIONS_HEADER: &str = "# The findings that `fencepost test --expect` accepts";
+
 /// What a `.toml` file is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum FileKind {
@@ -32,9 +35,13 @@ pub(super) enum FileKind {
 
 impl FileKind {
     pub(super) fn of(path: &Path) -> FileKind {
-        if is_hidden(path) {
-            return FileKind::Hidden;
+        match is_hidden(path) {
+            true => FileKind::Hidden,
+            false => FileKind::of_content(path),
         }
+    }
+
+    pub(super) fn of_content(path: &Path) -> FileKind {
         // Reading a pipe would drain it.
         let text = path
             .is_file()
@@ -78,6 +85,8 @@ impl FileKind {
             FileKind::Other("application file")
         } else if has_text("start") {
             FileKind::Other("server file")
+        } else if resembles_expectations(root) && !has_any(&["require", "bound"]) {
+            FileKind::Other("expectations file")
         } else if entries.is_empty()
             || has_any(&["name", "format", "summary"])
             || has_any(&MODEL_TABLES)
@@ -87,6 +96,15 @@ impl FileKind {
             FileKind::Unrelated
         }
     }
+}
+
+/// Whether it has nothing but lists, after the header or a `format`. Its errors are for `test` to report.
+fn resembles_expectations(root: &Node) -> bool {
+    let (format, others): (Vec<_>, Vec<_>) =
+        children(root).iter().partition(|it| it.key == "format");
+    let has_header = root.place.text().content.starts_with(EXPECTATIONS_HEADER);
+    others.iter().all(|it| it.node.list().is_some())
+        && (has_header || !format.is_empty() && !others.is_empty())
 }
 
 pub(super) fn is_hidden(path: &Path) -> bool {
@@ -144,6 +162,8 @@ mod tests {
         }
         for text in [
             "format = 4\ndefects = []",
+            "format = 99\ndefects = []",
+            "format = 5\nlost-update = ['no-such-fault']",
             "# No findings.",
             "format = 5",
             "format = 5\ndefects = ['late-grant']\nlost-update = 'violated'",

@@ -77,6 +77,12 @@ fn hidden_files_and_expectations_are_skipped_unless_they_are_named() {
 }
 
 #[test]
+fn a_hidden_model_is_checked_if_there_is_no_other() {
+    let directory = directory_with(&[(".a.toml", SAFE)]);
+    shows(&run_in(&directory, "check ."), 0, &[]);
+}
+
+#[test]
 fn a_broken_model_is_not_skipped() {
     let directory = repository();
     for text in [&format!("run = 'job'\n{SAFE}"), "run = ", ""] {
