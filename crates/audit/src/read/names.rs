@@ -19,13 +19,11 @@ pub(super) fn index_of(key: &str) -> Option<usize> {
         let letters = name.bytes().filter(|it| !matches!(it, b'-' | b'_' | b' '));
         letters.map(|it| it.to_ascii_lowercase())
     }
-    NAMES.iter().position(|it| *it == key).or_else(|| {
-        // A leading underscore marks the metadata of a log store, such as `_version`.
-        let initial = letters(key).next().filter(|_| !key.starts_with('_'))?;
-        NAMES
-            .iter()
-            .position(|it| it.as_bytes()[0] == initial && letters(it).eq(letters(key)))
-    })
+    // A leading underscore marks the metadata of a log store, such as `_version`.
+    let initial = letters(key).next().filter(|_| !key.starts_with('_'))?;
+    NAMES
+        .iter()
+        .position(|it| it.as_bytes()[0] == initial && (*it == key || letters(it).eq(letters(key))))
 }
 
 /// The fields in which collectors and loggers keep the text of a line.

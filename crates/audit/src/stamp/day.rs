@@ -57,13 +57,13 @@ impl Day {
     /// Nothing, unless every word has a meaning.
     pub(super) fn parse(text: &str) -> Option<Day> {
         // The most common form is read faster.
-        if text.len() == 11
-            && text.ends_with([' ', 'T'])
-            && let Ok(date) = text[..10].parse::<Date>()
+        if let [_, _, _, _, b'-', _, _, b'-', _, _, b' ' | b'T'] = text.as_bytes()
+            && let (Ok(year), Ok(month), Ok(day)) =
+                (text[..4].parse(), text[5..7].parse(), text[8..10].parse())
         {
             return Some(Day {
-                year: Some(date.year()),
-                month_and_day: Some((date.month(), date.day())),
+                year: Some(year),
+                month_and_day: Some((month, day)),
                 ..Day::default()
             });
         }

@@ -77,6 +77,8 @@ pub(crate) fn in_text(
 ) -> impl Iterator<Item = (Range<usize>, Reading)> {
     let mut end = 0;
     std::iter::from_fn(move || {
+        // This is faster than a search that fails.
+        text[end..].find(':')?;
         let found = STAMP.find_at(text, end)?;
         let before = &text[end..found.start()];
         let (day, clock) = split(found.as_str());
@@ -266,10 +268,11 @@ impl<'a> Parts<'a> {
             return None;
         }
         let second = second.or(digits.is_empty().then_some(0))?;
-        let digits = digits.bytes().filter(u8::is_ascii_digit).chain([b'0'; 9]);
-        let nanos = digits
-            .take(9)
-            .fold(0, |sum, it| sum * 10 + i32::from(it - b'0'));
+        let (mut nanos, mut unit) = (0, 1_000_000_000);
+        for digit in digits.bytes().filter(u8::is_ascii_digit) {
+            unit /= 10;
+            nanos += unit * i32::from(digit - b'0');
+        }
         Time::new(hour, minute?, second, nanos).ok()
     }
 

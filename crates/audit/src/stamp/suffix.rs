@@ -124,6 +124,10 @@ impl<'a> Suffix<'a> {
 
     /// Returns whether the word belongs to the time. `is_inside` says that its position shows that.
     fn add_word(&mut self, word: &str, gap: &str, after: &str, is_inside: bool) -> bool {
+        // Most messages start with their level or a process id.
+        if matches!(word.as_bytes(), b"INFO" | b"DEBUG" | [b'0'..=b'9', ..]) {
+            return false;
+        }
         let is_any = |words: &[&str]| words.iter().any(|it| it.eq_ignore_ascii_case(word));
         let is_adjacent = gap.trim().is_empty();
         // As in the host `pm-1`.

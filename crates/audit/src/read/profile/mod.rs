@@ -169,7 +169,7 @@ impl Profile {
 
     fn find<'a>(&'a self, line: &'a Line<'a>) -> Option<Match<'a>> {
         self.0.common.apply(line)?;
-        if let Some(patterns) = &self.0.patterns {
+        if let Some(patterns) = self.0.patterns.as_ref().filter(|it| it.len() > 1) {
             line.messages().find(|it| patterns.is_match(it))?;
         }
         self.0.rules.iter().find_map(|it| it.apply(line))
