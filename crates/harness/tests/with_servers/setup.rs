@@ -58,9 +58,15 @@ fn a_replay_restores_rows_sequences_expiries_and_files() {
 
 #[test]
 #[ignore = "needs Redis, PostgreSQL and Python"]
+fn the_state_file_of_libuuid_does_not_prevent_a_replay() {
+    // Without -I, Python lists the directory, which the checks change.
+    assert!(share_after("python3 -IBc 'import uuid; uuid.uuid1()'") < 0.5);
+}
+
+#[test]
+#[ignore = "needs Redis and PostgreSQL"]
 fn setup_runs_each_time_if_a_replay_could_differ() {
     assert!(share_after("test ! -e lock") < 0.5);
-    assert!(share_after("python3 -Bc 'import uuid; uuid.uuid1()'") < 0.5);
     for setup in [
         // An effect outside, although it leaves no trace.
         "rm -f lock",
