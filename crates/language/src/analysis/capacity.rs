@@ -330,6 +330,9 @@ fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc,
         if yields_here || matches!(line, Instruction::Stop | Instruction::End) {
             let end = ends.entry(pc).or_insert(0);
             *end = sent.max(*end);
+        }
+        // The entry point is a yield point whatever its instruction, but only some instructions stop a running thread.
+        if yields_here && (line.ends_step() || line.can_wait()) {
             continue;
         }
         // A label that follows only tests takes no time, so it counts as part of this step.
