@@ -7,7 +7,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::concrete::{self, Execution};
 use fencepost_semantics::interpreter::{
-    self, Event, EventKind, Interpreter, Observation, ObservedValue, Response, State,
+    self, Event, EventKind, Interpreter, Observation, ObservedValue, Response, State, runs_rule,
 };
 
 use crate::driver::{Mapping, Request, Snapshot, System};
@@ -32,7 +32,7 @@ pub(crate) fn script(system: &System, execution: &Execution) -> Result<Script> {
             actions: std::mem::take(&mut translator.actions),
             timers: timers::changed(program, before, step),
             expected: translator.snapshots(&step.after)?,
-            has_overdue_lease: next.iter().any(|it| matches!(it, Event::Serve { .. })),
+            has_overdue_lease: next.iter().any(|it| runs_rule(program, it)),
         };
         translator.script.steps.push(translated);
         before = &step.after;

@@ -196,6 +196,11 @@ impl<'a> Plan<'a> {
     /// # Errors
     /// Otherwise.
     pub fn validate(&self, range: Range) -> Result<(), RequestError> {
+        // A length of 0 turns the fault off, so it is valid even in a model that cannot have the fault.
+        if self.tunable.is_fault_length() && range.start == 0 {
+            self.check_at(range.to)
+                .or_else(|_| self.check_at(range.resolution))?;
+        }
         let mut near = range.around(range.start, range.from - 1, range.to + 1);
         let (start, check) = match near.find_map(|it| Some((it, self.check_at(it).ok()?))) {
             Some(valid) => valid,

@@ -22,6 +22,7 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     if fields.optional("client").is_some() || !is_allowed(decl) {
         return;
     }
+    let has_valid_keys = reader.errors.is_empty();
     let mut reject = |place: &Location, label: &str, instead: &str| {
         let help = format!("{instead}, or add a `[client.NAME]` table");
         reader
@@ -64,6 +65,7 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
     let network = fields
         .optional("network")
+        .filter(|_| has_valid_keys)
         .map_or(&[][..], |it| it.node.entries());
     for entry in network.iter().filter(|it| it.key != super::partition::KEY) {
         reject(
