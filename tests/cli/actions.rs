@@ -83,6 +83,11 @@ fn what_needs_a_client_is_an_error_without_one() {
         2,
         &["the model has no clients"],
     );
+    shows(
+        &run("margin mcs-lock pause --variant as-published"),
+        2,
+        &["only clients pause"],
+    );
     assert_check(&with_code("when n is 0\n  n = 1", ""), 2, &["`client`"]);
 }
 
@@ -101,6 +106,7 @@ fn a_wrong_action_or_quantifier_gets_one_error() {
             "",
             "are named `go`",
         ),
+        (TOGGLE, "[network]\npartitions = 1", "unknown key"),
         (TOGGLE, "[adversary]\ns.toggle = 1", "this is an action"),
         (
             TOGGLE,
@@ -125,13 +131,31 @@ fn a_wrong_action_or_quantifier_gets_one_error() {
 
 #[test]
 fn an_undefined_guard_is_an_error_at_its_line() {
-    let text = with_code("  on: yes/no per 1..2\naction go when on[n]\n  n = 1", "");
-    for engine in ["fast", "stateright"] {
-        shows(
-            &check_text(&text, &["--engine", engine]),
-            2,
-            &["outside its bounds", "| action go when on[n]"],
-        );
+    let caller = "[client.c]\ncode = 's.go'";
+    let waiter = "[client.c]\ncode = '''\nstate\n  k: 0..2\n  up: yes/no per 1..2\nthread t\n  wait until up[k]\n'''";
+    for (code, tables, line) in [
+        ("action go when on[n]", "", "action go when on[n]"),
+        ("when on[n]", "", "when on[n]"),
+        ("fault go when on[n]", "[adversary]\ns.go = 1", "fault go"),
+        (
+            "operation go\n  wait until on[n]",
+            caller,
+            "  wait until on[n]",
+        ),
+        ("when on[1]", waiter, "  wait until up[k]"),
+    ] {
+        let code = format!("  on: yes/no per 1..2\n{TOGGLE}\n{code}\n  n = 1");
+        for options in [
+            ["--engine", "fast"],
+            ["--engine", "stateright"],
+            ["--set", "time.step=1s"],
+        ] {
+            shows(
+                &check_text(&with_code(&code, tables), &options),
+                2,
+                &["outside its bounds", &format!("| {line}")],
+            );
+        }
     }
 }
 

@@ -146,8 +146,6 @@ impl<'a> Builder<'a> {
                 server,
                 act,
             });
-            // A guard that fails counts as true, so its checks are repeated here.
-            guard(b);
             let actor = Actor::of_server(service, server);
             b.start(action.code, actor, &arguments(instance), |_| true);
         })

@@ -321,11 +321,7 @@ impl ProgramBuilder<'_, '_, '_> {
             built,
             action.header.clone(),
             &action.body,
-            &|lower| {
-                // The place of a run-time error in the guard.
-                lower.emit.placeholder(&action.header);
-                lower.action_header(&action.binders, action.condition.as_ref(), None)
-            },
+            &|lower| lower.action_header(&action.binders, action.condition.as_ref(), None),
         );
         self.codes[usize::from(code)].name = format!("{}: action {}", built.name, action.name.node);
         self.env.annotations.optional_actions.push(code);
@@ -347,6 +343,8 @@ impl ProgramBuilder<'_, '_, '_> {
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: {name}", built.name);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
+            // The place of a run-time error in the guard.
+            lower.emit.placeholder(&span);
             head = header(lower);
             lower.block(body);
         });
@@ -412,6 +410,9 @@ impl ProgramBuilder<'_, '_, '_> {
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: fault {}", built.name, name.node);
         let code = self.code(Context::Action(service), full, Instruction::End, |lower| {
+            if let Some(guard) = condition {
+                lower.emit.placeholder(&guard.span);
+            }
             head = lower.action_header(binders, condition, None);
             lower.block(body);
         });

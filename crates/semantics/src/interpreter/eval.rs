@@ -140,6 +140,11 @@ impl<'a> Run<'a> {
         Ok(self.eval(frame, expr)? == Value::YesNo(true))
     }
 
+    /// An undefined guard enables its event. The event evaluates it again, to report the error and record the reads.
+    pub(super) fn check_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
+        self.is_true(frame, guard).map(drop)
+    }
+
     pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<u16> {
         match self.eval(frame, expr)? {
             Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {

@@ -64,25 +64,6 @@ impl Run<'_> {
         condition.map_or(Ok(true), |condition| self.is_true(&mut frame, condition))
     }
 
-    /// A guard that fails counts as true. One that compares instants in continuous time reports its error here.
-    fn pass_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
-        if self
-            .program()
-            .stamps()
-            .is_some_and(|it| !it.sources.is_empty())
-        {
-            return self.check_guard(frame, guard);
-        }
-        self.record_guard(frame, guard);
-        Ok(())
-    }
-
-    /// Evaluates a guard again, to report its error.
-    fn check_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
-        self.scratch.at = Some((frame.code, 0));
-        self.is_true(frame, guard).map(|_| ())
-    }
-
     pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
@@ -99,10 +80,8 @@ impl Run<'_> {
             act: instance.number,
         });
         let mut frame = self.frame(instance, act.code, &act.binders);
-        match instance.is_optional(self.program()) {
-            true => self.check_guard(&mut frame, &act.condition)?,
-            false => self.pass_guard(&mut frame, &act.condition)?,
-        }
+        self.scratch.at = Some((act.code, 0));
+        self.check_guard(&mut frame, &act.condition)?;
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
@@ -120,7 +99,8 @@ impl Run<'_> {
         });
         let mut frame = self.frame(instance, fault.code, &fault.binders);
         if let Some(guard) = &fault.condition {
-            self.pass_guard(&mut frame, guard)?;
+            self.scratch.at = Some((fault.code, 0));
+            self.check_guard(&mut frame, guard)?;
         }
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
@@ -141,7 +121,9 @@ impl Run<'_> {
                 if it.within == 0 {
                     continue;
                 }
+                let last_line = self.scratch.at.replace((it.code, 0));
                 let is_true = self.is_action_enabled(&instance)?;
+                self.scratch.at = last_line;
                 let countdown = &mut self.state.services[service].countdowns[at];
                 *countdown = match (is_true, *countdown) {
                     (false, _) => None,

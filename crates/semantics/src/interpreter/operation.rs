@@ -170,7 +170,7 @@ impl Run<'_> {
                     progress.sends.push((pc, call.clone(), args, servers));
                 }
                 Instruction::Wait { .. } if was_suspended => {}
-                Instruction::WaitUntil(guard) if was_suspended => self.record_guard(frame, guard),
+                Instruction::WaitUntil(guard) if was_suspended => self.check_guard(frame, guard)?,
                 Instruction::Wait {
                     least: min,
                     most: max,

@@ -1,7 +1,7 @@
 //! Records the [journal](super::journal) of an event.
 
+use fencepost_language::program::Base;
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Base, Expr};
 
 use super::journal::{Entry, Location, Scope};
 use super::run::{Executor, Frame, ModelError, Run};
@@ -28,15 +28,6 @@ impl Run<'_> {
         if self.output.journal.is_some() {
             let entry = entry(self);
             self.output.journal.get_or_insert_default().push(entry);
-        }
-    }
-
-    /// Records the reads of a condition that was evaluated when the event became enabled.
-    pub(super) fn record_guard(&mut self, frame: &mut Frame, guard: &Expr) {
-        if self.output.journal.is_some() {
-            let chooser = std::mem::take(&mut self.chooser);
-            drop(self.is_true(frame, guard));
-            self.chooser = chooser;
         }
     }
 

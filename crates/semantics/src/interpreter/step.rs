@@ -97,7 +97,7 @@ impl Run<'_> {
             }
             Instruction::Either(targets) => Next::Line(targets[self.choose(targets.len())?]),
             Instruction::WaitUntil(guard) if is_leaving => {
-                self.record_guard(frame, guard);
+                self.check_guard(frame, guard)?;
                 Next::Line(pc + 1)
             }
             Instruction::Wait { .. } | Instruction::WaitAny | Instruction::NextTick
