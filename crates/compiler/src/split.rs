@@ -140,7 +140,7 @@ impl Part {
             return None;
         }
         let children = self.children(self.footprint.alternatives, &|it, value| {
-            it.choices.push(value)
+            it.choices.push(value);
         })?;
         let leaves = |it: Part| it.split_at_choices().unwrap_or_else(|| vec![it]);
         let parts: Vec<_> = children.into_iter().flat_map(leaves).collect();
@@ -156,7 +156,7 @@ impl Part {
                 && !tried.contains(&slot)
                 && self.values(slot) > 1
                 && let Some(parts) = self.children(self.values(slot), &|it, value| {
-                    it.slots.push((slot, value.into()))
+                    it.slots.push((slot, value.into()));
                 })
             {
                 tried.push(slot);

@@ -73,7 +73,7 @@ impl Day {
             match letters {
                 _ if matches!(word, "" | "at" | "T") => {}
                 "" | "T" | "t" | "st" | "nd" | "rd" | "th" => {
-                    words.push(word.strip_suffix(letters)?)
+                    words.push(word.strip_suffix(letters)?);
                 }
                 _ => match number_of(word, &WEEKDAYS) {
                     None => words.push(word),

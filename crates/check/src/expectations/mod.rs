@@ -157,7 +157,7 @@ impl Recording {
             for change in changes {
                 match (&change.old, change.new) {
                     (Some(_), Some(word)) => {
-                        replaced.extend(old.replace(*variant, &change.property, word))
+                        replaced.extend(old.replace(*variant, &change.property, word));
                     }
                     (None, Some(word)) => entries.push((&*change.property, word)),
                     (_, None) => {}

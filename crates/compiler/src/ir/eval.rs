@@ -304,10 +304,10 @@ impl<'a> Evaluator<'a, '_> {
                     self.memory.target[usize::from(*slot)] = narrow(variables.value(term));
                 }
                 Instruction::SetScratch(index, term) => {
-                    self.memory.stack[*index] = variables.value(term)
+                    self.memory.stack[*index] = variables.value(term);
                 }
                 Instruction::SetLocal(index, term) => {
-                    self.memory.stack[at.frame + index] = variables.value(term)
+                    self.memory.stack[at.frame + index] = variables.value(term);
                 }
                 Instruction::Choose(local, all) => {
                     self.memory.stack[at.frame + local] = self.choose(all, at, forced, first)?;

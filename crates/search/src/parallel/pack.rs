@@ -182,7 +182,7 @@ impl Packing {
                 changed &= changed - 1;
                 match self.by_slot[slot].map(usize::from) {
                     Some(at) if state[slot] <= self.bounds[at] => {
-                        self.fields[at].put(state[slot], packed)
+                        self.fields[at].put(state[slot], packed);
                     }
                     _ => return self.pack(state, packed),
                 }
