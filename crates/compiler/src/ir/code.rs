@@ -165,16 +165,7 @@ impl Code {
     }
 
     fn branch(&mut self, condition: &Expr, then: Address, otherwise: Address) -> Address {
-        match condition {
-            Expr::Not(inner) => self.branch(inner, otherwise, then),
-            Expr::All(all) => all
-                .iter()
-                .rfold(then, |rest, it| self.branch(it, rest, otherwise)),
-            Expr::Any(all) => all
-                .iter()
-                .rfold(otherwise, |rest, it| self.branch(it, then, rest)),
-            _ => self.push(Instruction::Branch(Test::new(condition), then), otherwise),
-        }
+        self.push(Instruction::Branch(Test::new(condition), then), otherwise)
     }
 }
 

@@ -1,12 +1,12 @@
 //! Expressions in the form that the evaluator runs.
 //!
-//! A variable carries its constant addend, a comparison with a constant is one range test, and nested sums are flat. So most
-//! operands and conditions need no call.
+//! A variable carries its constant addend, a comparison with a constant is one range test, and nested sums and conditions are flat.
+//! So most operands and conditions need no call.
 
 use super::fold::selected;
-use super::{BinOp, Expr, Var};
+use super::{BinOp, Expr, FALSE, TRUE, Var};
 
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub(super) enum Term {
     Const(i32),
     /// A slot plus a constant.
@@ -16,12 +16,11 @@ pub(super) enum Term {
     Node(Box<Node>),
 }
 
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub(super) enum Node {
     Scratch(usize),
     Test(Test),
-    All(Vec<Test>),
-    Any(Vec<Test>),
+    Decision(Decision),
     /// A constant, plus terms, plus the number of tests that hold.
     Sum(i32, Vec<Term>, Vec<Test>),
     Binary(BinOp, Term, Term),
@@ -30,7 +29,7 @@ pub(super) enum Node {
 }
 
 /// Whether a term is in a range, which may wrap around.
-#[derive(Debug)]
+#[derive(Debug, PartialEq)]
 pub(super) struct Test {
     term: Term,
     first: i32,
@@ -38,9 +37,50 @@ pub(super) struct Test {
     span: u32,
 }
 
+/// A condition as a branching program.
+#[derive(Debug, Default, PartialEq)]
+pub(super) struct Decision {
+    /// Each with the position of the next one if it holds, and if it does not.
+    tests: Vec<(Test, usize, usize)>,
+    first: usize,
+}
+
+impl Decision {
+    /// The positions that stand for a result.
+    const TRUE: usize = usize::MAX;
+    const FALSE: usize = usize::MAX - 1;
+
+    fn new(condition: &Expr) -> Decision {
+        let mut decision = Decision::default();
+        decision.first = decision.add(condition, Decision::TRUE, Decision::FALSE);
+        decision
+    }
+
+    /// Returns the position of a condition's first test.
+    fn add(&mut self, condition: &Expr, then: usize, otherwise: usize) -> usize {
+        match condition {
+            Expr::Not(inner) => self.add(inner, otherwise, then),
+            Expr::All(all) => all
+                .iter()
+                .rfold(then, |rest, it| self.add(it, rest, otherwise)),
+            Expr::Any(all) => all
+                .iter()
+                .rfold(otherwise, |rest, it| self.add(it, then, rest)),
+            _ => {
+                // A nested quantifier repeats a test for each inner member. Its result is then known.
+                let test = Test::new(condition);
+                let same = |at: usize| self.tests.get(at).filter(|it| it.0 == test);
+                let then = same(then).map_or(then, |it| it.1);
+                let otherwise = same(otherwise).map_or(otherwise, |it| it.2);
+                self.tests.push((test, then, otherwise));
+                self.tests.len() - 1
+            }
+        }
+    }
+}
+
 impl Term {
     pub(super) fn new(expr: &Expr) -> Term {
-        let tests = |all: &[Expr]| all.iter().map(Test::new).collect();
         Term::Node(Box::new(match expr {
             Expr::Const(value) => return Term::Const(*value),
             Expr::Var(Var::Slot(slot)) => return Term::Slot(*slot, 0),
@@ -53,8 +93,7 @@ impl Term {
                 Some(_) => Node::Test(Test::new(expr)),
                 None => Node::Binary(*op, Term::new(&pair[0]), Term::new(&pair[1])),
             },
-            Expr::All(all) => Node::All(tests(all)),
-            Expr::Any(all) => Node::Any(tests(all)),
+            Expr::All(_) | Expr::Any(_) => Node::Decision(Decision::new(expr)),
             Expr::Select(index, all) => Node::Select(Term::new(index), Term::all(all)),
             Expr::Old(inner) => Node::Old(Term::new(inner)),
             Expr::Changed(inner) => return Term::new(&inner.is(Expr::Old(inner.clone())).not()),
@@ -72,6 +111,9 @@ impl Term {
             match addend {
                 Expr::Binary(BinOp::Add, pair) => addends.extend(&**pair),
                 Expr::Const(value) => constant = constant.wrapping_add(*value),
+                Expr::Select(condition, values) if **values == [FALSE, TRUE] => {
+                    tests.push(Test::new(condition))
+                }
                 _ if range(addend).is_some() => tests.push(Test::new(addend)),
                 _ => terms.push(Term::new(addend)),
             }
@@ -160,14 +202,17 @@ impl Variables<'_> {
         match node {
             Node::Scratch(index) => self.stack[*index],
             Node::Test(it) => it.accepts(self.operand(&it.term)).into(),
-            Node::All(all) => all
-                .iter()
-                .all(|it| it.accepts(self.operand(&it.term)))
-                .into(),
-            Node::Any(all) => all
-                .iter()
-                .any(|it| it.accepts(self.operand(&it.term)))
-                .into(),
+            Node::Decision(decision) => {
+                let mut at = decision.first;
+                while let Some((test, then, otherwise)) = decision.tests.get(at) {
+                    at = if test.accepts(self.operand(&test.term)) {
+                        *then
+                    } else {
+                        *otherwise
+                    };
+                }
+                (at == Decision::TRUE).into()
+            }
             Node::Sum(constant, terms, tests) => {
                 let mut sum = *constant;
                 for term in terms {
@@ -194,6 +239,31 @@ impl Variables<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_repeated_test_keeps_the_result() {
+        let [a, b, c] = [0, 1, 2].map(|it| Var::Slot(it).get().is(1));
+        let term = Term::new(
+            &a.and(&b)
+                .not()
+                .and(a.and(&c).not())
+                .and(a.or(&b))
+                .and(a.or(&c)),
+        );
+        for bits in 0..8 {
+            let state = [0, 1, 2].map(|it| bits >> it & 1);
+            let variables = Variables {
+                state: &state,
+                source: &[],
+                stack: &[],
+                frame: 0,
+            };
+            assert_eq!(
+                variables.value(&term),
+                i32::from(matches!(state, [1, 0, 0] | [0, 1, 1]))
+            );
+        }
+    }
 
     #[test]
     fn range_tests_agree_with_comparisons_at_the_ends_of_the_integers() {

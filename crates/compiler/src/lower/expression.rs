@@ -51,6 +51,14 @@ impl Builder<'_> {
     }
 
     fn translate(&mut self, scope: &Scope, source: &Source, ty: Option<&Type>) -> Value {
+        // `some` and `all` are resolved as `0 < count`, so that each member is checked for errors. The value needs no sum.
+        if let Source::Less(zero, count) = source
+            && **zero == Source::Value(Literal::Number(0))
+            && let Some(conditions) = counted(count)
+        {
+            let values = Vec::from_iter(conditions.iter().map(|it| self.condition(scope, it)));
+            return Value::boolean(any(values));
+        }
         let actor = scope.actor;
         match source {
             Source::Value(literal) => self.literal(literal, ty),
@@ -357,4 +365,20 @@ pub(super) fn member_type(place: &Place) -> Option<&Type> {
         Type::Table(..) => Some(&Type::Client),
         _ => None,
     }
+}
+
+/// For a sum that counts the conditions that hold: those conditions, in order.
+fn counted(sum: &Source) -> Option<Vec<&Source>> {
+    let number = |it| Source::Value(Literal::Number(it));
+    let (mut conditions, mut addends) = (Vec::new(), vec![sum]);
+    while let Some(addend) = addends.pop() {
+        match addend {
+            Source::Plus(left, right) => addends.extend([&**right, &**left]),
+            Source::Choose(condition, yes, no) if **yes == number(1) && **no == number(0) => {
+                conditions.push(&**condition)
+            }
+            _ => return None,
+        }
+    }
+    Some(conditions)
 }
