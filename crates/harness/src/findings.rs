@@ -276,7 +276,7 @@ pub(crate) enum EarlyEnd {
 }
 
 /// Why a commit has not waited, although its schedule delays it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum UndelayedCommit {
     /// Its own request has turned `synchronous_commit` off.
     Asynchronous,
@@ -432,8 +432,8 @@ pub(crate) struct Findings {
     /// Whether the test has chosen the order of sessions that waited together.
     pub(crate) has_ordered_waiters: bool,
     pub(crate) can_replay_setup: bool,
-    /// The first schedule with a commit that could not be delayed, for each reason.
-    pub(crate) undelayed_commits: BTreeMap<UndelayedCommit, Schedule>,
+    /// The first schedule with a commit that could not be delayed.
+    pub(crate) undelayed_commit: Option<(UndelayedCommit, Schedule)>,
     /// For each property, how many schedules could not have shown its violation, and why the first could not.
     pub(crate) unjudged: BTreeMap<Property, (usize, &'static str)>,
     /// For each property, the first schedule with a sign of its violation that was not examined, because a check had failed.

@@ -23,7 +23,7 @@ pub(crate) struct Application {
     pub(crate) path: String,
     /// Whether its format makes a copy that does not recover a failure.
     pub(crate) promises_recovery: bool,
-    /// Whether its format also rules out an exit without a fault, and a pass with undelayed commits of unlogged tables.
+    /// Whether its format also rules out an exit without a fault, and a pass with a commit that could not be delayed.
     pub(crate) is_strict: bool,
     /// Where its commands run.
     pub(crate) directory: PathBuf,

@@ -91,10 +91,14 @@ impl<'a> Rules<'a> {
         }
     }
 
+    pub(super) fn is_strict(self) -> bool {
+        self.options.application.is_some_and(|it| it.is_strict)
+    }
+
     /// Whether the support file or the application file knows this rule of recovery.
     pub(super) fn is_promised(self, property: Property) -> bool {
         match property {
-            Property::CopyExit => self.options.application.is_some_and(|it| it.is_strict),
+            Property::CopyExit => self.is_strict(),
             _ => self.findings.traits.promises_recovery,
         }
     }

@@ -192,7 +192,7 @@ impl Report {
                 it.schedule,
                 it.violation.message,
                 names = joined(it.violation.defects(), ","),
-upgrade = upgrade(it.violation.property)
+                upgrade = upgrade(it.violation.property)
             )
         })
     }
@@ -240,7 +240,8 @@ upgrade = upgrade(it.violation.property)
         warnings.splice(..0, self.recovery_warnings());
         let loose_matches = findings.loose_match_warning.clone();
         let undelayed = self
-            .undelayed_commit(false)
+            .undelayed_commit()
+            .filter(|_| !self.rules().is_strict())
             .map(|it| format!("Warning: {it}."));
         let shared = [undelayed, diverged, loose_matches, stopped, early_end];
         warnings.extend(shared.into_iter().flatten().chain(undecoded));

@@ -230,18 +230,17 @@ fn a_property_counts_only_the_schedules_that_have_judged_it() {
 }
 
 #[test]
-fn a_commit_that_has_not_waited_prevents_a_pass() {
-    let mut report = report("", &[]);
-    report.findings.undelayed_commits = [(
-        UndelayedCommit::Asynchronous,
-        example("delay-commit").schedule,
-    )]
-    .into();
-    assert!(
-        report
-            .text()
-            .starts_with("Unknown: PostgreSQL could not delay a commit")
-    );
+fn a_workers_commit_that_has_not_waited_only_warns() {
+    for why in [UndelayedCommit::Asynchronous, UndelayedCommit::Unlogged] {
+        let mut report = report("", &[]);
+        report.findings.undelayed_commit = Some((why, example("delay-commit").schedule));
+        assert_eq!(report.status(), Status::Passed);
+        assert!(
+            report
+                .text()
+                .contains("Warning: PostgreSQL could not delay a commit")
+        );
+    }
 }
 
 #[test]

@@ -76,15 +76,12 @@ impl Report {
         unconfirmed
             .or_else(|| self.early_end())
             .or_else(|| self.divergence())
-            .or_else(|| self.undelayed_commit(true))
+            .or_else(|| self.undelayed_commit().filter(|_| self.rules().is_strict()))
     }
 
-    /// A commit that has not waited, and that `prevents_pass` or only warns. Older files may use unlogged tables.
-    pub(super) fn undelayed_commit(&self, prevents_pass: bool) -> Option<String> {
-        let is_strict = self.options.application.is_some_and(|it| it.is_strict);
-        let mut all = self.findings.undelayed_commits.iter();
-        let (why, schedule) =
-            all.find(|it| prevents_pass == (is_strict || *it.0 == UndelayedCommit::Asynchronous))?;
+    /// A commit that has not waited. It prevents a pass only of a strict application file, and otherwise warns.
+    pub(super) fn undelayed_commit(&self) -> Option<String> {
+        let (why, schedule) = self.findings.undelayed_commit.as_ref()?;
         let advice = match why {
             UndelayedCommit::Asynchronous => {
                 "set `synchronous_commit` in a request of its own, or not at all"
@@ -106,7 +103,7 @@ impl Report {
     fn why_not_judged(&self, property: Property) -> Option<String> {
         if let Some(schedule) = self.findings.unexamined.get(&property) {
             return Some(format!(
-                "a copy fails or stalls in {schedule}, where a check has already failed"
+                "the copies were not examined after the failed check in {schedule}"
             ));
         }
         let (_, reason) = self.findings.unjudged.get(&property)?;

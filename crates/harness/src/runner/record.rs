@@ -444,8 +444,8 @@ pub(crate) struct Record {
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(crate) undecoded: BTreeSet<&'static str>,
     pub(crate) has_ordered_waiters: bool,
-    /// Why statements have committed at once, although the schedule delays that.
-    pub(crate) undelayed_commits: Vec<UndelayedCommit>,
+    /// Why a statement has committed at once, although the schedule delays that.
+    pub(crate) undelayed_commit: Option<UndelayedCommit>,
     pub(crate) early_end: Option<EarlyEnd>,
     pub(crate) exchanges: Vec<Exchange>,
     /// Only of an application's commands.

@@ -238,8 +238,10 @@ impl<S: Subject> Search<'_, '_, S> {
         findings.loose_matches.extend(record.loose_matches.clone());
         findings.has_ordered_waiters |= record.has_ordered_waiters;
         let first = || schedule.clone();
-        for why in &record.undelayed_commits {
-            findings.undelayed_commits.entry(*why).or_insert_with(first);
+        if let Some(why) = record.undelayed_commit {
+            findings
+                .undelayed_commit
+                .get_or_insert_with(|| (why, first()));
         }
         for server in &record.undecoded {
             findings.undecoded.entry(server).or_insert_with(first);

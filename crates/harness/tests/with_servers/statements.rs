@@ -8,10 +8,20 @@ use crate::common::{findings, json, run_application};
 const INSERT: &str =
     "INSERT INTO runs SELECT 1 WHERE NOT EXISTS (SELECT FROM runs) ON CONFLICT DO NOTHING";
 
-/// The program ignores the errors of its statements. The query must give 1.
 fn test(options: &str, schema: &str, statements: &[&str], query: &str) -> Report {
+    test_in_format(2, options, schema, statements, query)
+}
+
+/// The program ignores the errors of its statements. The query must give 1.
+fn test_in_format(
+    format: u32,
+    options: &str,
+    schema: &str,
+    statements: &[&str],
+    query: &str,
+) -> Report {
     let text = format!(
-        "format = 2\nrun = {run}\nlease = '10s'\nevery = '10s'\nsetup = {setup}\n\
+        "format = {format}\nrun = {run}\nlease = '10s'\nevery = '10s'\nsetup = {setup}\n\
          [servers]\nDATABASE_URL = 'postgres'\n[checks.once]\nrun = {check}\nexpect = '1'\n",
         run = Value::from(
             shlex::try_join(
@@ -191,25 +201,25 @@ fn a_race_is_found_whatever_synchronous_commit_is() {
 #[ignore = "needs PostgreSQL"]
 fn a_commit_that_does_not_wait_is_reported_if_it_could_hide_a_race() {
     let asynchronous = format!("SET LOCAL synchronous_commit = off; {INSERT}");
-    for (table, first, status, is_reported) in [
-        ("TABLE", asynchronous.as_str(), Status::Unknown, true),
-        ("UNLOGGED TABLE", INSERT, Status::Passed, true),
+    let rollback = "BEGIN; INSERT INTO runs VALUES (1); ROLLBACK";
+    for (format, table, first, status, is_reported) in [
+        (2, "TABLE", asynchronous.as_str(), Status::Passed, true),
+        (3, "TABLE", &asynchronous, Status::Unknown, true),
+        (1, "UNLOGGED TABLE", INSERT, Status::Passed, true),
+        (3, "UNLOGGED TABLE", INSERT, Status::Unknown, true),
         (
+            3,
             "TABLE",
             "SELECT pg_advisory_unlock_all()",
             Status::Passed,
             false,
         ),
-        ("TABLE", "NOTIFY jobs", Status::Passed, false),
-        (
-            "TABLE",
-            "BEGIN; INSERT INTO runs VALUES (1); ROLLBACK",
-            Status::Passed,
-            false,
-        ),
+        (3, "TABLE", "NOTIFY jobs", Status::Passed, false),
+        (3, "TABLE", rollback, Status::Passed, false),
     ] {
         let schema = format!("CREATE {table} runs (id int)");
-        let report = test(
+        let report = test_in_format(
+            format,
             "--schedule A:2:overlap",
             &schema,
             &[first, INSERT],

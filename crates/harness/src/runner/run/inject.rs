@@ -63,7 +63,7 @@ impl<D: Driver> Run<'_, D> {
             | Kind::Shutdown => self.forward(index)?,
             Kind::DelayCommit | Kind::Overlap => {
                 if !self.forward_without_commit(index)? {
-                    beginning = format!("#{} has no commit that could wait", fault.request);
+                    beginning = format!("#{} has no commit that the test can delay", fault.request);
                 }
             }
             Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
@@ -140,7 +140,7 @@ impl<D: Driver> Run<'_, D> {
         let waiting = server.sessions(SessionWait::Commit)?;
         let is_delayed = session.is_some_and(|it| waiting.contains(&it));
         if !is_delayed {
-            self.record.undelayed_commits.extend(undelayed);
+            self.record.undelayed_commit = self.record.undelayed_commit.or(undelayed);
         }
         let waits = is_delayed || self.connections[index].is_unanswered;
         server.set_commits(Commits::OneWaits(session.filter(|_| waits)))?;

@@ -154,13 +154,13 @@ impl PassingRuns {
             .as_ref()
             .filter(|it| !matches!(it.difference, Difference::Missing));
         let position = harmful.map_or(harm.end, |it| it.write.position());
-        let expiry = leases::expired(record, &all, &self.expiring, position);
+        let (expiry, is_lease) = leases::expired(record, &all, &self.expiring, position).unzip();
         if let Some(finding) = harmful {
             end = match finding.difference {
                 Difference::LostUpdate([.., write]) => position.max(write.at.step + 1),
                 _ => position,
             };
-            premise = premise::of_write(record, finding, expiry.is_some());
+            premise = premise::of_write(record, finding, is_lease == Some(true));
             facts.extend(self.origin(record, &all, finding, harm.seen));
             facts.extend(expiry);
         } else if let Some((write, fact)) = leases::left_behind(record, &all, &self.patterns) {

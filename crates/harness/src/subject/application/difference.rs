@@ -62,7 +62,16 @@ fn surplus<'a, K: Eq + Hash>(
 impl<'a> Runs<'a> {
     /// A write is not blamed for data that also lacks a write: it may be an attempt to recover.
     pub(super) fn first_difference(&self, record: &Record) -> Option<Finding<'a>> {
-        let missing = self.missing();
+        let (missing, changed) = (self.missing(), self.changed(record));
+        // Two updates from the same read can have the same text. Neither is a repetition unless there are too many.
+        if missing.is_none()
+            && changed
+                .as_ref()
+                .is_some_and(|it| matches!(it.difference, Difference::LostUpdate(_)))
+            && self.beyond_passing(|it| &it.kind).is_empty()
+        {
+            return changed;
+        }
         let is_complete = |it: &Finding<'_>| {
             missing
                 .as_ref()
@@ -72,7 +81,7 @@ impl<'a> Runs<'a> {
             .filter(is_complete)
             .or(missing)
             .or_else(|| self.extra())
-            .or_else(|| self.changed(record))
+            .or(changed)
     }
 
     /// The failing run's writes beyond those of any passing run.

@@ -10,15 +10,21 @@ use crate::runner::record::{Expiry, Record};
 use crate::schedule::{shown_duration, worker_name};
 use crate::server::codec::text::without_identifiers;
 
+/// The options, commands and scripts with which a write can require that its key is free.
+const CONDITIONS: [&str; 8] = [
+    "NX", "SETNX", "HSETNX", "EVAL", "EVALSHA", "FCALL", "CREATE", "TXN",
+];
+
 /// The key that has expired before step `harm`, under a copy that a fault has struck or that is still at work.
 ///
-/// The `usual` keys expire in passing runs too, so they count only if a rival then takes them.
+/// The `usual` keys expire in passing runs too, so they count only if a rival then writes them.
+/// Also returns whether it is a lease, which a rival has claimed. A heartbeat or a cached value is none.
 pub(super) fn expired(
     record: &Record,
     writes: &[Write],
     usual: &BTreeSet<String>,
     harm: usize,
-) -> Option<Fact> {
+) -> Option<(Fact, bool)> {
     let writes = &writes[..writes.partition_point(|it| it.position() <= harm)];
     let candidate = |expiry: &Expiry| {
         let (before, after) = writes.split_at(writes.partition_point(|it| it.point.at < expiry.at));
@@ -28,8 +34,7 @@ pub(super) fn expired(
         let rival = after
             .iter()
             .find(is_of_key)
-            .map(|it| it.point)
-            .filter(|it| holder.is_some_and(|holder| holder != it.worker));
+            .filter(|it| holder.is_some_and(|holder| holder != it.point.worker));
         let is_struck = record
             .faults()
             .any(|it| it.from < expiry.at && holder.is_none_or(|holder| holder == it.fault.worker));
@@ -48,16 +53,26 @@ pub(super) fn expired(
     let (expiry, (_, holder, rival)) = earlier
         .filter_map(|it| Some((it, candidate(it)?)))
         .min_by_key(|(_, (is_usual, holder, rival))| {
-            (*is_usual, rival.is_none(), holder.is_none())
+            (
+                !rival.is_some_and(is_claim),
+                *is_usual,
+                rival.is_none(),
+                holder.is_none(),
+            )
         })?;
+    let is_lease = rival.is_some_and(is_claim);
+    let (noun, verb) = match is_lease {
+        true => ("lease on", "takes"),
+        false => ("key", "writes"),
+    };
     let key = match holder {
-        Some(holder) => format!("{}'s lease on {}", worker_name(holder), quoted(&expiry.key)),
+        Some(holder) => format!("{}'s {noun} {}", worker_name(holder), quoted(&expiry.key)),
         None => format!("The key {}", quoted(&expiry.key)),
     };
-    let takeover = rival.map(|it| format!(", and {} takes it", place(it)));
+    let takeover = rival.map(|it| format!(", and {} {verb} it", place(it.point)));
     let mut targets = Targets::default();
     targets.add(expiry.node, [expiry.key.clone()]);
-    Some(Fact {
+    let fact = Fact {
         position: expiry.at.step,
         targets,
         remark: format!("expired: {}", key.trim_start_matches("The ")),
@@ -66,7 +81,13 @@ pub(super) fn expired(
             shown_duration(expiry.at.time),
             takeover.unwrap_or_default()
         ),
-    })
+    };
+    Some((fact, is_lease))
+}
+
+fn is_claim(write: &Write) -> bool {
+    let text = write.access.text.to_uppercase();
+    text.split(' ').any(|it| CONDITIONS.contains(&it))
 }
 
 /// A write from before a fault that no copy ever changes, while requests for its data keep getting a reply that is not `usual`.

@@ -138,9 +138,19 @@ fn a_repair_of_a_lock_needs_a_lock() {
     let late = |has_lost_lease| Some(Premise::LateWrite { has_lost_lease });
     for (failing, premise, start) in [
         (
-            "A SET lock a, A pauses, A expires lock, B SET lock b, B SET n 1, A SET n 1",
+            "A SET lock a, A pauses, A expires lock, B SET lock b NX, B SET n 1, A SET n 1",
             late(true),
             " A's lease on `lock` expires at 3 s, and B's #4 takes it.",
+        ),
+        (
+            "A SET alive 1 NX, A pauses, A expires alive, B SET n 1, A SET n 1",
+            late(false),
+            " A's key `alive` expires at 3 s.",
+        ),
+        (
+            "A SET cache 1, A pauses, A expires cache, B SET cache 1, B SET n 1, A SET n 1",
+            late(false),
+            " A's key `cache` expires at 3 s, and B's #4 writes it.",
         ),
         (
             "A pauses, B SET n 1, A SET n 1, A expires lock",
@@ -201,6 +211,11 @@ fn the_first_differing_write_that_the_check_sees_is_marked() {
             "B GET n, A SET n 1, B SET n 5",
             Some(Premise::LostUpdate),
             " B's #3 is `SET n 5`, where a passing run has `SET n 2`. A's #2 comes between B's #1 and #3, which read and write the same data.",
+        ),
+        (
+            "B GET n, A SET n 1, B SET n 1",
+            Some(Premise::LostUpdate),
+            " B's #3 is `SET n 1`, where a passing run has `SET n 2`. A's #2 comes between B's #1 and #3, which read and write the same data.",
         ),
         (
             "A PUSH taken 1, B PUSH taken 2, B GET n, A SET n 1, B SET n 5",
