@@ -140,9 +140,9 @@ fn an_undefined_guard_is_an_error_at_its_line() {
         (
             "operation go\n  wait until on[n]",
             caller,
-            "  wait until on[n]",
+            "wait until on[n]",
         ),
-        ("when on[1]", waiter, "  wait until up[k]"),
+        ("when on[1]", waiter, "wait until up[k]"),
     ] {
         let code = format!("  on: yes/no per 1..2\n{TOGGLE}\n{code}\n  n = 1");
         for options in [

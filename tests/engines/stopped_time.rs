@@ -60,7 +60,7 @@ const TWO_ACTIONS: &str = "when left of owner is 1 and n is 0\n  n = 1\nwhen n i
 fn two_actions_that_undo_each_other_stop_time() {
     let failure = assert_stops(
         &lease(TWO_ACTIONS, WORKER, ""),
-        &["n = 1", "the last 2 steps repeat"],
+        &["| when left of owner", "the last 2 steps repeat"],
     );
     assert_eq!(failure.choices.len(), 3, "the grant and two ticks");
 }

@@ -112,7 +112,7 @@ impl Term {
                 Expr::Binary(BinOp::Add, pair) => addends.extend(&**pair),
                 Expr::Const(value) => constant = constant.wrapping_add(*value),
                 Expr::Select(condition, values) if **values == [FALSE, TRUE] => {
-                    tests.push(Test::new(condition))
+                    tests.push(Test::new(condition));
                 }
                 _ if range(addend).is_some() => tests.push(Test::new(addend)),
                 _ => terms.push(Term::new(addend)),

@@ -375,7 +375,7 @@ fn counted(sum: &Source) -> Option<Vec<&Source>> {
         match addend {
             Source::Plus(left, right) => addends.extend([&**right, &**left]),
             Source::Choose(condition, yes, no) if **yes == number(1) && **no == number(0) => {
-                conditions.push(&**condition)
+                conditions.push(&**condition);
             }
             _ => return None,
         }
