@@ -88,9 +88,6 @@ impl<'a> Builder<'a> {
     pub(super) fn action_commands(&mut self) {
         for action in &self.layout.actions {
             let (declared, instance) = (self.declaration(action), &action.instance);
-            let Instance {
-                service, server, ..
-            } = *instance;
             let early = action.deadline.map_or(FALSE, |slot| {
                 self.get(slot)
                     .gt(1)
@@ -105,15 +102,7 @@ impl<'a> Builder<'a> {
                 Priority::Action,
                 Vec::new(),
                 guard,
-                |b| {
-                    b.observe(Observation::Acted {
-                        service,
-                        server,
-                        act: action.index,
-                    });
-                    let actor = Actor::of_server(service, server);
-                    b.start(declared.code, actor, &arguments(instance), |_| true);
-                },
+                |b| b.run_action(action.index, declared.code, instance),
             )
             .actor = bound_client(instance);
             self.urgent(true, |b| b.is_urgent(action));
@@ -137,20 +126,25 @@ impl<'a> Builder<'a> {
     }
 
     fn optional_action_command(&mut self, act: u8, action: &InternalAction, instance: &Instance) {
-        let (service, server) = (instance.service, instance.server);
         let label = self.label(action.given_name().unwrap_or(&action.name), instance);
         let guard = |b: &mut Self| b.is_enabled(instance, action.code, Some(&action.condition));
         self.command(label, Priority::Environment, Vec::new(), guard, |b| {
-            b.observe(Observation::Acted {
-                service,
-                server,
-                act,
-            });
-            let actor = Actor::of_server(service, server);
-            b.start(action.code, actor, &arguments(instance), |_| true);
+            b.run_action(act, action.code, instance);
         })
         .actor = bound_client(instance);
         self.index_by_guard();
+    }
+
+    /// The body of a rule or an `action`.
+    fn run_action(&mut self, act: u8, code: CodeId, instance: &Instance) {
+        let (service, server) = (instance.service, instance.server);
+        self.observe(Observation::Acted {
+            service,
+            server,
+            act,
+        });
+        let actor = Actor::of_server(service, server);
+        self.start(code, actor, &arguments(instance), |_| true);
     }
 
     pub(super) fn declared_fault_commands(&mut self) {

@@ -1,4 +1,4 @@
-//! What the lanes have to tell the user before their jobs end.
+//! The progress messages and unconfirmed failures of schedules that are still running.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread::{self, ThreadId};

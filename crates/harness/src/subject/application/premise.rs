@@ -1,4 +1,4 @@
-//! Decides whether a differing write shows the premise of a repair.
+//! Classifies a write that differs from the passing runs, such as a lost update. That decides the `Fix`, if there is one.
 
 use super::diagnosis::overlap;
 use super::difference::{Difference, Finding};
