@@ -32,6 +32,18 @@ pub fn off(program: &Program) -> Vec<String> {
     }
 }
 
+pub fn on(program: &Program) -> Vec<String> {
+    describe(program, true)
+}
+
+/// The faults that are on for a whole execution, and that a counterexample therefore does not count.
+pub fn uncounted(program: &Program) -> Vec<String> {
+    let on = on(program);
+    let is_on = |name: &&str| on.iter().any(|it| it.split(" (").next() == Some(name));
+    let all = ["reordering", "clock offsets", "clock drift"].into_iter();
+    all.filter(is_on).map(String::from).collect()
+}
+
 pub(super) fn are_off(program: &Program) -> bool {
     describe(program, true).is_empty()
 }

@@ -38,6 +38,7 @@ mod search;
 mod session;
 mod status;
 mod try_faults;
+pub mod verdict_words;
 mod warnings;
 
 pub use budget::Budget;

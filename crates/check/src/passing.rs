@@ -127,9 +127,14 @@ impl<'a> Evidence<'a> {
 
     /// For two holders that the model tolerates because its data is checked, why that check is no evidence.
     pub(super) fn unfenced(&self) -> Option<Unfenced> {
+        let is_note = self.plan.strict_status(self.id, self.verdict) == Status::Note;
+        is_note.then(|| self.unexcused_overlap())?
+    }
+
+    /// Likewise, even if a variant expects the two holders.
+    fn unexcused_overlap(&self) -> Option<Unfenced> {
         let (plan, model) = (self.plan, &self.plan.model);
         let rests_on_data = self.id == Property::BeliefOverlap.into()
-            && plan.strict_status(self.id, self.verdict) == Status::Note
             && !plan.accepted.contains(&self.id)
             && model.listed_requirements().is_empty()
             && !model.format.predates_contenders()
@@ -229,6 +234,18 @@ impl CheckResult {
 }
 
 impl PropertyResult {
+    /// Whether it is a violation or an unreachable goal, and more than a note. A variant may still expect it.
+    pub fn is_defect(&self) -> bool {
+        let is_violated = match self.info().is_goal() {
+            true => self.verdict.is_proof(),
+            false => matches!(self.verdict, Verdict::Violated(_)),
+        };
+        is_violated
+            && (self.status == Status::Violated
+                || !self.plan.model.is_note(self.id)
+                || self.evidence().unexcused_overlap().is_some())
+    }
+
     /// For a result with faster steps, which replaces the one `in_lockstep`.
     pub(crate) fn waive_faster_steps(
         &mut self,

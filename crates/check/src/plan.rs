@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use fencepost_language::document::Override;
 use fencepost_language::pace::lockstep_hides_orders;
-use fencepost_loader::{Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError};
+use fencepost_loader::{
+    Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError, VariantKind,
+};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
@@ -172,6 +174,14 @@ pub impl CheckPlan {
 
     fn variant_summary(&self) -> Option<&str> {
         self.variant_summary.as_deref()
+    }
+
+    fn variant_kind(&self) -> Option<VariantKind> {
+        self.file()?.variant(self.variant.as_ref()?).ok()?.kind
+    }
+
+    fn file(&self) -> Option<&ModelFile> {
+        self.file.as_deref()
     }
 
     /// The same check, without the search with faster steps.

@@ -19,6 +19,7 @@ use crate::plan::CheckPlan;
 use crate::runtime_error::RuntimeError;
 use crate::search::{Query, Search, SearchExt};
 use crate::status::{Conclusion, Status, StatusExt, Waiver};
+use crate::verdict_words;
 
 /// The result of one query; a model error ends only the check that it belongs to.
 pub type Answer = Result<Search, RuntimeError>;
@@ -265,9 +266,19 @@ impl PropertyResult {
         self.id.name()
     }
 
-    /// The verdict, as reports spell it.
+    /// The verdict, as model files and the formats for programs spell it.
     pub fn word(&self) -> &'static str {
         self.info().word(self.verdict.word())
+    }
+
+    /// The verdict in a table for people: "never".
+    pub fn label(&self) -> &'static str {
+        verdict_words::label(self.id, &self.model().program, self.word())
+    }
+
+    /// The verdict after "is": "proved impossible".
+    pub fn predicate(&self) -> &'static str {
+        verdict_words::predicate(self.id, &self.model().program, self.word())
     }
 
     /// The value of `expect` that it meets without a warning; `None` if it is unknown.

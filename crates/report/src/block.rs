@@ -3,7 +3,7 @@
 use fencepost_check::Conclusion;
 use fencepost_trace::escape::printable;
 
-use crate::colour::Paint;
+use crate::colour::{Paint, Tone};
 use crate::formats::annotation::{Annotation, Severity};
 use crate::formats::test_suite::{Outcome, Problem};
 use crate::options::{WIDTH, wrapped};
@@ -21,6 +21,8 @@ const OMISSION: &str = "… (--verbose shows the rest)";
 #[derive(Clone, Debug)]
 pub struct Block {
     pub conclusion: Conclusion,
+    /// The colour of the label. A pass that tolerates or expects a defect is not good news.
+    pub tone: Tone,
     /// The first word, such as `FAILED`.
     pub label: &'static str,
     pub result: String,
@@ -40,6 +42,7 @@ impl Block {
     pub fn new(conclusion: Conclusion, result: impl Into<String>) -> Block {
         Block {
             conclusion,
+            tone: conclusion.into(),
             label: match conclusion {
                 Conclusion::Holds => "PASSED",
                 Conclusion::Fails => "FAILED",
@@ -82,7 +85,7 @@ impl Block {
                 continue;
             }
             text += &match label == self.label && label != MEASURED {
-                true => paint.by_result(self.conclusion, label),
+                true => paint.by_result(self.tone, label),
                 false => paint.strong(label),
             };
             text += &INDENT[label.len().min(INDENT.len() - 1)..];

@@ -8,7 +8,9 @@ use indexmap::IndexMap;
 
 use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
-use crate::{assumptions, explanation, finding, fix, harm, pace, semantic_rules, verdict, warning};
+use crate::{
+    assumptions, explanation, finding, fix, harm, outcome, pace, semantic_rules, verdict, warning,
+};
 
 /// Where the block of a configuration is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -53,6 +55,7 @@ fn without_commands(
     if check.model_error().is_some() {
         return block;
     }
+    block.tone = outcome::tone_of_result(check);
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, medium);
     fix::add_to(&mut block, check, None);

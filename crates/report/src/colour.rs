@@ -3,6 +3,24 @@
 use anstyle::{AnsiColor, Style};
 use fencepost_check::Conclusion;
 
+/// Whether a text is good news: green, yellow or red.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Tone {
+    Good,
+    Caution,
+    Bad,
+}
+
+impl From<Conclusion> for Tone {
+    fn from(conclusion: Conclusion) -> Tone {
+        match conclusion {
+            Conclusion::Holds => Tone::Good,
+            Conclusion::Unknown => Tone::Caution,
+            Conclusion::Fails | Conclusion::Mistaken => Tone::Bad,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug)]
 pub struct Paint {
     pub color: bool,
@@ -25,11 +43,11 @@ impl Paint {
         self.with(Style::new().bold(), text)
     }
 
-    pub fn by_result(self, conclusion: Conclusion, text: &str) -> String {
-        match conclusion {
-            Conclusion::Holds => self.good(text),
-            Conclusion::Unknown => self.note(text),
-            Conclusion::Fails | Conclusion::Mistaken => self.bad(text),
+    pub fn by_result(self, result: impl Into<Tone>, text: &str) -> String {
+        match result.into() {
+            Tone::Good => self.good(text),
+            Tone::Caution => self.note(text),
+            Tone::Bad => self.bad(text),
         }
     }
 

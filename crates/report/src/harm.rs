@@ -83,3 +83,14 @@ pub(super) fn in_words(check: &CheckResult) -> String {
     };
     words.to_owned()
 }
+
+/// Whether every harm that applies to the model has a proof, and not all of these are vacuous.
+pub(super) fn is_ruled_out(check: &CheckResult) -> bool {
+    let applicable = HARMS
+        .iter()
+        .filter(|(it, _)| check.plan().model.why_inapplicable((*it).into()).is_none());
+    rows(check).all(|(row, _)| row.verdict.is_proof())
+        && rows(check).count() >= applicable.count()
+        && !ruled_out(check).is_empty()
+        && unchecked(check).is_empty()
+}

@@ -5,6 +5,7 @@
 pub mod address;
 mod advice;
 pub mod annotations;
+pub mod answer;
 mod assumptions;
 pub mod block;
 pub mod brief;
@@ -25,6 +26,7 @@ pub mod formats;
 mod harm;
 pub mod html;
 mod options;
+pub mod outcome;
 pub mod pace;
 mod promises;
 mod property_table;
@@ -45,7 +47,7 @@ mod work_assumptions;
 
 pub use advice::advice;
 pub use case::Replayed;
-pub use colour::Paint;
+pub use colour::{Paint, Tone};
 pub use command::{Invocation, InvocationExt};
 pub use options::{ReportOptions, WIDTH, ruled, wrapped};
 pub use trace_format::TraceFormat;

@@ -8,7 +8,7 @@ use fencepost_search::Verdict;
 use crate::block::Block;
 use crate::command::InvocationExt;
 use crate::options::ReportOptions;
-use crate::{fix, harm, variant_table, verdict, warning};
+use crate::{fix, harm, outcome, variant_table, verdict, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -59,6 +59,10 @@ pub(crate) fn block(
     if has_violations && conclusion == Conclusion::Holds {
         block.label = "AS EXPECTED";
     }
+    block.tone = checks
+        .iter()
+        .map(outcome::tone_of_result)
+        .fold(block.tone, Ord::max);
     block.cause = checks.iter().filter_map(problem).collect();
     block.warnings = warning::in_brief(checks);
     // With several models, only an HTML report has asked for fixes.

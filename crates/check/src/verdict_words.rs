@@ -1,0 +1,51 @@
+//! How reports for people spell a proof. Model files and the formats for programs always say "proved".
+//!
+//! Most built-in properties are named after the failure that they exclude, so "lost-update proved" would read as if the
+//! bug had been proved.
+
+use fencepost_language::program::Program;
+use fencepost_semantics::property::{Property, PropertyId};
+
+/// Explains [`label`] below a table.
+pub const LEGEND: &str = "\"never\" and \"always\" are proved for every schedule of this model";
+
+/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name.
+pub fn names_failure(id: PropertyId, program: &Program) -> bool {
+    match id.built_in() {
+        Some(property) => !matches!(property, Property::TokenOrder | Property::WorkDone),
+        None => id == PropertyId::Starvation || id.is_leak(program),
+    }
+}
+
+/// A verdict of `expect`, beside the property's name in a table: "lost-update never", "work-done always".
+pub fn label(id: PropertyId, program: &Program, word: &'static str) -> &'static str {
+    match (word, names_failure(id, program), id.built_in()) {
+        ("proved", true, _) => "never",
+        ("proved within bounds", true, _) => "never within bounds",
+        ("proved", false, Some(_)) => "always",
+        ("proved within bounds", false, Some(_)) => "always within bounds",
+        _ => word,
+    }
+}
+
+/// Likewise, after "is" in a sentence: "lost-update is proved impossible", "work-done is proved".
+pub fn predicate(id: PropertyId, program: &Program, word: &'static str) -> &'static str {
+    match (word, names_failure(id, program)) {
+        ("proved", true) => "proved impossible",
+        ("proved within bounds", true) => "proved impossible within bounds",
+        _ => word,
+    }
+}
+
+/// What a proof shows: "no update is lost", "stuck-lock cannot happen", "work-done holds".
+pub fn claim(id: PropertyId, program: &Program) -> String {
+    match id.built_in() {
+        Some(Property::StaleOverwrite) => "no write is stale".to_owned(),
+        Some(Property::LostUpdate) => "no update is lost".to_owned(),
+        Some(Property::StaleRead) => "no read is stale".to_owned(),
+        Some(Property::DuplicateEffect) => "no effect happens twice".to_owned(),
+        _ if names_failure(id, program) => format!("{id} cannot happen"),
+        _ if id == PropertyId::Assertions => "all assertions hold".to_owned(),
+        _ => format!("{id} holds"),
+    }
+}

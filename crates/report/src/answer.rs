@@ -1,0 +1,91 @@
+//! What the report on a model's variants begins with: what breaks the lock, and what repairs it.
+//!
+//! All of it follows from the verdicts of this run. A variant's `kind` only decides which variant is named first.
+
+use fencepost_check::CheckResult;
+use fencepost_check::prelude::*;
+use fencepost_language::document::wording::joined;
+use fencepost_loader::VariantKind;
+use indexmap::IndexMap;
+
+use crate::colour::Tone;
+use crate::fix;
+use crate::outcome::{Outcome, Severity, trigger, worst_row};
+use crate::variant_table::name;
+
+/// Its texts are not escaped.
+pub struct Answer {
+    pub tone: Tone,
+    /// "LOST UPDATES with 1 pause (variant as-documented)".
+    pub headline: String,
+    /// Sentences: the other faults that break the lock, and the fix.
+    pub details: Vec<String>,
+}
+
+impl Answer {
+    /// `variants` are of one model, and not empty. The headline has the system as it ships, or else the first variant,
+    /// and then any variant that is worse.
+    pub fn of(variants: &[&CheckResult]) -> Answer {
+        let mut variants = variants.to_vec();
+        variants.sort_by_key(|it| {
+            it.plan()
+                .variant_kind()
+                .unwrap_or(VariantKind::Configurable)
+        });
+        let severities = variants.iter().map(|it| Severity::of(it));
+        let severity = severities.fold(Severity::Sound, Ord::max);
+        let first = variants[0];
+        variants.retain(|it| Severity::of(it) == severity);
+        let worst = variants[0];
+        let clause = |it| format!("{} (variant {})", Outcome::of(it).text, qualified_name(it));
+        Answer {
+            tone: Outcome::of(worst).tone,
+            headline: match Severity::of(first) == severity {
+                true => clause(worst),
+                false => format!("{}; {}", clause(first), clause(worst)),
+            },
+            details: other_triggers(&variants)
+                .into_iter()
+                .chain(repair(&variants))
+                .collect(),
+        }
+    }
+}
+
+/// Marks a variant that no current release can run.
+fn qualified_name(variant: &CheckResult) -> String {
+    match variant
+        .plan()
+        .variant_kind()
+        .filter(|it| !it.is_available())
+    {
+        Some(kind) => format!("{}, {}", name(variant), kind.word()),
+        None => name(variant),
+    }
+}
+
+/// "It also breaks with 1 clock jump (clock-jump).", with one variant for each further set of faults.
+fn other_triggers(broken: &[&CheckResult]) -> Option<String> {
+    let mut triggers = IndexMap::new();
+    for variant in broken {
+        triggers
+            .entry(trigger(worst_row(variant)?))
+            .or_insert(variant);
+    }
+    let others = triggers.iter().skip(1).filter(|it| !it.0.is_empty());
+    let others = Vec::from_iter(
+        others.map(|(faults, it)| format!("{} ({})", faults.trim_start(), qualified_name(it))),
+    );
+    (!others.is_empty()).then(|| format!("It also breaks {}.", joined(others, "and")))
+}
+
+/// The fix of the first variant. If it has none, that of the next one that has.
+fn repair(broken: &[&CheckResult]) -> Vec<String> {
+    let first = broken[0];
+    let is_missing = first.advice().fix.is_none() && !first.advice().violated.is_empty();
+    let missing = is_missing.then(|| format!("This run found no fix for {}.", name(first)));
+    let fixed = broken
+        .iter()
+        .find_map(|it| Some(format!("Fix for {}: {}", name(it), fix::in_brief(it)?)));
+    missing.into_iter().chain(fixed).collect()
+}
