@@ -14,10 +14,15 @@ use fencepost_report::formats::{files, json};
 use crate::runs::{checked, hostile, invocation, long_run};
 
 /// Checks the schema itself, and then each element of the array on standard input against it.
+/// An object whose fields are all described may have no others, so a new field needs a description.
 const VALIDATOR: &str = "\
 import json, sys
 from jsonschema import Draft202012Validator as Validator
-schema = json.load(open(sys.argv[1]))
+def closed(it):
+    fields = it.get('properties') if 'required' in it else None
+    is_described = fields and all('description' in field for field in fields.values())
+    return {'additionalProperties': False, **it} if is_described else it
+schema = json.load(open(sys.argv[1]), object_hook=None if 'released' in sys.argv[1] else closed)
 Validator.check_schema(schema)
 errors = [f'document {i}, {list(e.absolute_path)}: {e.message[:200]}'
           for i, it in enumerate(json.load(sys.stdin)) for e in Validator(schema).iter_errors(it)]
@@ -84,6 +89,36 @@ fn traces_match_their_schema() {
 fn reports_match_their_schema() {
     let report = json::report(&runs(), Conclusion::Fails, &invocation()).expect("JSON");
     assert_eq!(validation_errors("report.schema.json", &[&report]), "");
+}
+
+#[test]
+#[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
+fn the_other_commands_match_their_schemas() {
+    for (schema, line) in [
+        ("audit", "audit docs/examples/paused-holder.jsonl"),
+        (
+            "audit",
+            "audit docs/examples/pod-a.log docs/examples/pod-b.log",
+        ),
+        ("catalogue", "models redlock"),
+        ("margin", "margin pause-against-lease pause"),
+        (
+            "margin",
+            "margin redis-single pause --variant defaults --tolerate 40s",
+        ),
+        ("report", "check --fencing off"),
+        ("run", "run study-guide"),
+        ("sweep", "sweep pause=11..14 ttl=9..10 --formula pause>11"),
+    ] {
+        let output = crate::process::run(&format!("{line} --format json"));
+        let report = crate::process::stdout(&output);
+        assert!(report.starts_with('{'), "{output:?}");
+        assert_eq!(
+            validation_errors(&format!("{schema}.schema.json"), &[&report]),
+            "",
+            "{line}"
+        );
+    }
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The JSON report of `margin`, specified in `docs/reference/margin.md`.
+//! The JSON report of `margin`, specified in `docs/margin.schema.json`.
 
 use fencepost_check::CheckResult;
 use fencepost_loader::Override;

@@ -1,4 +1,4 @@
-//! JSON output of a sweep, specified in `docs/reference/sweep.md`. Field names are part of the format.
+//! JSON output of a sweep, specified in `docs/sweep.schema.json`. Field names are part of the format.
 
 use std::collections::BTreeMap;
 
