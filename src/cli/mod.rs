@@ -9,6 +9,7 @@ mod explain;
 mod explore;
 mod export;
 mod fmt;
+mod help;
 mod invocation;
 mod lsp;
 mod man;
@@ -51,7 +52,8 @@ use result::{CliError, CliResult};
                   a model, `test` runs real code against real servers under faults, and `audit` reads the \
                   logs of a real system.",
     after_help = "Examples:
-  fencepost check --fencing off    find a counterexample in the study-guide model
+  fencepost check --fencing off    see a paused client corrupt the data
+  fencepost study                  check each claim of the study guide
   fencepost models                 list the built-in models
   fencepost check my-lock.toml     check your own model
   fencepost test billing.toml      test an application
@@ -91,7 +93,7 @@ enum Action {
 
 /// An error in a subcommand's options shows the usage of that subcommand.
 fn read() -> Result<Cli, clap::Error> {
-    let mut command = Cli::command();
+    let mut command = help::arranged(Cli::command());
     let matches = command
         .try_get_matches_from_mut(std::env::args_os())
         .map_err(test::explain_conflict)?;

@@ -529,7 +529,7 @@ fn released_flags_still_exist() {
         ("man", &["dir"]),
     ];
     for (command, flags) in commands {
-        let help = expect_exit(0, &fencepost(&[command, "-h"]));
+        let help = expect_exit(0, &fencepost(&[command, "--help"]));
         for flag in flags.iter().flat_map(|flags| flags.split(' ')) {
             let flag = format!("--{flag}");
             let mut lines = help.lines();

@@ -13,8 +13,11 @@ fn stdout(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-const SUBCOMMANDS: [&str; 14] = [
+const SUBCOMMANDS: [&str; 17] = [
     "check",
+    "test",
+    "audit",
+    "explain",
     "explore",
     "sweep",
     "margin",
@@ -123,11 +126,49 @@ fn every_subcommand_has_a_man_page() {
 }
 
 #[test]
+fn the_help_lists_the_everyday_commands_first() {
+    let help = stdout(&["--help"]);
+    let (first, rest) = help.split_once("More commands:").unwrap();
+    let everyday = [
+        "check", "explore", "test", "audit", "study", "models", "new", "explain",
+    ];
+    for subcommand in SUBCOMMANDS {
+        let row = format!("\n  {subcommand} ");
+        assert_eq!(
+            first.contains(&row),
+            everyday.contains(&subcommand),
+            "{help}"
+        );
+        assert_ne!(first.contains(&row), rest.contains(&row), "{help}");
+    }
+}
+
+#[test]
+fn only_the_short_help_leaves_out_the_rarer_options() {
+    let completions = stdout(&["completions", "bash"]);
+    for (subcommand, everyday, rare) in [
+        ("check", "--variant", "--hosts"),
+        ("check", "--property", "false-rejection"),
+        ("test", "--fail-fast", "--partition"),
+        ("audit", "--skew", "--precision"),
+        ("margin", "--tolerate", "--no-reductions"),
+    ] {
+        let short = stdout(&[subcommand, "-h"]);
+        assert!(short.contains(everyday) && !short.contains(rare), "{short}");
+        let page = stdout(&["man", subcommand]).replace('\\', "");
+        for text in [&stdout(&[subcommand, "--help"]), &page, &completions] {
+            assert!(text.contains(rare), "{subcommand} {rare}");
+        }
+    }
+}
+
+#[test]
 fn every_help_text_has_examples() {
     for subcommand in SUBCOMMANDS {
-        let help = stdout(&[subcommand, "--help"]);
+        let help = stdout(&[subcommand, "-h"]);
         assert!(
-            help.contains("Examples:\n  fencepost "),
+            help.split_once("Examples:")
+                .is_some_and(|it| it.1.contains("\n  fencepost ")),
             "{subcommand}: {help}"
         );
     }
