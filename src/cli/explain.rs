@@ -12,17 +12,17 @@ use crate::explain;
   fencepost explain                list all names
   fencepost explain lost-update    a property
   fencepost explain late-grant     a defect
-  fencepost explain diverged       a term")]
+  fencepost explain fencing        a term")]
 pub(super) struct Explain {
-    /// A name from a report. Without one, all names are listed
-    name: Option<String>,
+    /// A name or a term from a report. Without one, all names are listed
+    name: Vec<String>,
 }
 
 impl Explain {
     pub(super) fn run(&self) -> CliResult {
-        let text = match &self.name {
-            Some(name) => explain::describe(name).map_err(CliError::InvalidInput)?,
-            None => explain::list(),
+        let text = match self.name.as_slice() {
+            [] => explain::list(),
+            words => explain::describe(&words.join(" ")).map_err(CliError::InvalidInput)?,
         };
         emit(&text).map(|()| 0)
     }

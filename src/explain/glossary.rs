@@ -1,4 +1,7 @@
-//! The terms of the manual's glossary.
+//! The terms of the manual's glossary, and those of `terms.toml`.
+
+use super::spelling::as_name;
+use super::topics::tables;
 
 const PAGE: &str = include_str!("../../docs/start/glossary.md");
 
@@ -6,27 +9,33 @@ pub(super) struct Term {
     /// In lower case, with hyphens for spaces.
     pub names: Vec<String>,
     /// Markdown, without a full stop.
-    pub meaning: &'static str,
+    pub meaning: String,
+    pub page: String,
 }
 
-impl Term {
-    pub(super) fn has_name(&self, name: &str) -> bool {
-        self.names.contains(&as_name(name))
-    }
-}
-
-fn as_name(term: &str) -> String {
-    term.to_lowercase().replace(' ', "-")
-}
-
-pub(super) fn terms() -> impl Iterator<Item = Term> {
+/// In alphabetical order.
+pub(super) fn terms() -> Vec<Term> {
     let rows = PAGE.lines().skip_while(|it| !it.starts_with("|---"));
-    rows.filter_map(|row| {
-        let (terms, meaning) = row
-            .strip_prefix("| ")?
-            .strip_suffix(" |")?
-            .split_once(" | ")?;
-        let names = terms.split(", ").map(as_name).collect();
-        Some(Term { names, meaning })
+    let others = tables(include_str!("terms.toml"))
+        .into_iter()
+        .map(|it| Term {
+            names: it["names"].split(' ').map(as_name).collect(),
+            meaning: it["meaning"].clone(),
+            page: it["page"].clone(),
+        });
+    let mut terms = Vec::from_iter(rows.filter_map(from_row).chain(others));
+    terms.sort_by(|one, other| one.names.cmp(&other.names));
+    terms
+}
+
+fn from_row(row: &str) -> Option<Term> {
+    let (names, meaning) = row
+        .strip_prefix("| ")?
+        .strip_suffix(" |")?
+        .split_once(" | ")?;
+    Some(Term {
+        names: names.split(", ").map(as_name).collect(),
+        meaning: meaning.to_owned(),
+        page: "docs/start/glossary.md".to_owned(),
     })
 }

@@ -1,6 +1,7 @@
 //! The text of `fencepost explain`.
 
 mod glossary;
+mod spelling;
 mod topics;
 
 use fencepost_language::document::wording::{listed, nearest, quoted};
@@ -22,48 +23,52 @@ pub(crate) fn list() -> String {
         .chunk_by(|one, other| one.kind == other.kind)
         .map(section)
         .collect();
-    let terms = Vec::from_iter(glossary::terms().flat_map(|it| it.names));
+    let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
     let terms = wrapped(&terms.join(", "), "  ", "  ");
     format!(
         "{sections}Terms\n{terms}\n\n`fencepost explain NAME` describes one. All but the terms have an example and the usual repair.\n"
     )
 }
 
-/// Everything that has this name, or the message that nothing has.
-pub(crate) fn describe(name: &str) -> Result<String, String> {
-    let topics = topics::all();
+/// Everything that has this name, or else another form of it. The error says that nothing has.
+pub(crate) fn describe(words: &str) -> Result<String, String> {
+    let (topics, terms) = (topics::all(), glossary::terms());
+    let name = spelling::as_name(words);
     // A schedule writes a fault that ends at an event as `pause-until-hold`.
     let (stem, event) = name.split_once("-until-").unzip();
-    let found = topics.iter().filter(|topic| {
-        topic
-            .names()
-            .any(|it| it == name || Some(it) == stem && topic.kind == Kind::TestFault)
-    });
-    let terms = glossary::terms().filter(|it| it.has_name(name));
-    let texts: Vec<_> = found
-        .map(entry)
-        .chain(terms.map(|it| definition(&it)))
-        .collect();
+    let texts_of = |matches: &dyn Fn(&str) -> bool| {
+        let topics = topics.iter().filter(|topic| {
+            topic
+                .names()
+                .any(|it| matches(it) || Some(it) == stem && topic.kind == Kind::TestFault)
+        });
+        let terms = terms
+            .iter()
+            .filter(|term| term.names.iter().any(|it| matches(it)));
+        Vec::from_iter(terms.map(definition).chain(topics.map(entry)))
+    };
+    let mut texts = texts_of(&|it| it == name);
+    if texts.is_empty() {
+        texts = texts_of(&|it| spelling::is_same_word(it, &name));
+    }
     match event {
-        _ if texts.is_empty() => Err(unknown(name, &topics)),
+        _ if texts.is_empty() => Err(unknown(words, &topics)),
         Some(_) => Ok(texts.concat()
             + "\nWith `-until-EVENT`, a lasting fault ends at that event of another worker, such as its `hold`.\n"),
         None => Ok(texts.join("\n")),
     }
 }
 
-/// Suggests a similar name, or else those that contain the word.
+/// Suggests the names that contain the word, or else a similar one.
 fn unknown(word: &str, topics: &[Topic]) -> String {
-    let terms = Vec::from_iter(glossary::terms().flat_map(|it| it.names));
+    let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
     let names = topics.iter().flat_map(Topic::names);
     let names: indexmap::IndexSet<_> = names.chain(terms.iter().map(String::as_str)).collect();
-    let similar: Vec<_> = match nearest(word, names.iter().copied()) {
-        Some(name) => vec![name],
-        None => names
-            .into_iter()
-            .filter(|it| it.split('-').any(|part| part == word))
-            .collect(),
-    };
+    let has_word = |name: &&str| name.split('-').any(|it| it == word);
+    let mut similar = Vec::from_iter(names.iter().copied().filter(has_word));
+    if similar.is_empty() {
+        similar.extend(nearest(word, names.iter().copied()));
+    }
     let hint = match similar.is_empty() {
         true => String::new(),
         false => format!("; did you mean {}?", listed(similar, "or")),
@@ -127,13 +132,14 @@ fn entry(topic: &Topic) -> String {
 
 fn definition(term: &glossary::Term) -> String {
     let meaning = wrapped(
-        &format!("{}.", without_links(term.meaning)),
+        &format!("{}.", without_links(&term.meaning)),
         "Meaning  ",
         INDENT,
     );
     format!(
-        "{}: a term\n\n{meaning}\nManual   docs/start/glossary.md\n",
-        term.names.join(", ")
+        "{}: a term\n\n{meaning}\nManual   {}\n",
+        term.names.join(", "),
+        term.page
     )
 }
 

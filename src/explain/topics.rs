@@ -37,8 +37,8 @@ impl Topic {
     /// The page of the manual that lists it.
     pub(crate) fn page(&self) -> String {
         let file = match (self.field("page"), self.kind) {
-            ("", Kind::Property) => "properties.md",
-            ("", Kind::Defect | Kind::TestFault) => "defects.md",
+            ("", Kind::Property) if !self.field("check").is_empty() => "properties.md",
+            ("", Kind::Property | Kind::Defect | Kind::TestFault) => "defects.md",
             ("", Kind::ModelFault) => "faults.md",
             ("", Kind::SeededFault) => "short-form.md",
             (page, _) => page,
@@ -60,18 +60,19 @@ pub(crate) fn all() -> Vec<Topic> {
 }
 
 fn read(kind: Kind, text: &str) -> Vec<Topic> {
+    let topic = |fields| Topic { kind, fields };
+    tables(text).into_iter().map(topic).collect()
+}
+
+/// The fields of each table in a file.
+pub(super) fn tables(text: &str) -> Vec<BTreeMap<String, String>> {
     let file = parse(text);
     let items = file
         .values()
         .filter_map(|it| it.get_ref().as_array())
         .flatten();
     let tables = items.filter_map(|it| it.get_ref().as_table());
-    tables
-        .map(|it| Topic {
-            kind,
-            fields: strings(it),
-        })
-        .collect()
+    tables.map(strings).collect()
 }
 
 fn defects() -> Vec<Topic> {

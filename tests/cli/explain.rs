@@ -3,6 +3,7 @@
 #[path = "../../src/explain/topics.rs"]
 mod topics;
 
+use std::collections::BTreeSet;
 use std::fs;
 
 use fencepost_semantics::property::PropertyId;
@@ -22,7 +23,9 @@ fn row(topic: &Topic) -> (String, String) {
     };
     let mut rest = cell(topic.field("meaning"));
     if topic.kind == Kind::Property {
-        rest += &COMMANDS.map(|it| cell(topic.field(it))).concat();
+        // The table of the properties that `check` lacks has no column for it.
+        let first = usize::from(topic.field("check").is_empty());
+        rest += &COMMANDS.map(|it| cell(topic.field(it)))[first..].concat();
     }
     (format!("| {label} |"), rest)
 }
@@ -34,7 +37,13 @@ fn the_tables_of_the_manual_are_current() {
     for topic in topics::all().into_iter().filter(has_table) {
         let (page, (label, rest)) = (topic.page(), row(&topic));
         let text = fs::read_to_string(&page).unwrap();
-        let found = text.lines().find(|it| it.starts_with(&label));
+        // A defect and a property can share their name, but not their number of columns.
+        let columns = rest.matches('|').count();
+        let is_row = |line: &&str| {
+            line.strip_prefix(&label)
+                .is_some_and(|it| it.matches('|').count() == columns)
+        };
+        let found = text.lines().find(is_row);
         let expected = label + &rest;
         let found = found.unwrap_or_else(|| panic!("add this row to {page}:\n{expected}"));
         if updates && found != expected {
@@ -108,6 +117,54 @@ fn every_term_of_the_glossary_is_explained() {
     for term in terms {
         let text = shows(&fencepost(&["explain", term]), 0, &[": a term"]);
         assert!(!text.contains("]("), "{text}");
+    }
+}
+
+#[test]
+fn the_other_terms_name_a_page_of_the_manual() {
+    for term in topics::tables(include_str!("../../src/explain/terms.toml")) {
+        assert!(fs::exists(&term["page"]).unwrap(), "{term:?}");
+    }
+    shows(&run("explain basis"), 0, &["docs/guides/data.md"]);
+}
+
+/// The words of the first report that have no technical meaning.
+const PLAIN_WORDS: &str = "\
+    act all and any before browse builds cannot carry demand ended ever every explain fencepost \
+    for from gets gives happen higher http keeps later length lists means newer not nothing off \
+    older once one only open replaced replaces stalls that the then two under verbose was with \
+    without work worse";
+
+#[test]
+fn every_word_of_the_first_report_is_plain_or_explained() {
+    let report = stdout(&run("check --fencing off")).to_lowercase();
+    let words = report.split(|it: char| !it.is_ascii_alphabetic() && it != '-');
+    let mut words = BTreeSet::from_iter(words.map(|it| it.trim_matches('-')));
+    words.retain(|word| word.len() > 2 && !PLAIN_WORDS.split(' ').any(|it| it == *word));
+    assert!(words.contains("fencing") && words.contains("quorum"));
+    words.retain(|it| !fencepost(&["explain", it]).status.success());
+    assert!(
+        words.is_empty(),
+        "add these to src/explain/terms.toml, or to PLAIN_WORDS: {words:?}"
+    );
+}
+
+#[test]
+fn a_word_is_explained_in_any_form() {
+    for (words, start) in [
+        ("proves", "proved, proof, never, always:"),
+        ("violations", "violated:"),
+        ("fenced", "fence, fencing:"),
+        ("properties", "property:"),
+        ("overlapping", "overlap:"),
+        ("LOST UPDATES", "lost-update:"),
+        ("Symmetry reduction", "symmetry-reduction,"),
+        ("not asked", "not-asked,"),
+        // A name of its own is no form of `check`.
+        ("checked", "fix, checked:"),
+    ] {
+        let text = stdout(&run(&format!("explain {words}")));
+        assert!(text.starts_with(start), "{words}: {text}");
     }
 }
 

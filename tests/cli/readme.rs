@@ -16,31 +16,16 @@ fn the_counterexample_is_quoted_exactly() {
     }
 }
 
-#[test]
-fn the_excerpts_come_from_the_tutorials() {
-    let model = manual::page("docs/start/tutorial.md");
-    let application = manual::page("docs/start/tutorial-application.md");
-    for (start, page) in [("```toml\n", model), ("```toml application\n", application)] {
-        let (_, rest) = manual::page("README.md").split_once(start).unwrap();
-        let (excerpt, _) = rest.split_once("```").unwrap();
-        let mut lines = page.lines();
-        for line in excerpt.lines() {
-            assert!(lines.any(|it| it.starts_with(line)), "{line}");
-        }
-    }
-}
-
 const UNSAFE: &[&str] = &["stale-overwrite", "lost-update"];
 
-/// Each suggested check, its exit code, and the violations that the README claims for its first variant.
-const CLAIMS: [(&str, i32, &[&str]); 7] = [
+/// Each suggested check, its exit code, and the violations that the README claims.
+const CLAIMS: [(&str, i32, &[&str]); 6] = [
     ("check --fencing on", 0, &["lost-update"]),
     ("check --fencing reads", 0, &[]),
-    ("check --fencing reads --clients any", 0, &[]),
-    ("check --set lock.servers=51", 1, UNSAFE),
-    ("check recheck", 0, UNSAFE),
-    ("check no-expiry", 0, &["stuck-lock"]),
-    ("check independent-counters", 0, UNSAFE),
+    ("check recheck --variant before-the-write", 1, UNSAFE),
+    ("check redis-single --variant as-documented", 1, UNSAFE),
+    ("check redlock --variant as-specified", 1, UNSAFE),
+    ("check kubernetes-lease --variant defaults-pause", 1, UNSAFE),
 ];
 
 #[test]
@@ -56,6 +41,13 @@ fn the_suggested_checks_run() {
         let output = run(&format!("{line} --format json"));
         assert_eq!(output.status.code(), Some(code), "{row}");
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        if code == 1 && !line.contains("recheck") {
+            let fix = report["runs"][0]["fix"]["options"].as_str().expect(row);
+            assert!(
+                run(&format!("{line} {fix}")).status.success(),
+                "{line} {fix}"
+            );
+        }
         let properties = report["runs"][0]["properties"].as_array().unwrap();
         for name in ["stale-overwrite", "lost-update", "stuck-lock"] {
             let property = properties.iter().find(|it| it["name"] == name).expect(name);

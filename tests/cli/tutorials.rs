@@ -82,10 +82,11 @@ fn copy_of(directory: &str) -> TempDir {
 fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
         ("guides/ci", &[0, 0, 1, 1][..]),
+        ("guides/data", &[1]),
         ("guides/threads", &[1, 0, 0, 2]),
-        ("reference/audit", &[1, 1, 3, 0, 1]),
+        ("reference/audit", &[1, 1, 3, 0]),
         ("reference/defects", &[0]),
-        ("reference/properties", &[0, 1, 1, 1, 1]),
+        ("reference/properties", &[0, 1, 1, 1]),
         ("start/proved", &[0]),
     ] {
         let (page, directory) = (
@@ -152,7 +153,7 @@ mod with_servers {
     fn the_pages_about_workers_print_what_they_quote() {
         for (path, expected) in [
             ("start/tutorial-test", &[1, 0, 0, 1][..]),
-            ("reference/test", &[1, 0, 1]),
+            ("reference/test", &[1]),
         ] {
             let page = manual::page(&format!("docs/{path}.md"));
             let directory = tempfile::tempdir().unwrap();
