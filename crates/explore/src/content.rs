@@ -47,6 +47,8 @@ pub(super) struct Content {
     pub origin: String,
     #[serde(skip)]
     pub sources: Arc<[Source]>,
+    #[serde(skip)]
+    pub notes: Vec<PropertyId>,
     pub findings: Vec<Entry>,
     #[serde(skip)]
     pub product: Product,
@@ -107,6 +109,7 @@ impl Content {
             is_small: false,
             origin: String::new(),
             sources: Arc::new([]),
+            notes: Vec::new(),
             findings: Vec::new(),
             product: product.clone(),
             observers: Vec::new(),
@@ -212,6 +215,7 @@ impl Content {
                 && check.statistics().states <= SMALL,
             origin: check.plan().origin.clone(),
             sources: Arc::clone(&model.sources),
+            notes: fencepost_report::html::notes(check),
             ..content
         })
     }

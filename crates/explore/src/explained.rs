@@ -119,7 +119,8 @@ impl Explained<'_> {
         Panels {
             id: first.map_or("path", |it| it.property),
             trace: &self.trace,
-            diagram: &self.diagram,
+            width: WIDTH,
+            notes: &self.content.notes,
             violated: first.map(|it| it.check),
             sources: &self.content.sources,
             steps: Steps {

@@ -65,7 +65,7 @@ impl Content {
         let link = |taken| format!("{address}?at={taken}{}", repeats.as_deref().unwrap_or(""));
         let panels = explained.panels(&link);
         Some(Response {
-            account: PathView::of(self, &path, &positions, panels.trace, panels.diagram),
+            account: PathView::of(self, &path, &positions, panels.trace, &explained.diagram),
             moves: moves.collect(),
             figure: panels.figure().html(),
             code: panels.code(),

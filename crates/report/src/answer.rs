@@ -20,6 +20,8 @@ pub struct Answer {
     pub headline: String,
     /// Sentences: the other faults that break the lock, and the fix.
     pub details: Vec<String>,
+    /// The worst variant of the headline.
+    pub(crate) variant: Option<String>,
 }
 
 impl Answer {
@@ -44,6 +46,7 @@ impl Answer {
                 true => clause(worst),
                 false => format!("{}; {}", clause(first), clause(worst)),
             },
+            variant: worst.plan().variant.clone(),
             details: other_triggers(&variants)
                 .into_iter()
                 .chain(repair(&variants))

@@ -87,7 +87,11 @@ pub fn draw(
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
-        TraceFormat::Svg => svg::Diagram::of(trace, Some(case.row.check()), "").svg,
+        TraceFormat::Svg => {
+            let notes = super::html::notes(case.check);
+            let drawing = svg::Drawing::new(trace, Some(case.row.check()), &notes);
+            drawing.diagram("", svg::WIDTH).svg
+        }
         TraceFormat::Html => {
             super::html::page::render(std::slice::from_ref(case.check), invocation)?
         }

@@ -122,14 +122,21 @@ impl Trace {
     pub(crate) fn occurrences(&self, positions: &[usize]) -> u64 {
         let repetitions = self.steps.iter().enumerate().filter_map(|(end, step)| {
             let time = step.event.as_repetition()?.unsigned_abs();
-            let period = |start: usize| step.tick - self.steps[start].tick;
-            let state = |position| &self.before(position).node.state;
-            let start = (0..end)
-                .rfind(|it| state(end).is_round_after(state(*it), period(*it).cast_signed()))?;
-            let repeated = positions.iter().filter(|it| (start..end).contains(it));
-            Some(repeated.count() as u64 * (time / period(start)))
+            let round = self.repeated_round(end)?;
+            let repeated = positions.iter().filter(|it| round.contains(it));
+            Some(repeated.count() as u64 * (time / (step.tick - self.steps[round.start].tick)))
         });
         positions.len() as u64 + repetitions.sum::<u64>()
+    }
+
+    /// If the step at `end` stands for repetitions of a round, the steps of that round.
+    pub(crate) fn repeated_round(&self, end: usize) -> Option<Range<usize>> {
+        let step = self.steps.get(end)?;
+        step.event.as_repetition()?;
+        let period = |start: usize| (step.tick - self.steps[start].tick).cast_signed();
+        let state = |position| &self.before(position).node.state;
+        let start = (0..end).rfind(|it| state(end).is_round_after(state(*it), period(*it)))?;
+        Some(start..end)
     }
 
     /// One of the [`Trace::episodes`] in one line.

@@ -2,13 +2,11 @@
 
 use std::ops::Range;
 
-use fencepost_check::Status;
 use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::Rounding;
-use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
 
@@ -16,8 +14,12 @@ use super::figure::Steps;
 use super::moves::marks;
 use super::panels::{Panels, Tab};
 use super::parts::{cell, prose, table};
+use super::severity::{is_failure, notes};
 use crate::command::InvocationExt;
 use crate::{Invocation, Replayed, advice, explanation, finding, property_table};
+
+/// Two drawings of this width fill the page.
+const WIDTH: f64 = 690.0;
 
 /// With `is_in_block`, the closing block above it has its cause.
 pub(super) fn section(
@@ -39,7 +41,6 @@ pub(super) fn section(
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
         above,
-        BAR.to_owned(),
         execution(case, comparison, id, rounding.apply(&steps(case))),
         below,
         rounding.apply(&writes(case)),
@@ -64,9 +65,11 @@ fn story(case: &Replayed<'_>, explanation: &str, invocation: &Invocation) -> Str
     let meaning = property_table::meaning(case.row);
     let advice = advice::of_finding(case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", prose(advice)));
-    let beyond =
-        matches!(case.row.status, Status::Finding | Status::Note) || case.row.info().is_goal();
-    let beyond = if beyond { " beyond" } else { "" };
+    let beyond = if is_failure(case.check, case.row) {
+        ""
+    } else {
+        " beyond"
+    };
     format!(
         "<div class=\"story{beyond}\"><p><strong>{}.</strong> {}</p>\n{}\
          <p>Show it again: <code>{}</code></p></div>\n",
@@ -88,7 +91,8 @@ fn execution(
     let panels = Panels {
         id,
         trace,
-        diagram: &Diagram::of(trace, Some(check), &format!("-{id}")),
+        width: WIDTH,
+        notes: &notes(case.check),
         violated: Some(check),
         sources: &case.row.model().sources,
         steps: Steps {
@@ -97,12 +101,17 @@ fn execution(
         },
         comparison,
     };
-    let mut html = panels.with(Some(Tab {
-        name: "walk",
-        title: "Steps and states".to_owned(),
-        html: steps,
-    }));
-    if panels.figure().is_tall() {
+    let figure = panels.own(true);
+    let html = panels.with(
+        &figure,
+        Some(Tab {
+            name: "walk",
+            title: "Steps".to_owned(),
+            html: steps,
+        }),
+    );
+    let mut html = format!("<div>{html}{BAR}</div>");
+    if figure.is_tall() {
         let marked = CheckSet::from_iter([check]).into();
         let text = timeline::draw_marked(trace, marked, timeline::Style::default());
         html += &format!("<pre class=\"on-paper\">{}</pre>\n", markup_lines(&text));
@@ -126,8 +135,12 @@ fn steps(case: &Replayed<'_>) -> String {
         } else {
             ""
         };
+        let number = match episode.len() {
+            1 => episode.end.to_string(),
+            _ => format!("{}–{}", episode.start + 1, episode.end),
+        };
         format!(
-            "<li><span class=\"time\">t={}</span> <span class=\"what\">{}</span> {marks}{begins}</li>\n",
+            "<li><b class=\"step-number\">{number}</b> <span class=\"time\">t={}</span> <span class=\"what\">{}</span> {marks}{begins}</li>\n",
             time::short(case.trace.program(), step.seen_at()),
             markup(&case.trace.describe_episode(episode))
         )
@@ -193,7 +206,7 @@ fn writes(case: &Replayed<'_>) -> String {
     ];
     format!(
         "<h3>Writes: who, when, under which token</h3>\n{hint}{}",
-        table("", &titles, &rows)
+        table(&titles, &rows)
     )
 }
 
@@ -219,7 +232,7 @@ fn leases(case: &Replayed<'_>) -> String {
     let list = if rows.is_empty() {
         String::new()
     } else {
-        table("", &titles, &rows)
+        table(&titles, &rows)
     };
     format!(
         "<h3>Leases granted, as half-open intervals</h3>\n{list}<p><strong>{}</strong></p>\n",

@@ -43,7 +43,7 @@ fn line(line: &CodeLine, steps: &Steps<'_>) -> String {
         format!(
             "<a {}><b>{}</b> {}</a>",
             steps.attributes(mark.position),
-            mark.order,
+            mark.position + 1,
             markup(&what)
         )
     });

@@ -1,13 +1,19 @@
-//! A sequence diagram for a page: each row links to its step, and the drawing can be saved.
+//! A strip and a sequence diagram for a page: each row links to its step, and the diagram can be saved.
+//!
+//! Text in SVG does not wrap, so a figure has a wide and a narrow layout, of which the style sheet shows one.
 
 use std::fmt::Write as _;
 use std::ops::Range;
 
 use fencepost_trace::escape::markup;
-use fencepost_trace::svg::Diagram;
+use fencepost_trace::svg::{Diagram, Drawing};
 
 /// Taller drawings do not fit on a sheet of paper.
-const TALLEST_ON_PAPER: f64 = 950.0;
+const TALLEST_ON_PAPER: f64 = 800.0;
+/// The width of the narrow layout, which fits a phone.
+const NARROW: f64 = 380.0;
+/// A diagram that would have to shrink more scrolls sideways instead.
+const MIN_SCALE: f64 = 0.87;
 
 /// How a page moves along a trace.
 pub struct Steps<'a> {
@@ -27,57 +33,118 @@ impl Steps<'_> {
 }
 
 pub struct Figure<'a> {
-    pub diagram: &'a Diagram,
-    /// The stem of the saved file.
-    pub name: &'a str,
-    /// `None` if the page cannot go to its steps.
-    pub steps: Option<&'a Steps<'a>>,
-    /// The position of a step to frame, and what the frame means.
-    pub pointer: Option<(usize, &'a str)>,
+    layouts: [Layout; 2],
+    name: &'a str,
+    steps: Option<&'a Steps<'a>>,
+    pointer: Option<(usize, &'a str)>,
 }
 
-impl Figure<'_> {
+struct Layout {
+    class: &'static str,
+    /// The width that it should have.
+    width: f64,
+    strip: Option<String>,
+    diagram: Diagram,
+}
+
+impl<'a> Figure<'a> {
+    /// `name` is the stem of the saved file. Without `steps`, the rows are no links. `pointer` is the position of a step
+    /// to frame, and a sentence about the frame.
+    pub(super) fn new(
+        drawing: &Drawing<'_>,
+        name: &'a str,
+        width: f64,
+        steps: Option<&'a Steps<'a>>,
+        pointer: Option<(usize, &'a str)>,
+    ) -> Figure<'a> {
+        let layouts = [("wide", width), ("narrow", NARROW)].map(|(class, width)| {
+            let id = format!("-{name}.{class}");
+            Layout {
+                class,
+                width,
+                strip: drawing.strip(&id, width),
+                diagram: drawing.diagram(&id, width),
+            }
+        });
+        Figure {
+            layouts,
+            name,
+            steps,
+            pointer,
+        }
+    }
+
     pub fn html(&self) -> String {
-        let pointer = self.pointer().unwrap_or_default();
-        let rows = self.steps.map(|it| self.rows(it)).unwrap_or_default();
-        let overlay = format!("<div class=\"overlay\">{pointer}{rows}</div>");
+        let layouts = self
+            .layouts
+            .iter()
+            .map(|it| it.html(self.steps, self.pointer.map(|it| it.0)));
         let tall = if self.is_tall() { " tall" } else { "" };
         let key = self
             .pointer
             .map(|it| format!("<span class=\"key\">{}</span>", it.1));
         format!(
-            "<div class=\"drawing scrolls{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}\
+            "<div class=\"drawing{tall}\" role=\"region\" aria-label=\"Timeline\">{}\
              </div><p class=\"tools\">{}<a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
-            self.diagram.html(&overlay),
+            String::from_iter(layouts),
             key.unwrap_or_default(),
             markup(self.name),
         )
     }
 
+    /// The wide sequence diagram.
+    pub fn diagram(&self) -> &Diagram {
+        &self.layouts[0].diagram
+    }
+
     pub(super) fn is_tall(&self) -> bool {
-        self.diagram.height > TALLEST_ON_PAPER
+        self.diagram().height > TALLEST_ON_PAPER
+    }
+}
+
+impl Layout {
+    fn html(&self, steps: Option<&Steps<'_>>, pointer: Option<usize>) -> String {
+        let pointer = pointer.and_then(|it| self.pointer(it)).unwrap_or_default();
+        let rows = steps.map(|it| self.rows(it)).unwrap_or_default();
+        let mut diagram = self
+            .diagram
+            .html(&format!("<div class=\"overlay\">{pointer}{rows}</div>"));
+        let least = MIN_SCALE * self.diagram.width;
+        if least > self.width {
+            diagram =
+                format!("<div class=\"scroll\" style=\"--least:{least:.0}px\">{diagram}</div>");
+        }
+        let strip = self
+            .strip
+            .as_ref()
+            .map(|it| format!("<div class=\"strip\">{it}</div>"));
+        format!(
+            "<div class=\"{}\" style=\"--width:{}px\">{}{diagram}</div>",
+            self.class,
+            self.width,
+            strip.unwrap_or_default()
+        )
     }
 
     /// Steps that share a row share a link, which leads to the last of them.
     fn rows(&self, steps: &Steps<'_>) -> String {
         let places = (1..).zip(steps.ranges);
         let places = places
-            .filter_map(|(taken, it)| Some((taken, it.start, self.diagram.y_range(it.clone())?)));
+            .filter_map(|(taken, it)| Some((taken, it.end, self.diagram.y_range(it.clone())?)));
         let mut rows = String::new();
         for row in Vec::from_iter(places).chunk_by(|one, next| one.2 == next.2) {
-            let (first, (last, position, place)) = (row[0].0, row[row.len() - 1]);
+            let (first, (_, number, place)) = (row[0].0, row[row.len() - 1]);
             let _ = write!(
                 rows,
-                "<a {} data-from=\"{first}\" aria-label=\"Go to step {last}\" tabindex=\"-1\" {}></a>",
-                steps.attributes(position),
+                "<a {} data-from=\"{first}\" aria-label=\"Go to step {number}\" tabindex=\"-1\" {}></a>",
+                steps.attributes(number - 1),
                 self.style(place)
             );
         }
         rows
     }
 
-    fn pointer(&self) -> Option<String> {
-        let (position, _) = self.pointer?;
+    fn pointer(&self, position: usize) -> Option<String> {
         let place = self.style(self.diagram.y_range(position..position + 1)?);
         Some(format!("<div class=\"pointer\" {place}></div>"))
     }

@@ -1,15 +1,17 @@
-//! The HTML report, which `page` assembles. The Explorer's pages use its `overview` and `panels` too.
+//! The HTML report, which `page` assembles. The Explorer's pages use its `header`, `verdicts` and `panels` too.
 
-mod block;
 mod case;
 mod code;
 pub mod figure;
 pub mod findings;
+pub mod header;
 mod moves;
 pub mod overview;
 pub mod page;
 pub mod panels;
 pub mod parts;
-mod verdicts;
+mod severity;
+pub mod verdicts;
 
 pub use page::render;
+pub use severity::notes;

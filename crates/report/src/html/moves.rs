@@ -8,6 +8,7 @@ use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::{capital, time};
 use serde::Serialize;
 
+use super::severity::notes;
 use crate::Replayed;
 
 #[derive(Serialize)]
@@ -18,6 +19,8 @@ pub(super) struct Moves<'a> {
     states: Vec<StateTables>,
     /// The initially selected state.
     shown: usize,
+    /// Whether the header names its variant. The page opens with the first such case.
+    featured: bool,
 }
 
 #[derive(Serialize)]
@@ -29,7 +32,7 @@ struct Move {
 }
 
 impl<'a> Moves<'a> {
-    pub(super) fn of(case: &Replayed<'_>, id: &'a str) -> Moves<'a> {
+    pub(super) fn of(case: &Replayed<'_>, id: &'a str, featured: bool) -> Moves<'a> {
         let (trace, episodes) = (&case.trace, case.trace.episodes());
         let violation = trace
             .violation(case.row.check())
@@ -56,6 +59,7 @@ impl<'a> Moves<'a> {
         });
         Moves {
             id,
+            featured,
             steps: steps.collect(),
             states: trace.situations_after(episodes.iter().map(|it| it.end - 1)),
             shown: episodes.partition_point(|it| it.start <= violation),
@@ -92,7 +96,9 @@ fn labels(
     violated.checks().iter().map(|property| {
         match PropertyInfo::of(case.trace.program(), property) {
             it if it.is_goal() => ("note", format!("reaches {}", it.id)),
-            it if it.has_examples() => ("note", format!("note: {}", it.id)),
+            it if it.has_examples() || notes(case.check).contains(&it.id) => {
+                ("note", format!("note: {}", it.id))
+            }
             it => ("violation", format!("violates {}", it.id)),
         }
     })

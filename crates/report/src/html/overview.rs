@@ -1,26 +1,16 @@
-//! What a page opens with: the closing block, and the verdicts of one configuration or a table of several.
+//! The table of several configurations.
 
 use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
 
-use super::parts::{cell, table};
-use super::{block, verdicts};
+use super::parts::{cell, prose, table};
+use super::{header, severity, verdicts};
 use crate::file_names::Stems;
-use crate::formats::{summary, text};
-use crate::{Invocation, ReportOptions, closing};
-
-/// The closing block of these checks. `comparison` is that of the counterexample which it explains.
-pub(super) fn closing(
-    checks: &[CheckResult],
-    comparison: Option<Comparison>,
-    invocation: &Invocation,
-) -> String {
-    let several = summary::block(checks, &ReportOptions::plain(invocation.clone()), true);
-    let block = several.or_else(|| Some(closing::on_page(checks.first()?, |_| comparison)));
-    block.map(|it| block::html(&it)).unwrap_or_default()
-}
+use crate::formats::text;
+use crate::outcome::{Outcome, tone_of_result, worst_row};
+use crate::variant_table;
 
 /// The Explorer's entry page. `link` gives the address of a property's counterexample, and `compare` its comparison.
 pub fn of_check(
@@ -28,46 +18,53 @@ pub fn of_check(
     link: &dyn Fn(&PropertyResult) -> Option<String>,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
-    format!(
-        "<h2>{}</h2><p>{}</p>{}{}",
-        markup(&check.plan().configuration_name()),
-        markup(&check.plan().summary),
-        block::html(&closing::on_page(check, compare)),
-        verdicts::of_check(check, link)
-    )
+    header::of_check(check, compare) + &verdicts::of_check(check, link)
 }
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
 pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
+    let are_variants = header::are_variants(checks);
     let row = |(index, (check, ids)): (usize, (&CheckResult, &Stems))| {
-        let found = check.rows_by_weight();
-        let found = found.filter(|it| it.verdict.counterexample().is_some());
-        let links = found.map(|it| {
-            let kind = it.word();
-            format!(
-                "<a class=\"verdict {kind}\" href=\"#{}\">{}</a>",
-                ids[&it.id],
-                it.name()
-            )
+        let name = match are_variants {
+            true => variant_table::name(check),
+            false => check.plan().configuration_name(),
+        };
+        let outcome = Outcome::of(check);
+        let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {
+            let (word, rest) = part.split_at(part.trim_end_matches([' ', ',', ';']).len());
+            linked(word, check.rows().find(|it| it.name() == word), ids) + rest
         });
         format!(
-            "<tr><th scope=\"row\"><a href=\"#{}\">{}</a></th>{}<td>{}</td>{}</tr>",
+            "<tr><th scope=\"row\"><a href=\"#{}\">{}</a> <small>{}</small></th><td><b class=\"{}\">{}</b> <small>{}</small></td>{}</tr>",
             verdicts::anchor(index),
-            markup(&check.plan().configuration_name()),
-            cell(text::result_word(check), ""),
-            Vec::from_iter(links).join(", "),
-            cell(check.plan().variant_summary().unwrap_or(""), "hint"),
+            markup(&name),
+            prose(outcome.summary.unwrap_or("")),
+            severity::class_of_tone(outcome.tone),
+            linked(&outcome.text, worst_row(check), ids),
+            String::from_iter(others),
+            cell(
+                text::result_word(check),
+                severity::class_of_tone(tone_of_result(check))
+            ),
         )
     };
     let rows = Vec::from_iter(checks.iter().zip(ids).enumerate().map(row));
-    let titles = [
-        "Configuration",
-        "Result",
-        "Counterexamples and examples",
-        "",
-    ];
+    let name = if are_variants {
+        "Variant"
+    } else {
+        "Configuration"
+    };
+    let titles = [name, "Result", "Check"];
     format!(
         "<section class=\"overview\">{}</section>\n",
-        table("", &titles, &rows)
+        table(&titles, &rows)
     )
+}
+
+/// The text, as a link if the row has a counterexample.
+fn linked(text: &str, row: Option<&PropertyResult>, ids: &Stems) -> String {
+    match row.filter(|it| it.verdict.counterexample().is_some()) {
+        Some(row) => format!("<a href=\"#{}\">{}</a>", ids[&row.id], markup(text)),
+        None => markup(text),
+    }
 }

@@ -4,7 +4,9 @@
 const cases = JSON.parse(document.getElementById("moves").textContent);
 const sections = cases.map((one) => document.getElementById(one.id));
 /** Which counterexample is shown, and how many of its steps have been taken. */
-let shown = 0;
+let shown = Math.max(0, cases.findIndex((one) => one.featured));
+/** In a frame's `srcdoc`, a fragment would lead to the page around it. */
+const hasAddress = location.protocol !== "about:";
 const taken = cases.map((one) => one.shown);
 
 /** An element with attributes and children; a child that is a string becomes text. */
@@ -31,7 +33,7 @@ function prepare(one, index) {
     button("Forward", "→", () => walk(1)));
   section.querySelectorAll(".steps .what").forEach((what, step) => {
     const made = element("button", { type: "button", class: "what" }, ...what.childNodes);
-    made.addEventListener("click", () => goTo(shown, step));
+    made.addEventListener("click", () => walk(step - taken[shown]));
     what.replaceWith(made);
   });
 }
@@ -50,18 +52,23 @@ function goTo(index, step) {
   shown = index;
   taken[index] = Math.max(0, Math.min(step, cases[index].steps.length));
   // The address is replaced, so that going back leaves the page and does not walk all the way.
-  location.replace(`#${cases[index].id}/${taken[index]}`);
+  if (hasAddress) {
+    location.replace(`#${cases[index].id}/${taken[index]}`);
+  }
   show();
 }
 
-const walk = (by) => goTo(shown, taken[shown] + by);
+function walk(by) {
+  goTo(shown, taken[shown] + by);
+  followStep(sections[shown]);
+}
 
 function show() {
   const one = cases[shown];
   const step = taken[shown];
   sections.forEach((section, index) => section.classList.toggle("shown", index === shown));
-  document.querySelectorAll("#others a").forEach((link, index) =>
-    index === shown ? link.setAttribute("aria-current", "true") : link.removeAttribute("aria-current"));
+  document.querySelectorAll("#others a, .overview a").forEach((link) =>
+    link.getAttribute("href") === `#${one.id}` ? link.setAttribute("aria-current", "true") : link.removeAttribute("aria-current"));
   document.querySelectorAll(".world tr").forEach((row) =>
     row.toggleAttribute("data-shown", row.querySelector("a")?.getAttribute("href") === `#${one.id}`));
   showStep(sections[shown], one, step);
@@ -99,8 +106,8 @@ function stateTable(caption, titles, rows) {
 }
 
 /** Shows what the address says, if it speaks of a counterexample. */
-function followAddress() {
-  const [id, step] = location.hash.slice(1).split("/");
+function followAddress(hash) {
+  const [id, step] = hash.slice(1).split("/");
   const index = cases.findIndex((one) => one.id === id);
   if (index < 0) {
     return false;
@@ -113,13 +120,34 @@ function followAddress() {
   return true;
 }
 
+function followLink(hash) {
+  followAddress(hash);
+  const target = document.getElementById(hash.slice(1));
+  if (target?.localName === "details") {
+    target.open = true;
+  }
+  const top = target?.getBoundingClientRect().top;
+  if (top < 0 || top > innerHeight / 2) {
+    target.scrollIntoView();
+  }
+}
+
+addEventListener("hashchange", () => followLink(location.hash));
+addEventListener("click", (event) => {
+  const hash = event.target.closest("a[href^='#']")?.getAttribute("href");
+  if (hash && !hasAddress) {
+    event.preventDefault();
+    followLink(hash);
+  }
+});
+
 const keys = {
   ArrowRight: () => walk(1),
   j: () => walk(1),
   ArrowLeft: () => walk(-1),
   k: () => walk(-1),
-  Home: () => goTo(shown, 0),
-  End: () => goTo(shown, Infinity),
+  Home: () => walk(-Infinity),
+  End: () => walk(Infinity),
   n: () => goTo((shown + 1) % cases.length, taken[(shown + 1) % cases.length]),
   p: () => goTo((shown + cases.length - 1) % cases.length, taken[(shown + cases.length - 1) % cases.length]),
 };
@@ -128,16 +156,11 @@ if (cases.length) {
   document.body.classList.add("walks");
   cases.forEach(prepare);
   prepareOthers();
-  if (followAddress()) {
+  if (followAddress(location.hash)) {
     sections[shown].scrollIntoView();
   } else {
     show();
   }
-  addEventListener("hashchange", () => {
-    if (followAddress() && !location.hash.includes("/")) {
-      sections[shown].scrollIntoView({ block: "nearest" });
-    }
-  });
   addEventListener("change", show);
   addEventListener("keydown", (event) => {
     const go = keys[event.key];

@@ -9,7 +9,7 @@ use fencepost_check::prelude::*;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
-use super::{case, overview, panels, verdicts};
+use super::{case, header, overview, panels, verdicts};
 use crate::file_names::stems;
 use crate::{Invocation, Replayed, finding};
 
@@ -28,12 +28,14 @@ const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(checks);
     let sections = checks.iter().zip(&ids).enumerate();
-    let sections =
-        sections.map(|(index, (check, ids))| verdicts::section(index, check, ids, invocation));
+    let sections = sections.map(|(index, (check, ids))| {
+        verdicts::section(index, check, ids, checks.len() == 1, invocation)
+    });
     let in_block = match checks {
         [check] if !check.plan().checks_expectations() => finding::first_drawn(check),
         _ => None,
     };
+    let answer = header::answer(checks);
     let mut cases = String::new();
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
@@ -43,14 +45,20 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
                 let (id, is_in_block) = (&ids[&row.id], in_block.is_some_and(|it| it.id == row.id));
                 let comparison = Comparison::of(check, row, &case.trace);
                 cases += &case::section(&case, comparison.as_ref(), id, is_in_block, invocation);
-                moves.push(Moves::of(&case, id));
+                moves.push(Moves::of(
+                    &case,
+                    id,
+                    answer
+                        .as_ref()
+                        .is_some_and(|it| it.variant == check.plan().variant),
+                ));
                 if is_in_block {
                     comparison_in_block = comparison;
                 }
             }
         }
     }
-    let mut opening = overview::closing(checks, comparison_in_block, invocation);
+    let mut opening = header::of_report(checks, answer.as_ref(), comparison_in_block, invocation);
     opening += &match checks {
         [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
         _ => overview::configurations(checks, &ids),
@@ -59,7 +67,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     Ok(fill(
         TEMPLATE,
         &[
-            ("title", &title(checks)),
+            ("title", &markup(&header::models(checks))),
             ("style", &STYLE.concat()),
             ("opening", &opening),
             ("worlds", &String::from_iter(sections)),
@@ -85,17 +93,8 @@ fn time_glossary(checks: &[CheckResult]) -> String {
     html
 }
 
-fn title(checks: &[CheckResult]) -> String {
-    let mut models: Vec<_> = checks
-        .iter()
-        .map(|check| check.plan().name.as_str())
-        .collect();
-    models.dedup();
-    markup(&models.join(", "))
-}
-
 /// Substitutes placeholders in one pass, so inserted text is never expanded.
-pub(super) fn fill(template: &str, parts: &[(&str, &str)]) -> String {
+pub fn fill(template: &str, parts: &[(&str, &str)]) -> String {
     let mut page = String::new();
     for piece in template.split("{{") {
         match piece.split_once("}}") {
@@ -118,8 +117,8 @@ mod tests {
     fn inserted_text_is_not_expanded() {
         assert_eq!(
             TEMPLATE.matches("{{").count(),
-            11,
-            "title and version stand in two places"
+            10,
+            "the version stands in two places"
         );
         let page = fill(TEMPLATE, &[("title", "{{style}}"), ("style", "x")]);
         assert!(page.contains("{{style}}"), "a part is not looked into");

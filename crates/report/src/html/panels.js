@@ -19,14 +19,13 @@ function reveal(box, part, margin = 0) {
 }
 
 /**
- * Scrolls each drawing and listing to the selected step, or else to what it points at.
+ * Scrolls each listing to the selected step, or else to its first mark.
  * @param {ParentNode} root
  */
 function revealStep(root) {
   for (const box of root.querySelectorAll(".scrolls")) {
-    const header = box.querySelector(".lanes")?.clientHeight ?? 30;
-    const part = box.querySelector("[data-current]") ?? (box.scrollTop ? null : box.querySelector(".pointer, .marked"));
-    reveal(box, part, header + 40);
+    const part = box.querySelector("[data-current]") ?? (box.scrollTop ? null : box.querySelector(".marked"));
+    reveal(box, part, 70);
   }
 }
 
@@ -44,6 +43,18 @@ function markStep(root, taken) {
   revealStep(root);
 }
 
+/**
+ * Scrolls the page to the row of the selected step, unless the reader has left the drawing for a panel below it.
+ * @param {ParentNode} root
+ */
+// oxlint-disable-next-line no-unused-vars -- The script of each page calls it.
+function followStep(root) {
+  const row = [...root.querySelectorAll(".overlay [data-current]")].find((it) => it.getClientRects().length);
+  if ((row?.closest(".drawing")?.getBoundingClientRect().bottom ?? 0) > innerHeight / 3) {
+    row?.scrollIntoView({ block: "nearest" });
+  }
+}
+
 // A hidden panel cannot scroll, so that is made up for when it is chosen.
 document.addEventListener("change", ({ target }) => {
   const tabs = target instanceof Element && target.closest(".tabs");
@@ -53,7 +64,7 @@ document.addEventListener("change", ({ target }) => {
 });
 
 document.addEventListener("click", ({ target }) => {
-  const svg = target instanceof Element && target.matches("a.save") && target.closest(".tools")?.previousElementSibling?.querySelector("svg");
+  const svg = target instanceof Element && target.matches("a.save") && target.closest(".tools")?.previousElementSibling?.querySelector(".diagram > svg");
   if (svg) {
     const file = new Blob([new XMLSerializer().serializeToString(svg)], { type: "image/svg+xml" });
     target.setAttribute("href", URL.createObjectURL(file));

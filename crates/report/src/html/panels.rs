@@ -6,11 +6,11 @@ use std::fmt::Write as _;
 
 use fencepost_check::compare::Comparison;
 use fencepost_loader::Source;
-use fencepost_semantics::property::{CheckId, PropertyInfo};
+use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 use fencepost_trace::escape::markup;
-use fencepost_trace::svg::Diagram;
+use fencepost_trace::svg::Drawing;
 
 use super::code;
 use super::figure::{Figure, Steps};
@@ -25,7 +25,10 @@ pub struct Panels<'a> {
     /// Unique on its page, and safe in markup and file names.
     pub id: &'a str,
     pub trace: &'a Trace,
-    pub diagram: &'a Diagram,
+    /// The width of a drawing in pixels, where the page is not narrow.
+    pub width: f64,
+    /// See [`super::notes`].
+    pub notes: &'a [PropertyId],
     /// The property to which the trace is a counterexample.
     pub violated: Option<CheckId>,
     pub sources: &'a [Source],
@@ -43,11 +46,11 @@ pub(super) struct Tab {
 
 impl Panels<'_> {
     pub fn html(&self) -> String {
-        self.with(None)
+        self.with(&self.own(true), None)
     }
 
     /// Radio buttons select the panel, so that this needs no script.
-    pub(super) fn with(&self, further: Option<Tab>) -> String {
+    pub(super) fn with(&self, own: &Figure<'_>, further: Option<Tab>) -> String {
         let id = self.id;
         let code = (!self.sources.is_empty()).then(|| Tab {
             name: "source",
@@ -72,18 +75,20 @@ impl Panels<'_> {
         format!(
             "<div class=\"panels\"><div class=\"own\"><p class=\"title\">{title}</p><div class=\"panel\">{}</div></div>\
              <div class=\"tabs\">{tabs}</div></div>\n",
-            self.figure().html()
+            own.html()
         )
     }
 
+    /// The drawing, for a page that shows no second one.
     pub fn figure(&self) -> Figure<'_> {
-        let original = self.comparison.and_then(|it| Some((it.original_step?, it)));
-        Figure {
-            diagram: self.diagram,
-            name: self.id,
-            steps: Some(&self.steps),
-            pointer: original.map(|(position, it)| (position, pointer_label(it))),
-        }
+        self.own(false)
+    }
+
+    pub(super) fn own(&self, is_compared: bool) -> Figure<'_> {
+        let drawing = Drawing::new(self.trace, self.violated, self.notes);
+        let comparison = self.comparison.filter(|_| is_compared);
+        let pointer = comparison.and_then(|it| Some((it.original_step?, pointer_label(it))));
+        Figure::new(&drawing, self.id, self.width, Some(&self.steps), pointer)
     }
 
     pub fn code(&self) -> String {
@@ -93,13 +98,9 @@ impl Panels<'_> {
 
     fn compared(&self, comparison: &Comparison) -> Tab {
         let name = format!("{}.compared", self.id);
-        let (id, width) = (format!("-{name}"), self.diagram.width);
-        let figure = Figure {
-            diagram: &Diagram::with_width(&comparison.trace, None, &id, width),
-            name: &name,
-            steps: None,
-            pointer: comparison.step.map(|it| (it, pointer_label(comparison))),
-        };
+        let drawing = Drawing::new(&comparison.trace, None, self.notes);
+        let pointer = comparison.step.map(|it| (it, pointer_label(comparison)));
+        let figure = Figure::new(&drawing, &name, self.width, None, pointer);
         let kind = if comparison.is_fix { "the fix, " } else { "" };
         Tab {
             name: "compared",
@@ -116,7 +117,7 @@ impl Panels<'_> {
 
 fn pointer_label(comparison: &Comparison) -> &'static str {
     match comparison.step {
-        Some(_) => "first difference",
-        None => "can no longer happen",
+        Some(_) => "The dashed frame marks the first difference.",
+        None => "The step in the dashed frame can no longer happen.",
     }
 }

@@ -21,13 +21,18 @@ pub(super) fn cell(text: &str, class: &str) -> String {
     }
 }
 
-pub(super) fn table(caption: &str, titles: &[&str], rows: &[String]) -> String {
+/// On a narrow page each row is a list, for whose labels the style sheet needs the titles. They have no quotes.
+pub(super) fn table(titles: &[&str], rows: &[String]) -> String {
+    let labels = (1..)
+        .zip(titles)
+        .map(|(column, title)| format!("--title-{column}:'{title}: ';"));
+    let labels = String::from_iter(labels);
     let titles: String = titles
         .iter()
         .map(|title| format!("<th scope=\"col\">{}</th>", markup(title)))
         .collect();
     format!(
-        "<div class=\"scroll\"><table>{caption}<thead><tr>{titles}</tr></thead><tbody>{}</tbody></table></div>\n",
+        "<div class=\"scroll\"><table class=\"stacks\" style=\"{labels}\"><thead><tr>{titles}</tr></thead><tbody>{}</tbody></table></div>\n",
         rows.concat()
     )
 }

@@ -1,10 +1,12 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
 
 use fencepost_check::prelude::*;
+use fencepost_check::verdict_words::LEGEND;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_trace::escape::markup;
 
-use super::parts::{cell, table};
+use super::parts::{prose, table};
+use super::severity;
 use crate::assumptions::Assumptions;
 use crate::fault_table::{TITLES, Table};
 use crate::file_names::Stems;
@@ -12,19 +14,21 @@ use crate::formats::text;
 use crate::warning::WarningText as _;
 use crate::{Invocation, closing, coverage, property_table};
 
-/// Takes the anchor of each row's counterexample from `ids`.
+/// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
 pub(super) fn section(
     index: usize,
     check: &CheckResult,
     ids: &Stems,
+    is_alone: bool,
     invocation: &Invocation,
 ) -> String {
     format!(
-        "<section class=\"world\" id=\"{}\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}{}</section>\n",
+        "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}{}</details>\n",
         anchor(index),
+        if is_alone { " open" } else { "" },
         markup(&check.plan().configuration_name()),
         markup(&text::result(check)),
-        markup(&check.plan().summary),
+        prose(&check.plan().summary),
         markup(&check.plan().model.line()),
         of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
         Table::of(check, invocation)
@@ -40,20 +44,18 @@ pub(super) fn anchor(index: usize) -> String {
 }
 
 /// The verdicts, with their bounds, assumptions and warnings. `link` gives the address of a property's counterexample.
-pub(super) fn of_check(
-    check: &CheckResult,
-    link: &dyn Fn(&PropertyResult) -> Option<String>,
-) -> String {
+pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<String>) -> String {
     let link = |row: &PropertyResult| row.verdict.counterexample().and_then(|_| link(row));
-    let rows = Vec::from_iter(check.rows().map(|row| line(row, link(row))));
+    let rows = Vec::from_iter(check.rows().map(|row| line(check, row, link(row))));
     let error = check
         .empty_check()
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
-        "{}<p class=\"hint\">{}. Assumptions: {}.</p>{}{}",
-        table("", &["Property", "Verdict", "Meaning"], &rows),
-        markup(&closing::covered(check)),
-        markup(&Assumptions::of_configuration(check).to_string()),
+        "<div class=\"verdicts\">{}</div><p class=\"hint\">{}. {}. Assumptions: {}.</p>{}{}",
+        table(&["Property", "Verdict", "Meaning"], &rows),
+        markup(LEGEND),
+        prose(&closing::covered(check)),
+        prose(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
         remarks(check),
     )
@@ -66,7 +68,7 @@ fn remarks(check: &CheckResult) -> String {
     let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
     warnings
         .chain(roundings)
-        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", markup(&text)))
+        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text)))
         .collect()
 }
 
@@ -78,7 +80,7 @@ fn tried_faults(faults: &Table<'_>) -> String {
     });
     match &Vec::from_iter(rows)[..] {
         [] => heading,
-        rows => heading + &table("", &TITLES, rows),
+        rows => heading + &table(&TITLES, rows),
     }
 }
 
@@ -96,18 +98,18 @@ fn never_taken(check: &CheckResult) -> String {
     )
 }
 
-fn line(row: &PropertyResult, link: Option<String>) -> String {
-    let word = row.word();
-    let kind = word.split(' ').next().unwrap_or_default();
-    let strong = format!("<strong class=\"verdict {kind}\">{word}</strong>");
+fn line(check: &CheckResult, row: &PropertyResult, link: Option<String>) -> String {
+    let word = row.label();
+    let class = severity::class(check, row);
+    let strong = format!("<strong class=\"{class}\">{word}</strong>");
     let verdict = match link {
         Some(link) => format!("<a href=\"{link}\">{strong} <small>show</small></a>"),
         None => strong,
     };
     format!(
-        "<tr><th scope=\"row\">{}</th><td>{verdict}</td>{}</tr>",
+        "<tr><th scope=\"row\">{}</th><td>{verdict}</td><td>{}</td></tr>",
         row.name(),
-        cell(&in_words(row), "")
+        prose(&in_words(row))
     )
 }
 

@@ -60,8 +60,6 @@ pub struct CodeLine {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Mark {
-    /// The number of the step among the marked ones, from 1.
-    pub order: usize,
     /// The position of the step in the trace.
     pub position: usize,
     /// Who takes the step: "A", "A.renewer", "lock\[2\]". An operation runs for its caller.
@@ -104,7 +102,7 @@ impl CodeListing {
         };
 
         let (mut blocks, rounding) = (blocks::of(trace.program(), sources), Rounding::of(trace));
-        for (order, step) in (1..).zip(&steps) {
+        for step in &steps {
             let position = step.execution.position;
             for (index, line) in step.lines.iter().enumerate() {
                 let mut effects = effects::of(&step.execution, *line);
@@ -114,7 +112,6 @@ impl CodeListing {
                 let block = blocks.iter_mut().find(|it| it.0 == line.source);
                 if let Some(line) = block.and_then(|it| it.1.lines.get_mut(line.index)) {
                     line.marks.push(Mark {
-                        order,
                         position,
                         who: who(trace, position),
                         effects: effects.iter().map(|it| rounding.apply(it)).collect(),

@@ -1,10 +1,13 @@
 //! The kinds of lifelines, marks, arrows and bars that a diagram has.
 
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     ClientId, LockId, Machine, Program, ServerId, ServiceId, ThreadId,
 };
 use fencepost_semantics::interpreter::journal::Scope;
+
+use crate::rule::Rule;
 
 /// The owner of a lifeline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,6 +32,21 @@ impl Actor {
         match machine {
             Machine::Node(node) => program.inhabitants(node).map(Actor::Client).collect(),
             Machine::Server(service, server) => vec![Actor::Server(service, server)],
+        }
+    }
+
+    pub(super) fn of_rule(program: &Program, rule: &Rule<'_>) -> Vec<Actor> {
+        match rule.server {
+            Some(server) => vec![Actor::Server(rule.service, server)],
+            None => Actor::servers(program, rule.service),
+        }
+    }
+
+    pub(super) fn of_clock(program: &Program, clock: u8) -> Vec<Actor> {
+        match program.adversary.clocks.all[usize::from(clock)].of {
+            ClockOwner::Node(node) => Actor::on(program, Machine::Node(node)),
+            ClockOwner::Server(service, server) => vec![Actor::Server(service, server)],
+            ClockOwner::Shared(service) => Actor::servers(program, service),
         }
     }
 

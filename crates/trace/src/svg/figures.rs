@@ -3,8 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::collections::IntoTree;
-use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{ClientId, Machine, ServiceId};
+use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use super::elements::{Actor, Fate, Symbol};
@@ -72,11 +71,7 @@ impl Figures {
             _ => Symbol::Fault,
         };
         if let Some(rule) = Rule::of(program, &step.event) {
-            let actors = match rule.server {
-                Some(server) => vec![Actor::Server(rule.service, server)],
-                None => Actor::servers(program, rule.service),
-            };
-            self.mark(actors, index, symbol);
+            self.mark(Actor::of_rule(program, &rule), index, symbol);
         }
         match step.event {
             Event::Crash(machine) | Event::Restart { machine, .. } => {
@@ -92,13 +87,7 @@ impl Figures {
                 Observation::CutOff(machine) | Observation::Rejoined(machine) => {
                     Actor::on(program, machine)
                 }
-                Observation::Jumped { clock, .. } => {
-                    match program.adversary.clocks.all[usize::from(clock)].of {
-                        ClockOwner::Node(node) => Actor::on(program, Machine::Node(node)),
-                        ClockOwner::Server(service, server) => vec![Actor::Server(service, server)],
-                        ClockOwner::Shared(service) => Actor::servers(program, service),
-                    }
-                }
+                Observation::Jumped { clock, .. } => Actor::of_clock(program, clock),
                 _ => continue,
             };
             self.mark(actors, index, symbol);

@@ -1,5 +1,6 @@
 //! The lanes of a diagram and their names. Servers of one service with the same history share a lane.
 //! A client with several threads has a narrow lane for each, and then one for what concerns it as a whole.
+//! Compact lanes are narrower than their names, which then stand on different lines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,11 +27,15 @@ const WORD: usize = 16;
 /// The space between two names, and above and below them.
 const PADDING: f64 = 8.0;
 /// The width of a thread's lane.
-const THREAD: f64 = 16.0;
+const THREAD: f64 = 24.0;
+/// The least width of a compact lane, and the most characters of its name.
+const COMPACT: f64 = 14.0;
+const COMPACT_NAME: usize = 24;
 /// The distance from a lifeline to its first track, and between two tracks.
 const FIRST_TRACK: f64 = 12.0;
 const TRACK: f64 = 7.0;
 
+#[derive(Clone)]
 pub(super) struct Lane {
     /// A client, a thread, or servers of one service.
     pub actors: Vec<Actor>,
@@ -86,7 +91,7 @@ impl Lane {
             (Some(_), false) => (FIRST_TRACK, THREAD / 2.0),
             (Some(_), true) => (THREAD / 2.0, THREAD / 2.0),
             (None, true) if self.has_lifeline => (THREAD / 2.0, bars),
-            (None, true) => (-THREAD / 2.0, bars),
+            (None, true) => (-THREAD / 2.0, bars.max(THREAD / 2.0)),
             (None, false) => (half, half.max(bars - TRACK / 2.0)),
         };
         (self.left, self.x, self.right) = (left, left + before, left + before + after);
@@ -117,16 +122,29 @@ struct Title {
     colour: Colour,
 }
 
+/// The name of a compact lane.
+struct Flag {
+    name: String,
+    x: f64,
+    /// The number of lines below it.
+    level: usize,
+    colour: Colour,
+}
+
+/// The name and the lanes of each client and service, not yet placed.
+pub(super) type Owners = Vec<(String, Vec<Lane>)>;
+
 pub(super) struct Lanes {
     pub all: Vec<Lane>,
     titles: Vec<Title>,
+    flags: Vec<Flag>,
     pub left: f64,
     pub right: f64,
     pub header_height: f64,
 }
 
 impl Lanes {
-    pub(super) fn new(rows: &Rows<'_>, figures: &Figures, left: f64) -> Lanes {
+    pub(super) fn owners(rows: &Rows<'_>, figures: &Figures) -> Owners {
         let program = rows.trace.program();
         let timers = timers::deciding(rows.trace, rows.slice.as_ref());
         let clients = rows.trace.client_ids();
@@ -140,7 +158,7 @@ impl Lanes {
             let lanes = server_lanes(rows, figures, &timers, &Actor::servers(program, it));
             (phrase::service(program, it), lanes)
         });
-        Lanes::placed(clients.chain(services).collect(), left)
+        clients.chain(services).collect()
     }
 
     /// One lane without bars for each name.
@@ -149,7 +167,52 @@ impl Lanes {
         Lanes::placed(owners.map(|it| (it.0, vec![lane(it.1)])).collect(), left)
     }
 
-    fn placed(owners: Vec<(String, Vec<Lane>)>, left: f64) -> Lanes {
+    /// The lanes take this much `room`, unless their marks and bars need more.
+    pub(super) fn compact(owners: Owners, left: f64, room: f64) -> Lanes {
+        let bars = |lane: &Lane| length(lane.tracks().len()) * TRACK;
+        let lanes = || owners.iter().flat_map(|it| &it.1);
+        let lifelines = length(lanes().filter(|it| it.has_lifeline).count().max(1));
+        let share = ((room - lanes().map(bars).sum::<f64>()) / lifelines).clamp(COMPACT, WIDEST);
+        let (mut all, mut flags, mut right) = (Vec::new(), Vec::new(), left);
+        for (owner, lanes) in owners {
+            for mut lane in lanes {
+                let own = if lane.has_lifeline { share } else { 0.0 };
+                (lane.left, lane.x) = (right, right + own - share / 2.0);
+                right += own + bars(&lane);
+                lane.right = right;
+                let parts = lane
+                    .thread
+                    .take()
+                    .into_iter()
+                    .chain(std::mem::take(&mut lane.numbers));
+                let name = parts.fold(truncated(&owner, WORD), |name, it| format!("{name} {it}"));
+                flags.extend(lane.has_lifeline.then(|| Flag {
+                    name: truncated(&name, COMPACT_NAME),
+                    x: lane.x,
+                    level: 0,
+                    colour: lane.colour(),
+                }));
+                all.push(lane);
+            }
+        }
+        // A name stands above those of all lanes that it reaches.
+        for index in (0..flags.len()).rev() {
+            let end = flags[index].x + text_width(&flags[index].name) + PADDING;
+            let reached = flags[index + 1..].iter().take_while(|it| it.x < end);
+            flags[index].level = reached.map(|it| it.level + 1).max().unwrap_or(0);
+        }
+        let lines = flags.iter().map(|it| it.level + 1).max().unwrap_or(0);
+        Lanes {
+            all,
+            titles: Vec::new(),
+            flags,
+            left,
+            right,
+            header_height: lines_height(lines) + 1.5 * PADDING,
+        }
+    }
+
+    pub(super) fn placed(owners: Owners, left: f64) -> Lanes {
         // A client with several threads needs about two shares.
         let shares = |lanes: &[Lane]| match lanes.iter().any(|it| it.thread.is_some()) {
             true => 2,
@@ -188,6 +251,7 @@ impl Lanes {
         Lanes {
             all,
             titles,
+            flags: Vec::new(),
             left,
             right,
             header_height: lines_height(lines) + 2.0 * PADDING,
@@ -240,6 +304,16 @@ impl Lanes {
                 let top = (lane.x, y(index) + LINE / 2.0);
                 canvas.line(top, (lane.x, bottom), lane.colour(), 1.0);
             }
+        }
+        for flag in &self.flags {
+            let foot = bottom - PADDING - lines_height(flag.level);
+            canvas.text(
+                (flag.x - 4.0, foot - LINE / 2.0),
+                &flag.name,
+                "",
+                TextStyle::Plain,
+            );
+            canvas.line((flag.x, foot), (flag.x, bottom), flag.colour, 2.0);
         }
         canvas.line((0.0, bottom), (width, bottom), Colour::GRID, 2.0);
     }

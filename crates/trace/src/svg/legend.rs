@@ -18,6 +18,7 @@ const GAP: f64 = 14.0;
 /// Something that is drawn and needs an explanation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Sign {
+    Number,
     Mark(Symbol),
     /// With whether it is a reply.
     Arrow(Fate, bool),
@@ -28,6 +29,7 @@ pub(super) enum Sign {
 impl Sign {
     pub(super) fn meaning(self) -> &'static str {
         match self {
+            Sign::Number => "step number",
             Sign::Mark(Symbol::Step) => "step",
             Sign::Mark(Symbol::Read(_)) => "read under that token",
             Sign::Mark(Symbol::Write(None)) => "write",
@@ -76,6 +78,7 @@ impl Legend {
             first.entry(sign.meaning()).or_insert(sign);
         }
         let mut signs: Vec<_> = first.into_values().collect();
+        signs.extend(rows.all.first().map(|_| Sign::Number));
         signs.sort_unstable();
         let has_unrelated = (0..rows.all.len()).any(|it| rows.is_unrelated(it));
         signs.extend(has_unrelated.then_some(Sign::Unrelated));
@@ -108,6 +111,7 @@ impl Legend {
                         canvas.timer_end((x + 13.0, y + 8.0), false, Colour::of_bar(condition));
                     }
                 }
+                Sign::Number => canvas.number((x + 17.0, y), "1"),
                 Sign::Unrelated => {}
             }
             let style = match sign {

@@ -1,4 +1,4 @@
-//! Renders a trace as an SVG sequence diagram, with time running down.
+//! Renders a trace as an SVG sequence diagram, with time running down, and as a `strip`, with time running right.
 //!
 //! The lanes hold only marks, arrows and bars. Each row's text stands to their right, with the labels
 //! of its bars, so no label can overlap another, and the width does not depend on the length of the trace.
@@ -18,17 +18,73 @@ pub mod recorded;
 mod rows;
 mod scene;
 mod spans;
+mod strip;
 mod tokens;
 
 use std::ops::Range;
 
-use fencepost_semantics::property::CheckId;
+use fencepost_semantics::property::{CheckId, PropertyId};
 
 use super::Trace;
+use figures::Figures;
+use lanes::{Lanes, Owners};
+use rows::Rows;
 use scene::Scene;
 
 /// The usual width of a diagram, in pixels.
-const WIDTH: f64 = 720.0;
+pub const WIDTH: f64 = 720.0;
+
+/// What is drawn of a trace, at any width. A step's number is its position in the trace, counted from 1.
+pub struct Drawing<'a> {
+    rows: Rows<'a>,
+    figures: Figures,
+    owners: Owners,
+}
+
+impl<'a> Drawing<'a> {
+    /// If the trace is a counterexample to `violated`, the steps on which that does not depend are grey. A violation
+    /// is red, unless its property is among the `notes`.
+    #[must_use]
+    pub fn new(
+        trace: &'a Trace,
+        violated: Option<CheckId>,
+        notes: &'a [PropertyId],
+    ) -> Drawing<'a> {
+        let rows = Rows::of(trace, violated, notes);
+        let figures = Figures::of(&rows);
+        let owners = Lanes::owners(&rows, &figures);
+        Drawing {
+            rows,
+            figures,
+            owners,
+        }
+    }
+
+    /// The sequence diagram, this many pixels wide if its lanes allow. `id` must be unique on its page.
+    #[must_use]
+    pub fn diagram(&self, id: &str, width: f64) -> Diagram {
+        let scene = self.scene(width);
+        Diagram {
+            svg: scene.paint(id),
+            header: scene.lanes.header(scene.width),
+            width: scene.width,
+            height: scene.height(),
+            rows: (0..self.rows.trace.steps.len())
+                .map(|position| scene.y_range(position))
+                .collect(),
+        }
+    }
+
+    /// The leases, faults, reads and writes on a time axis, as SVG; `None` if there are none.
+    #[must_use]
+    pub fn strip(&self, id: &str, width: f64) -> Option<String> {
+        strip::draw(&self.rows, &format!("{id}.strip"), width)
+    }
+
+    fn scene(&self, width: f64) -> Scene<'_> {
+        Scene::new(&self.rows, &self.figures, &self.owners, width)
+    }
+}
 
 /// A sequence diagram, for a page that keeps its lane names in view and marks its steps.
 #[derive(Clone, Debug)]
@@ -46,8 +102,7 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Draws the trace. If it is a counterexample to `violated`, the steps on which that does not depend
-    /// are grey. `id` must be unique among the diagrams on a page.
+    /// The [`Drawing::diagram`] of the usual width, without notes.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, id: &str) -> Diagram {
         Diagram::with_width(trace, violated, id, WIDTH)
@@ -56,16 +111,7 @@ impl Diagram {
     /// Like [`Diagram::of`], with its text wrapped to fit this width in pixels, as far as the lanes allow.
     #[must_use]
     pub fn with_width(trace: &Trace, violated: Option<CheckId>, id: &str, width: f64) -> Diagram {
-        let scene = Scene::new(trace, violated, width);
-        Diagram {
-            svg: scene.paint(id),
-            header: scene.lanes.header(scene.width),
-            width: scene.width,
-            height: scene.height(),
-            rows: (0..trace.steps.len())
-                .map(|position| scene.y_range(position))
-                .collect(),
-        }
+        Drawing::new(trace, violated, &[]).diagram(id, width)
     }
 
     /// The y range of the rows of these steps; `None` if there are no steps. Folded steps share a
@@ -103,13 +149,14 @@ pub struct Picture {
 /// Renders the trace's steps, messages, leases, pauses and violations.
 #[must_use]
 pub fn draw(trace: &Trace) -> String {
-    Scene::new(trace, None, WIDTH).paint("")
+    Diagram::of(trace, None, "").svg
 }
 
 /// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
 #[must_use]
 pub fn picture(trace: &Trace, id: &str) -> Picture {
-    let scene = Scene::new(trace, None, WIDTH);
+    let drawing = Drawing::new(trace, None, &[]);
+    let scene = drawing.scene(WIDTH);
     Picture {
         svg: scene.paint(id),
         width: scene.width,

@@ -28,9 +28,14 @@ impl Colour {
     pub(super) const GRID: Colour = Colour("#e2e2e2");
     pub(super) const HEADER: Colour = Colour("#f4f5f7");
     pub(super) const SERVER: Colour = Colour("#444444");
-    const BACKGROUND: Colour = Colour("#ffffff");
+    pub(super) const SHADE: Colour = Colour("#eceef1");
+    pub(super) const BACKGROUND: Colour = Colour("#ffffff");
     /// Distinct from every client colour, and always paired with a label.
     pub(super) const VIOLATION: Colour = Colour("#c2001d");
+    /// Of what is reported, but is no failure.
+    const NOTE: Colour = Colour("#8a6100");
+    /// Of step numbers, as on the pages.
+    const NUMBER: Colour = Colour("#0a58ca");
     const CLIENTS: [Colour; 8] = [
         Colour("#0072b2"),
         Colour("#e69f00"),
@@ -49,6 +54,23 @@ impl Colour {
             }
             Actor::Server(..) => Colour::SERVER,
         }
+    }
+
+    pub(super) fn of_text(style: TextStyle) -> Colour {
+        match style {
+            TextStyle::Violation => Colour::VIOLATION,
+            TextStyle::Note => Colour::NOTE,
+            TextStyle::Idle => Colour::FAINT,
+            _ => Colour::TEXT,
+        }
+    }
+
+    /// The attributes of a shape with this outline and a lighter fill.
+    pub(super) fn outlined(self, opacity: f64) -> String {
+        format!(
+            "fill=\"{0}\" fill-opacity=\"{opacity}\" stroke=\"{0}\"",
+            self.0
+        )
     }
 
     pub(super) fn of_bar(condition: Condition) -> Colour {
@@ -101,6 +123,11 @@ impl Canvas {
         self.hatching = id;
     }
 
+    /// The attributes of a pause.
+    pub(super) fn hatched(&self) -> String {
+        format!("fill=\"url(#{})\" stroke=\"#6b6b6b\"", self.hatching)
+    }
+
     pub(super) fn finish(mut self) -> String {
         self.svg.push_str("</svg>\n");
         self.svg
@@ -138,6 +165,26 @@ impl Canvas {
         ));
     }
 
+    pub(super) fn polygon(&mut self, points: &[Point], paint: &str) {
+        self.put(format_args!(
+            "<polygon points=\"{}\" {paint}/>",
+            listed(points)
+        ));
+    }
+
+    pub(super) fn polyline(&mut self, points: &[Point], colour: Colour) {
+        self.put(format_args!(
+            "<polyline points=\"{}\" fill=\"none\" stroke=\"{}\"/>",
+            listed(points),
+            colour.0
+        ));
+    }
+
+    /// The mark of a lost message.
+    pub(super) fn cross(&mut self, at: Point) {
+        self.shape(at, "m-4 -4l8 8m0 -8l-8 8", Colour::TEXT, Colour::TEXT, 2.2);
+    }
+
     /// A path, given relative to `at`.
     fn shape(&mut self, at: Point, path: &str, fill: Colour, outline: Colour, thickness: f64) {
         self.put(format_args!(
@@ -159,8 +206,8 @@ impl Canvas {
         let (paper, ink) = (Colour::BACKGROUND, Colour::TEXT);
         match symbol {
             Symbol::Step => self.circle(at, 3.2, colour, colour),
-            Symbol::Read(token) => self.token(at, token, (paper, colour), 8),
-            Symbol::Write(Some(token)) => self.token(at, token, (colour, paper), 0),
+            Symbol::Read(token) => self.badge(at, &token.to_string(), (paper, colour), 8),
+            Symbol::Write(Some(token)) => self.badge(at, &token.to_string(), (colour, paper), 0),
             Symbol::Write(None) => self.shape(at, "m-5 -5h10v10h-10z", colour, colour, 1.0),
             Symbol::Refused => {
                 self.circle(at, 5.5, paper, ink);
@@ -174,9 +221,15 @@ impl Canvas {
         }
     }
 
-    /// A number in a box whose corners have this radius.
-    fn token(&mut self, at: Point, token: u16, (fill, ink): (Colour, Colour), radius: u8) {
-        let (text, outline) = (token.to_string(), Colour::SERVER.0);
+    /// A number or letter in a box whose corners have this radius.
+    pub(super) fn badge(
+        &mut self,
+        at: Point,
+        text: &str,
+        (fill, ink): (Colour, Colour),
+        radius: u8,
+    ) {
+        let (text, outline) = (markup(text), Colour::SERVER.0);
         let width = text_width(&text).max(11.0) + 4.0;
         let paint = format!("rx=\"{radius}\" fill=\"{}\" stroke=\"{outline}\"", fill.0);
         self.rectangle((at.0 - width / 2.0, at.1 - 7.5), (width, 15.0), &paint);
@@ -227,7 +280,7 @@ impl Canvas {
                 );
                 self.shape(to, &head, colour, colour, 0.5);
             }
-            Fate::Lost => self.shape(to, "m-4 -4l8 8m0 -8l-8 8", colour, Colour::TEXT, 2.2),
+            Fate::Lost => self.cross(to),
             Fate::InFlight => {
                 let envelope = "m-5 -3.5h10v7h-10zl5 4l5 -4";
                 self.shape(to, envelope, Colour::BACKGROUND, colour, 1.2);
@@ -240,14 +293,10 @@ impl Canvas {
         let (wide, ends) = ((12.0, bottom - top), ((x, top), (x, bottom)));
         let colour = Colour::of_bar(condition);
         match condition {
-            Condition::Paused => {
-                let paint = format!("fill=\"url(#{})\" stroke=\"#6b6b6b\"", self.hatching);
-                self.rectangle((x - 6.0, top), wide, &paint);
-            }
+            Condition::Paused => self.rectangle((x - 6.0, top), wide, &self.hatched()),
             Condition::Down => self.tint((x - 6.0, top), wide, Colour::TEXT, 0.45),
             Condition::Holder(..) => {
-                let paint = format!("fill=\"{0}\" fill-opacity=\"0.2\" stroke=\"{0}\"", colour.0);
-                self.rectangle((x - 2.0, top), (4.0, bottom - top), &paint);
+                self.rectangle((x - 2.0, top), (4.0, bottom - top), &colour.outlined(0.2));
             }
             Condition::Lease(..) => self.line(ends.0, ends.1, colour, 4.0),
             Condition::Promise(..) => {
@@ -268,11 +317,10 @@ impl Canvas {
 
     /// A line of text that starts with `subject` in bold. `at` is the middle of its left edge.
     pub(super) fn text(&mut self, at: Point, subject: &str, rest: &str, style: TextStyle) {
-        let (colour, weight) = match style {
-            TextStyle::Violation => (Colour::VIOLATION, " font-weight=\"bold\""),
-            TextStyle::Note => (Colour::TEXT, " font-weight=\"bold\""),
-            TextStyle::Idle => (Colour::FAINT, ""),
-            _ => (Colour::TEXT, ""),
+        let colour = Colour::of_text(style);
+        let weight = match style {
+            TextStyle::Violation | TextStyle::Note | TextStyle::Title => " font-weight=\"bold\"",
+            _ => "",
         };
         let subject = match subject {
             "" => String::new(),
@@ -288,6 +336,17 @@ impl Canvas {
         ));
     }
 
+    /// The number of a step. `at` is the middle of its right edge.
+    pub(super) fn number(&mut self, at: Point, text: &str) {
+        self.put(format_args!(
+            "<text x=\"{:.1}\" y=\"{:.1}\" fill=\"{}\">{}</text>",
+            at.0 - text_width(text),
+            at.1 + BASELINE,
+            Colour::NUMBER.0,
+            markup(text)
+        ));
+    }
+
     pub(super) fn centred(&mut self, at: Point, text: &str, is_bold: bool) {
         let left = (at.0 - text_width(text) / 2.0, at.1);
         match is_bold {
@@ -300,6 +359,10 @@ impl Canvas {
         let written = self.svg.write_fmt(text);
         debug_assert!(written.is_ok(), "a String takes whatever is written to it");
     }
+}
+
+fn listed(points: &[Point]) -> String {
+    Vec::from_iter(points.iter().map(|(x, y)| format!("{x:.1},{y:.1}"))).join(" ")
 }
 
 /// The point at this distance from `from` on the line to `to`.

@@ -134,7 +134,7 @@ impl<'a> Scene<'a> {
         for (step, band) in self.steps.iter().zip(&self.bands) {
             let is_new =
                 !step.time.is_empty() && std::mem::replace(&mut time, &step.time) != step.time;
-            band.draw_background(&mut canvas, self.width, is_new.then_some(time));
+            band.draw_background(&mut canvas, self.width, is_new.then_some(time), MARGIN);
             band.draw_text(&mut canvas, self.lanes.right);
         }
         for lane in &self.lanes.all {

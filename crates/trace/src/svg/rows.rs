@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::ServiceId;
+use fencepost_language::program::{ClientId, LockId, ServiceId};
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{CheckId, PropertyInfo};
+use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo};
 
 use super::paint::{Canvas, Colour, LINE, MARGIN, lines_height};
 use crate::losses::LossRuns;
@@ -12,6 +12,7 @@ use crate::rounding::Rounding;
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
 use crate::timeline::rows::Line;
+use crate::witness::witness;
 use crate::{Trace, clocks, phrase, time, timeline};
 
 /// The space above and below a row's text.
@@ -60,17 +61,25 @@ pub(super) struct Additions<'a> {
 /// The timeline's rows.
 pub(super) struct Rows<'a> {
     pub trace: &'a Trace,
+    /// The property to which the trace is a counterexample.
+    pub violated: Option<CheckId>,
+    /// The properties whose violation is no failure.
+    notes: &'a [PropertyId],
     pub all: Vec<Row>,
     /// Each remark, with the index of the row that follows it.
     remarks: Vec<(usize, String)>,
     /// The steps on which a counterexample's violation depends.
     pub slice: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
-    rounding: Rounding,
+    pub rounding: Rounding,
 }
 
 impl<'a> Rows<'a> {
-    pub(super) fn of(trace: &'a Trace, violated: Option<CheckId>) -> Rows<'a> {
+    pub(super) fn of(
+        trace: &'a Trace,
+        violated: Option<CheckId>,
+        notes: &'a [PropertyId],
+    ) -> Rows<'a> {
         let (lines, slice) = match violated {
             Some(property) => timeline::lines_and_slice(trace, property),
             None => (timeline::lines(trace, trace.model.asked.checks()), None),
@@ -85,6 +94,8 @@ impl<'a> Rows<'a> {
         }
         Rows {
             trace,
+            violated,
+            notes,
             all,
             remarks,
             slice,
@@ -133,6 +144,68 @@ impl<'a> Rows<'a> {
 
     pub(super) fn end(&self) -> Moment {
         Moment::above(self.all.len())
+    }
+
+    /// "violates lost-update", "note: belief-overlap".
+    pub(super) fn verdict(&self, property: CheckId) -> Text {
+        let property = PropertyInfo::of(self.trace.program(), property);
+        let (verb, style) = match property {
+            it if it.is_goal() => ("reaches", TextStyle::Note),
+            it if it.has_examples() || self.notes.contains(&it.id) => ("note:", TextStyle::Note),
+            _ => ("violates", TextStyle::Violation),
+        };
+        Text::new(format!("{verb} {}", property.name()), style)
+    }
+
+    /// The first property that a step violates, other than a note.
+    pub(super) fn failure(&self, position: usize) -> Option<CheckId> {
+        let mut violated = self.trace.steps[position].violated.checks().iter();
+        violated.find(|it| self.verdict(*it).style == TextStyle::Violation)
+    }
+
+    pub(super) fn loop_style(&self) -> TextStyle {
+        self.violated
+            .map_or(TextStyle::Violation, |it| self.verdict(it).style)
+    }
+
+    /// Tells whether the client acts as holder after the step at a position.
+    pub(super) fn acts_as_holder(
+        &self,
+        client: ClientId,
+        lock: LockId,
+    ) -> impl Fn(usize) -> bool + use<'a> {
+        // A thread at work makes its client a holder beyond the end of the hold.
+        let (trace, overlap) = (self.trace, Property::BeliefOverlap);
+        let has_workers = !trace.program().annotations().work.workers.is_empty();
+        let work = trace
+            .violation(overlap)
+            .filter(|_| has_workers)
+            .and_then(|last| {
+                let mut claims = witness(trace, overlap.into()).ok()?.claims().into_iter();
+                let own = claims
+                    .find(|it| (it.client, it.lock) == (client, lock) && it.at_work.is_some());
+                Some(own?.step..=last)
+            });
+        move |position| {
+            trace.steps[position].after.believes[usize::from(client)][usize::from(lock)]
+                || work.as_ref().is_some_and(|it| it.contains(&position))
+        }
+    }
+
+    /// The numbers of a row's steps, "7" or "7–9", in lines. A folded row has none.
+    pub(super) fn numbers(&self, index: usize, is_compact: bool) -> Vec<String> {
+        let end = self
+            .all
+            .get(index + 1)
+            .map_or(self.trace.steps.len(), |it| it.position);
+        let own =
+            (self.all[index].position..end).filter(|it| self.moment(*it) == Moment::at(index));
+        match Vec::from_iter(own.map(|it| it + 1))[..] {
+            [] => Vec::new(),
+            [only] => vec![only.to_string()],
+            [first, .., last] if is_compact => vec![first.to_string(), format!("–{last}")],
+            [first, .., last] => vec![format!("{first}–{last}")],
+        }
     }
 
     /// The time of a row, unless the previous one has the same.
@@ -210,7 +283,7 @@ impl<'a> Rows<'a> {
         );
         if row.is_marked {
             let violated = self.trace.steps[row.position].violated.checks().iter();
-            texts.extend(violated.map(|it| Text::verdict(PropertyInfo::of(program, it))));
+            texts.extend(violated.map(|it| self.verdict(it)));
         }
         if !skewed.is_empty() && !self.is_folded(index) && self.time_label(index).is_some() {
             let shown = clocks::shown(program, &self.trace.steps[row.position].after);
@@ -255,15 +328,6 @@ impl Text {
         }
     }
 
-    fn verdict(property: PropertyInfo<'_>) -> Text {
-        let (verb, style) = match property {
-            it if it.is_goal() => ("reaches", TextStyle::Note),
-            it if it.has_examples() => ("note:", TextStyle::Note),
-            _ => ("violates", TextStyle::Violation),
-        };
-        Text::new(format!("{verb} {}", property.name()), style)
-    }
-
     fn wrapped(&self, columns: usize) -> impl Iterator<Item = Text> {
         let whole = Cell::new(self.subject.clone() + &self.rest, self.style);
         let lines = whole.lines(columns).into_iter().enumerate();
@@ -286,6 +350,8 @@ pub(super) struct Band {
     pub top: f64,
     pub bottom: f64,
     pub lines: Vec<Text>,
+    /// The height of the line above them, if the time has one of its own.
+    heading: f64,
 }
 
 impl Band {
@@ -301,10 +367,18 @@ impl Band {
             top,
             bottom: *bottom,
             lines,
+            heading: 0.0,
         }
     }
 
-    pub(super) fn draw_background(&self, canvas: &mut Canvas, width: f64, time: Option<&str>) {
+    /// The time starts at `x`.
+    pub(super) fn draw_background(
+        &self,
+        canvas: &mut Canvas,
+        width: f64,
+        time: Option<&str>,
+        x: f64,
+    ) {
         if self.is_violation() {
             canvas.tint(
                 (0.0, self.top),
@@ -315,7 +389,7 @@ impl Band {
         }
         if let Some(time) = time {
             canvas.line((0.0, self.top), (width, self.top), Colour::GRID, 1.0);
-            canvas.text((MARGIN, self.marks()), "", time, TextStyle::Plain);
+            canvas.text((x, self.marks() - self.heading), "", time, TextStyle::Plain);
         }
     }
 
@@ -329,7 +403,7 @@ impl Band {
 
     /// The y of the middle of its first line.
     pub(super) fn marks(&self) -> f64 {
-        self.top + PADDING + LINE / 2.0
+        self.top + self.heading + PADDING + LINE / 2.0
     }
 
     pub(super) fn is_violation(&self) -> bool {
@@ -347,28 +421,40 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    /// Stacks the rows from `top`, with their text wrapped at `columns`.
+    /// Stacks the rows from `top`, with their text wrapped at `columns`. In a compact layout, a time stands above the text.
     pub(super) fn new(
         rows: &Rows<'_>,
         additions: &Additions<'_>,
         top: f64,
         columns: usize,
+        is_compact: bool,
     ) -> Layout {
         let skewed = clocks::skewed(rows.trace);
         let mut bottom = top;
-        let mut band = |paragraphs: &[Text]| Band::stacked(&mut bottom, paragraphs, columns);
         let (mut bands, mut remarks) = (Vec::new(), Vec::new());
         for index in 0..=rows.all.len() {
             for (_, text) in rows.remarks.iter().filter(|it| it.0 == index) {
-                remarks.push(band(&[Text::new(text.clone(), TextStyle::Violation)]));
+                let text = Text::new(text.clone(), rows.loop_style());
+                remarks.push(Band::stacked(&mut bottom, &[text], columns));
             }
             if index < rows.all.len() {
-                bands.push(band(&rows.paragraphs(index, &skewed, additions)));
+                let paragraphs = rows.paragraphs(index, &skewed, additions);
+                let mut band = Band::stacked(&mut bottom, &paragraphs, columns);
+                if is_compact && rows.time_label(index).is_some() {
+                    band.heading = LINE;
+                }
+                let numbers = rows.numbers(index, is_compact).len();
+                bottom += band.heading + lines_height(numbers.saturating_sub(band.lines.len()));
+                bands.push(Band { bottom, ..band });
             }
         }
         if bands.is_empty() && remarks.is_empty() {
             let text = "nothing has happened yet".to_string();
-            remarks.push(band(&[Text::new(text, TextStyle::Idle)]));
+            remarks.push(Band::stacked(
+                &mut bottom,
+                &[Text::new(text, TextStyle::Idle)],
+                columns,
+            ));
         }
         Layout {
             bands,

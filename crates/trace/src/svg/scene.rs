@@ -1,30 +1,36 @@
-//! Lays out and paints a diagram: times on the left, then the lanes, then the text of each row.
+//! Lays out and paints a diagram: step numbers and times on the left, then the lanes, then the text of each row.
 
 use std::collections::BTreeMap;
 
 use fencepost_language::collections::IntoTree;
 use fencepost_language::document::wording::counted;
-use fencepost_semantics::property::CheckId;
 
 use super::elements::{Actor, Condition, Fate, Symbol};
 use super::figures::{Arrow, Figures};
-use super::lanes::{Lane, Lanes};
+use super::lanes::{Lane, Lanes, Owners};
 use super::legend::{Legend, Sign};
 use super::paint::{
     CHARACTER, Canvas, Colour, GAP, MARGIN, Point, length, lines_height, text_width, towards,
 };
 use super::rows::{Additions, Label, Layout, Moment, Rows};
-use crate::{Trace, time};
+use crate::time;
 
-const MIN_COLUMNS: usize = 34;
+/// If the usual lanes leave fewer columns for the text, the layout is compact.
+const USUAL_COLUMNS: usize = 34;
+const MIN_COLUMNS: usize = 24;
+/// The share of the width left of the text in a compact layout.
+const COMPACT_SHARE: f64 = 0.4;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
 /// How far before it a request ends at a mark with a token.
 const TOKEN_GAP: f64 = 9.0;
 
 pub(super) struct Scene<'a> {
-    rows: Rows<'a>,
-    figures: Figures,
+    rows: &'a Rows<'a>,
+    figures: &'a Figures,
+    is_compact: bool,
+    /// The x at which the step numbers end.
+    numbers_end: f64,
     pub lanes: Lanes,
     pub layout: Layout,
     /// Sorted.
@@ -35,17 +41,30 @@ pub(super) struct Scene<'a> {
 
 impl<'a> Scene<'a> {
     /// It is wider than `width` if its lanes leave less than [`MIN_COLUMNS`] for the text.
-    pub(super) fn new(trace: &'a Trace, violated: Option<CheckId>, width: f64) -> Scene<'a> {
-        let rows = Rows::of(trace, violated);
-        let figures = Figures::of(&rows);
+    pub(super) fn new(
+        rows: &'a Rows<'a>,
+        figures: &'a Figures,
+        owners: &Owners,
+        width: f64,
+    ) -> Scene<'a> {
+        let numbers_end = |is_compact| {
+            let numbers = (0..rows.all.len()).flat_map(|it| rows.numbers(it, is_compact));
+            GAP + numbers
+                .map(|it| text_width(&it))
+                .fold(2.0 * CHARACTER, f64::max)
+        };
         let times = (0..rows.all.len()).filter_map(|it| rows.time_label(it));
-        let times = times.map(|it| text_width(&it));
-        let lanes = Lanes::new(
-            &rows,
-            &figures,
-            MARGIN + times.fold(4.0 * CHARACTER, f64::max),
-        );
-        let needed = |columns| lanes.right + length(columns) * CHARACTER + 2.0 * MARGIN;
+        let times = times
+            .map(|it| text_width(&it))
+            .fold(4.0 * CHARACTER, f64::max);
+        let mut lanes = Lanes::placed(owners.clone(), numbers_end(false) + MARGIN + times);
+        let is_compact = lanes.right + length(USUAL_COLUMNS) * CHARACTER + 2.0 * MARGIN > width;
+        let numbers_end = numbers_end(is_compact);
+        if is_compact {
+            let left = numbers_end + GAP;
+            lanes = Lanes::compact(owners.clone(), left, COMPACT_SHARE * width - left);
+        }
+        let needed = |columns| lanes.right + MARGIN + length(columns) * CHARACTER + GAP;
         let fitting = (MIN_COLUMNS..).take_while(|it| needed(*it) <= width);
         let columns = fitting.last().unwrap_or(MIN_COLUMNS);
         let width = needed(columns).max(width).ceil();
@@ -56,11 +75,13 @@ impl<'a> Scene<'a> {
             tokens: &figures.tokens,
             labels: &labels,
         };
-        let layout = Layout::new(&rows, &additions, lanes.header_height, columns);
+        let layout = Layout::new(rows, &additions, lanes.header_height, columns, is_compact);
         Scene {
-            legend: Legend::new(&rows, &figures, &lanes, layout.bottom, width),
+            legend: Legend::new(rows, figures, &lanes, layout.bottom, width),
             rows,
             figures,
+            is_compact,
+            numbers_end,
             lanes,
             layout,
             labels,
@@ -139,8 +160,25 @@ impl<'a> Scene<'a> {
         let rule = |canvas: &mut Canvas, y, colour| {
             canvas.line((0.0, y), (self.width, y), colour, 1.0);
         };
+        let time_x = MARGIN
+            + if self.is_compact {
+                self.lanes.right
+            } else {
+                self.numbers_end
+            };
         for (index, band) in self.layout.bands.iter().enumerate() {
-            band.draw_background(canvas, self.width, self.rows.time_label(index).as_deref());
+            band.draw_background(
+                canvas,
+                self.width,
+                self.rows.time_label(index).as_deref(),
+                time_x,
+            );
+            let numbers = self.rows.numbers(index, self.is_compact);
+            canvas.group("number", &numbers.concat(), |it| {
+                for (line, text) in numbers.iter().enumerate() {
+                    it.number((self.numbers_end, band.marks() + lines_height(line)), text);
+                }
+            });
             canvas.group("row", &index.to_string(), |it| {
                 band.draw_text(it, self.lanes.right);
             });
@@ -150,9 +188,10 @@ impl<'a> Scene<'a> {
         }
         if let [first, .., last] = &self.layout.remarks[..] {
             let (top, bottom) = (first.top + 2.0, last.bottom);
-            rule(canvas, top, Colour::VIOLATION);
-            rule(canvas, bottom, Colour::VIOLATION);
-            canvas.line((2.0, top), (2.0, bottom), Colour::VIOLATION, 4.0);
+            let colour = Colour::of_text(self.rows.loop_style());
+            rule(canvas, top, colour);
+            rule(canvas, bottom, colour);
+            canvas.line((2.0, top), (2.0, bottom), colour, 4.0);
         }
         rule(canvas, self.layout.bottom, Colour::GRID);
     }

@@ -4,14 +4,12 @@ use std::ops::Range;
 
 use fencepost_language::program::{ClientId, Machine, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
-use fencepost_semantics::property::Property;
 
 use super::elements::{Actor, Condition};
 use super::rows::{Label, Moment, Rows};
 use crate::frame::LeaseKey;
 use crate::leases::lease_of;
 use crate::timers::{self, Period};
-use crate::witness::witness;
 use crate::{Frame, LeaseEnd, LeaseInterval, changes, phrase, time};
 
 /// A period in which a condition holds.
@@ -108,23 +106,9 @@ impl Spans<'_> {
     }
 
     fn add_beliefs(&mut self, client: ClientId) {
-        let (trace, program) = (self.rows.trace, self.rows.trace.program());
-        // A thread at work makes its client a holder beyond the end of the hold.
-        let overlap = Property::BeliefOverlap;
-        let last = trace
-            .violation(overlap)
-            .filter(|_| !program.annotations().work.workers.is_empty());
-        let claims = last
-            .and_then(|_| witness(trace, overlap.into()).ok())
-            .map_or_else(Vec::new, |it| it.claims());
-        for lock in (0..).take(program.locks.len()) {
-            let work = claims
-                .iter()
-                .find(|it| (it.client, it.lock) == (client, lock) && it.at_work.is_some());
-            self.add(Condition::Holder(client, lock), |at, now| {
-                now.believes[usize::from(client)][usize::from(lock)]
-                    || work.is_some_and(|it| it.step <= at && Some(at) <= last)
-            });
+        for lock in (0..).take(self.rows.trace.program().locks.len()) {
+            let acts = self.rows.acts_as_holder(client, lock);
+            self.add(Condition::Holder(client, lock), |at, _| acts(at));
         }
     }
 
@@ -158,7 +142,7 @@ impl Spans<'_> {
         }
     }
 
-    /// The length that the last grant or renewal in these steps promises, unless it has no end.
+    /// The length that the last grant or renewal in these steps promises, unless it has no end, or its row says it all.
     fn lease_label(&self, steps: Range<usize>, of: LeaseKey) -> Option<(usize, String, String)> {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let (position, lease) = steps.rev().find_map(|position| {
@@ -178,6 +162,8 @@ impl Spans<'_> {
             // The server's clock can end it earlier or later.
             let length = time::duration(program, length);
             text = format!("{length}, promised until {}", self.rows.instant(due));
+        } else if self.rows.moment(position).is_at_marks {
+            return None;
         }
         Some((position, format!("{client}'s lease{lock}"), text))
     }
@@ -233,7 +219,7 @@ impl Spans<'_> {
 }
 
 /// Whether the server dropped the lease while its promise remained in force.
-fn is_broken(lease: &LeaseInterval) -> bool {
+pub(super) fn is_broken(lease: &LeaseInterval) -> bool {
     !matches!(
         lease.ended,
         None | Some(LeaseEnd::Expired | LeaseEnd::Released | LeaseEnd::Revoked)

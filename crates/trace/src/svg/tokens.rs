@@ -13,6 +13,7 @@ use crate::timeline::cell::non_breaking;
 #[derive(Clone, Copy)]
 pub(super) struct Access {
     pub is_write: bool,
+    pub is_accepted: bool,
     pub token: Option<u16>,
     /// The token of the previous write, if that is newer or its update is lost.
     overwritten: Option<u16>,
@@ -42,6 +43,7 @@ pub(super) fn accesses(trace: &Trace, calls: &[Tracked]) -> Vec<Option<Access>> 
         let [old, new] = [position, position + 1].map(|it| trace.value_before(it, data));
         Some(Access {
             is_write,
+            is_accepted,
             token,
             overwritten: previous
                 .filter(|it| token < Some(*it) || token > Some(*it) && !new.starts_with(old)),

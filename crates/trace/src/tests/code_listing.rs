@@ -22,7 +22,7 @@ fn text(listing: &CodeListing) -> String {
                 let mark = format!(
                     "{:16}<{}> {} {}",
                     "",
-                    it.order,
+                    it.position + 1,
                     it.who,
                     it.effects.join("; ")
                 );
@@ -155,7 +155,7 @@ fn an_assignment_that_nothing_reads_is_marked_only_outside_a_counterexample() {
         ["B: unread stays yes on servers 1, 2"]
     );
     for mark in lines(&last).flat_map(|it| &it.marks) {
-        assert_eq!((mark.order, mark.position), (1, trace.steps.len() - 1));
+        assert_eq!(mark.position, trace.steps.len() - 1);
     }
     let empty = listing_of(DOOR, &Trace::beginning(&trace.model), None);
     assert!(lines(&empty).all(|it| it.marks.is_empty()));
@@ -233,14 +233,9 @@ fn marks_are_numbered_in_order_and_lie_on_executed_lines_of_the_slice() {
                     let starts_timer = executed.iter().any(|it| it.text.contains("start "));
                     assert!(slice.steps.contains(&mark.position) || starts_timer);
                     assert!(!mark.who.is_empty());
-                    steps.insert((mark.position, mark.order));
+                    steps.insert(mark.position);
                 }
             }
-            assert!(
-                steps.iter().map(|it| it.1).eq(1..=steps.len()),
-                "{}",
-                text(&listing)
-            );
             checked += usize::from(!steps.is_empty());
         }
     }

@@ -1,0 +1,103 @@
+//! What every page opens with: the name of the model, and the closing block with the verdict, cause and fix.
+
+use std::fmt::Write as _;
+
+use fencepost_check::compare::Comparison;
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult};
+use fencepost_trace::escape::markup;
+
+use super::parts::prose;
+use super::severity::class_of_tone;
+use crate::answer::Answer;
+use crate::block::Block;
+use crate::formats::summary;
+use crate::{Invocation, ReportOptions, closing};
+
+/// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
+pub fn of_check(
+    check: &CheckResult,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> String {
+    let (plan, block) = (check.plan(), closing::on_page(check, compare));
+    html(
+        &plan.configuration_name(),
+        &plan.summary,
+        &fields(&block, None),
+    )
+}
+
+/// The header of a report, which may have several configurations.
+pub(super) fn of_report(
+    checks: &[CheckResult],
+    answer: Option<&Answer>,
+    comparison: Option<Comparison>,
+    invocation: &Invocation,
+) -> String {
+    match summary::block(checks, &ReportOptions::plain(invocation.clone()), true) {
+        Some(block) => html(&models(checks), "", &fields(&block, answer)),
+        None => checks
+            .first()
+            .map(|it| of_check(it, |_| comparison))
+            .unwrap_or_default(),
+    }
+}
+
+/// The names of the models, as text.
+pub(super) fn models(checks: &[CheckResult]) -> String {
+    let mut models = Vec::from_iter(checks.iter().map(|it| it.plan().name.as_str()));
+    models.dedup();
+    models.join(", ")
+}
+
+fn html(name: &str, summary: &str, fields: &str) -> String {
+    format!(
+        "<header class=\"answer\"><h1>{}</h1><p>{}</p>{fields}</header>\n",
+        markup(name),
+        prose(summary)
+    )
+}
+
+/// What breaks the lock and what repairs it, if the checks are the variants of one model and all are as expected.
+pub(super) fn answer(checks: &[CheckResult]) -> Option<Answer> {
+    let is_expected = checks.iter().all(|it| it.conclusion() == Conclusion::Holds);
+    (is_expected && are_variants(checks)).then(|| Answer::of(&Vec::from_iter(checks)))
+}
+
+pub(super) fn are_variants(checks: &[CheckResult]) -> bool {
+    let mut plans = checks.iter().map(CheckResult::plan);
+    !checks.is_empty()
+        && plans.all(|it| it.checks_expectations() && it.origin == checks[0].plan().origin)
+}
+
+fn fields(block: &Block, answer: Option<&Answer>) -> String {
+    let class = class_of_tone(answer.map_or(block.tone, |it| it.tone.max(block.tone)));
+    let mut html = format!("<dl class=\"closing {class}\">");
+    if let Some(answer) = answer {
+        let _ = write!(
+            html,
+            "<dt>Result</dt><dd><b>{}</b></dd>",
+            prose(&answer.headline)
+        );
+        html.extend(
+            answer
+                .details
+                .iter()
+                .map(|it| format!("<dd>{}</dd>", prose(it))),
+        );
+    }
+    for (label, items) in [
+        (block.label, std::slice::from_ref(&block.result)),
+        ("Cause", &block.cause),
+        ("Fix", &block.fix),
+        ("Replay", &block.replay),
+        ("Warning", &block.warnings),
+        ("Scope", &block.scope),
+    ] {
+        if !items.is_empty() {
+            let _ = write!(html, "<dt>{}</dt>", markup(label));
+            html.extend(items.iter().map(|it| format!("<dd>{}</dd>", prose(it))));
+        }
+    }
+    html + "</dl>"
+}

@@ -1,0 +1,88 @@
+//! How the bars, marks and breaks of a strip look.
+
+use super::story::{BarKind, MarkKind};
+use crate::svg::elements::Symbol;
+use crate::svg::paint::{Canvas, Colour, Point};
+
+/// The height of a bar.
+pub(super) const HEIGHT: f64 = 15.0;
+/// The length of the tip of a bar that goes on.
+const TIP: f64 = 6.0;
+
+/// A bar whose middle is at `y`.
+pub(super) fn bar(
+    canvas: &mut Canvas,
+    kind: BarKind,
+    (left, right): (f64, f64),
+    y: f64,
+    goes_on: bool,
+    colour: Colour,
+) {
+    let paint = match kind {
+        BarKind::Lease | BarKind::Minority => colour.outlined(0.45),
+        BarKind::Promise => colour.outlined(0.18) + " stroke-dasharray=\"3 2\"",
+        BarKind::Holder => colour.outlined(0.06),
+        BarKind::Paused => canvas.hatched(),
+        BarKind::Absent => Colour::SERVER.outlined(0.3),
+        BarKind::Repeats(style) => Colour::of_text(style).outlined(0.12),
+    };
+    let half = if kind == BarKind::Minority {
+        2.0
+    } else {
+        HEIGHT / 2.0
+    };
+    let (top, bottom, corner) = (
+        y - half,
+        y + half,
+        if goes_on { right - TIP } else { right },
+    );
+    canvas.polygon(
+        &[
+            (left, top),
+            (corner, top),
+            (right, y),
+            (corner, bottom),
+            (left, bottom),
+        ],
+        &paint,
+    );
+}
+
+pub(super) fn mark(canvas: &mut Canvas, kind: MarkKind, at: Point, fails: bool) {
+    let ink = if fails {
+        Colour::VIOLATION
+    } else {
+        Colour::SERVER
+    };
+    match kind {
+        MarkKind::Read => canvas.badge(at, "R", (Colour::BACKGROUND, ink), 8),
+        MarkKind::Write => canvas.badge(at, "W", (ink, Colour::BACKGROUND), 0),
+        MarkKind::Effect => canvas.badge(at, "E", (ink, Colour::BACKGROUND), 8),
+        MarkKind::Refused => canvas.symbol(at, Symbol::Refused, ink),
+        MarkKind::Lost => canvas.cross(at),
+        MarkKind::Crash => canvas.symbol(at, Symbol::Crash, ink),
+        MarkKind::Fault => canvas.symbol(at, Symbol::Fault, ink),
+    }
+}
+
+/// Shades a part of the strip from `top` to the axis, which becomes a zigzag there.
+pub(super) fn axis_break(canvas: &mut Canvas, (left, right): (f64, f64), top: f64, axis: f64) {
+    canvas.tint(
+        (left, top),
+        (right - left, axis + 3.0 - top),
+        Colour::SHADE,
+        1.0,
+    );
+    let corners = (0..).map(|it| {
+        (
+            left + 1.5 + 3.0 * f64::from(it),
+            axis - 2.5 + 5.0 * f64::from(it % 2),
+        )
+    });
+    let corners = corners.take_while(|it| it.0 < right);
+    let points = [(left, axis)]
+        .into_iter()
+        .chain(corners)
+        .chain([(right, axis)]);
+    canvas.polyline(&Vec::from_iter(points), Colour::SERVER);
+}
