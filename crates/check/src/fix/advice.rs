@@ -44,10 +44,12 @@ pub struct Candidate {
 impl Candidate {
     /// What to add to the command line: "--fencing reads".
     pub fn arguments(&self) -> String {
-        match (&self.options[..], &self.plan.variant) {
+        let changes = match (&self.options[..], &self.plan.variant) {
             ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
             (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
-        }
+        };
+        let accepted = self.plan.accepted.iter();
+        changes + &String::from_iter(accepted.map(|id| format!(" --accept {id}")))
     }
 }
 

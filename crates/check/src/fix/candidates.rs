@@ -12,7 +12,7 @@ use fencepost_loader::{
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
-use super::advice::{Assessment, Candidate};
+use super::advice::{Assessment, Candidate, CheckedFix};
 use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
 use crate::plan::CheckPlanExt;
@@ -194,6 +194,20 @@ impl<'a> Configuration<'a> {
         overrides.extend(options.iter().cloned());
         overrides.order_by(|it| (it.key() != FENCING, it.key() == CLIENT_COUNT));
         self.candidate(plan.variant.as_deref(), &overrides, options, changes)
+    }
+
+    /// Accepts the new violations that the source does not require. They would fail the fixed check.
+    pub(super) fn accept_price(&self, source: &Source, fix: &mut CheckedFix) {
+        let Ok(model) = self.file.model(Some(&source.variant.name), &[]) else {
+            return;
+        };
+        let plan = Arc::make_mut(&mut fix.candidate.plan);
+        for &(id, assessment) in &fix.effect.worse {
+            if assessment == Assessment::Violated && plan.model.requires(id) && !model.requires(id)
+            {
+                plan.accept(&[id]);
+            }
+        }
     }
 
     /// The user's options with another variant, if that makes just these changes.

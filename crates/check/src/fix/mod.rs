@@ -14,7 +14,7 @@ mod trials;
 use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{Model, Tunable};
 use fencepost_search::Verdict;
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::plan::CheckPlanExt;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
@@ -29,10 +29,12 @@ pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};
 pub use trials::{Effort, Searcher, Trials};
 
-/// The searches for a fix get twice the states of the check itself, within these limits. The variants of a model
+/// The searches for a fix get a multiple of the states of the check itself, within these limits. The variants of a model
 /// share the lower one.
 const MIN_STATES: usize = 100_000;
 const MAX_STATES: usize = 1_000_000;
+/// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
+const MAX_ZONES_OF_CHECK: usize = 25_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
 const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
 
@@ -103,13 +105,16 @@ pub fn advise(
     }
 }
 
+/// A fence adds tokens to the state, so a fixed model is often several times as large.
 fn allowed_states(check: &CheckResult) -> usize {
-    let states = (2 * weight(&check.plan)).saturating_mul(check.statistics().states);
-    // So many zones take longer than the check did, and would rarely be enough for a proof of all properties.
-    match states > MAX_STATES && check.plan.model.program.timing.is_some() {
-        true => MIN_STATES,
-        false => states.clamp(MIN_STATES, MAX_STATES),
-    }
+    let states = check.statistics().states;
+    let factor = match check.plan.model.program.timing {
+        Some(_) if states > MAX_ZONES_OF_CHECK => return MIN_STATES,
+        Some(_) => 3,
+        None => 10,
+    };
+    let allowed = states.saturating_mul(factor * weight(&check.plan));
+    allowed.clamp(MIN_STATES, MAX_STATES)
 }
 
 fn is_as_expected(check: &CheckResult) -> bool {
@@ -155,40 +160,66 @@ fn advice(
     known: &VariantSettings,
     assessor: &mut Assessor,
 ) -> Advice {
-    let file = check.plan.file.as_deref().filter(|_| !violated.is_empty());
-    let Some(own) = file.and_then(|it| Configuration::of(check, it, &violated, known)) else {
+    let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
         return Advice::default();
     };
     let mut unchecked = None;
+    let mut search = |goal: &[PropertyId]| {
+        let own = Configuration::of(check, file, goal, known)?;
+        nearest_fix(&own, assessor, &mut unchecked)
+    };
+    match search(&violated).or_else(|| search(&without_stale_writes(&violated)?)) {
+        Some(fix) => Advice {
+            fix: Some(fix),
+            violated,
+            ..Advice::default()
+        },
+        None => Advice {
+            fix: None,
+            unchecked,
+            margin_key: margin_key(check, violated[0]),
+            violated,
+        },
+    }
+}
+
+/// The second-best goal. A conditional write cannot keep the holders in order, but it loses no update.
+fn without_stale_writes(violated: &[PropertyId]) -> Option<Vec<PropertyId>> {
+    let [stale, lost] = [Property::StaleOverwrite, Property::LostUpdate].map(PropertyId::from);
+    let rest = violated.iter().copied().filter(|it| *it != stale);
+    (violated.contains(&stale) && violated.contains(&lost)).then(|| rest.collect())
+}
+
+/// `unchecked` receives the first candidate whose check does not finish.
+fn nearest_fix(
+    own: &Configuration,
+    assessor: &mut Assessor,
+    unchecked: &mut Option<Candidate>,
+) -> Option<CheckedFix> {
     for source in own.nearest_sources() {
         let mut best: Option<CheckedFix> = None;
         for candidate in own.candidates(&source) {
-            match trial(&own, candidate, assessor) {
+            match trial(own, candidate, assessor) {
                 Trial::Fixes(fix) => {
                     let both = best.into_iter().chain([*fix]);
                     best = both.min_by_key(|it| it.effect.flaws());
                 }
                 Trial::Refuted => {}
-                Trial::Unfinished(candidate) => unchecked = unchecked.or(Some(*candidate)),
+                Trial::Unfinished(candidate) => {
+                    unchecked.get_or_insert(*candidate);
+                }
             }
             if best.as_ref().is_some_and(|it| it.effect.flaws() == 0) {
                 break;
             }
         }
         if let Some(fix) = best {
-            return Advice {
-                fix: Some(without_needless_settings(&own, fix, assessor)),
-                violated,
-                ..Advice::default()
-            };
+            let mut fix = without_needless_settings(own, fix, assessor);
+            own.accept_price(&source, &mut fix);
+            return Some(fix);
         }
     }
-    Advice {
-        fix: None,
-        unchecked,
-        margin_key: margin_key(check, violated[0]),
-        violated,
-    }
+    None
 }
 
 /// Drops each setting without which the fix is as good, the least promising first.
