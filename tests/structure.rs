@@ -159,7 +159,10 @@ fn no_crate_names_a_catalogue_system() {
         "zookeeper",
     ];
     for directory in ["src", "crates"] {
-        assert_never_mentions(Path::new(directory), &containing(&systems));
+        assert_never_mentions(Path::new(directory), &|path, word| {
+            // These sections of the study guide are about Redlock, and search its model.
+            !path.ends_with("study/lock_faults.rs") && containing(&systems)(path, word)
+        });
     }
 }
 

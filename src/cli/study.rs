@@ -1,7 +1,7 @@
 //! `fencepost study`: prints the computed sections of the study guide.
 
 use clap::Args;
-use fencepost_analyses::study::{self, SearchOptions, Section, StudyError};
+use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary};
 use fencepost_check::Conclusion;
 use fencepost_report::sanitise::Sanitised;
 use fencepost_search::Limit;
@@ -15,7 +15,7 @@ use super::{CliError, CliResult};
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///
 /// The guide's runs are schedules, executed in the same model that `check` searches. Without SECTION,
-/// prints all sections in order.
+/// prints all sections in order, and then a table of the claims, each confirmed or corrected.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost study          the whole guide
@@ -24,7 +24,7 @@ use super::{CliError, CliResult};
 
 Exit codes: 0 success; 2 invalid arguments; 3 stopped by a limit or Ctrl-C.")]
 pub(super) struct Study {
-    /// A section of the guide: 5.1, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3 or 9
+    /// A section of the guide: 5.1, 5.2, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3, 7.5, 8 or 9
     #[arg(value_name = "SECTION")]
     section: Option<String>,
 
@@ -39,19 +39,23 @@ impl Study {
         let (engine, limits) = self.search.study()?;
         let searches = SearchOptions::new(&*engine, limits.clone());
         let mut code = Conclusion::Holds.exit_code();
-        for (position, section) in sections.into_iter().enumerate() {
+        let mut summary = Summary::default();
+        for (position, section) in sections.iter().enumerate() {
             if position > 0 {
                 emit("\n\n")?;
             }
             let progress = Progress::show(&limits);
-            let body = study::tell(section, &options, &searches);
+            let body = section.compute(&options, &searches);
             drop(progress);
             if let Err(defect @ StudyError::Defect(_)) = &body {
                 return Err(CliError::Internal(defect.to_string()));
             }
-            emit(painted(|options| study::heading(section, options)))?;
+            emit(painted(|options| section.heading(options)))?;
             match body {
-                Ok(body) => emit(Sanitised::ours(&body))?,
+                Ok(body) => {
+                    emit(Sanitised::ours(&body.text))?;
+                    summary.add(section, body);
+                }
                 Err(error) => {
                     emit(&format!("{error}.\n"))?;
                     code = Conclusion::Unknown.exit_code();
@@ -61,14 +65,18 @@ impl Study {
                 }
             }
         }
+        if self.section.is_none() {
+            emit("\n\n")?;
+            emit(painted(|options| summary.render(options)))?;
+        }
         Ok(code)
     }
 
-    fn sections(&self) -> Result<Vec<Section>, CliError> {
+    fn sections(&self) -> Result<&'static [GuideSection], CliError> {
         match &self.section {
-            None => Ok(Section::ALL.to_vec()),
-            Some(number) => Section::find(number)
-                .map(|section| vec![section])
+            None => Ok(GuideSection::ALL),
+            Some(number) => GuideSection::find(number)
+                .map(std::slice::from_ref)
                 .map_err(|unknown| CliError::InvalidInput(unknown.to_string())),
         }
     }

@@ -175,8 +175,9 @@ fn a_cut_off_study_section_prints_only_its_heading_and_the_limit() {
         text.contains("9  The seven questions"),
         "later sections are printed: {text}"
     );
-    // 5.1, 6.5, 7.2 and 9 search; the other sections only execute schedules.
-    assert_eq!(text.matches("CUT OFF").count(), 4, "{text}");
+    // 5.1, 5.2, 6.5, 7.2, 7.5, 8 and 9 search; the other sections only execute schedules.
+    assert_eq!(text.matches("CUT OFF").count(), 7, "{text}");
+    assert_eq!(text.matches("  unknown\n").count(), 7, "{text}");
 }
 
 #[test]

@@ -517,6 +517,10 @@ fn study_prints_all_sections_and_succeeds() {
     for section in fencepost::study::Section::ALL {
         assert!(text.contains(&format!("── {}  ", section.number())));
     }
+    let page = fencepost_test_support::manual::page("docs/guides/study.md");
+    let claims = &text[text.rfind("\nclaim ").unwrap()..];
+    assert!(page.contains(&format!("```text{claims}```")), "{claims}");
+    assert!(claims.lines().all(|it| it.len() <= 80), "{claims}");
     let one = fencepost(&["study", "6.2"]);
     assert!(text.contains(&stdout(&one)));
 }

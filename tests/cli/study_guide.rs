@@ -17,6 +17,7 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::{LeaseInterval, describe_event};
 
 use crate::common::effort::sample;
+use crate::process::{run, shows};
 
 /// A figure: its section, its name, the computed value and the value that the guide states.
 struct Figure(&'static str, &'static str, String, &'static str);
@@ -579,5 +580,25 @@ fn a_section_is_found_only_by_its_exact_number() {
         for section in Section::ALL {
             assert!(error.contains(section.number()) && error.contains(section.title()));
         }
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_faults_that_the_guide_leaves_out_break_the_lock_itself() {
+    for (section, rows) in [
+        (
+            "5.2",
+            ["all servers always", "any of the servers violated violated"],
+        ),
+        (
+            "7.5",
+            ["are exact never never", "run fast violated violated"],
+        ),
+        ("8", ["leases are over never", "at once violated violated"]),
+    ] {
+        let text = shows(&run(&format!("study {section}")), 0, &rows);
+        let (_, command) = text.rsplit_once("fencepost ").unwrap();
+        shows(&run(command.trim()), 1, &["counterexample"]);
     }
 }

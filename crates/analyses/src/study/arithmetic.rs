@@ -6,10 +6,11 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_trace::{Trace, describe_event};
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table};
 
-pub(super) fn render() -> Result<String, StudyError> {
+pub(super) fn render() -> Result<Body, StudyError> {
     let execution = Experiment::guide()?.run()?;
     let ticks = table(
         &["tick", "what happens", "the lock is held by"],
@@ -21,7 +22,12 @@ pub(super) fn render() -> Result<String, StudyError> {
          but a client that the lock service would have turned away, had anybody asked.",
         holder(&execution, written(&execution, A)?)
     );
-    Ok(format!("{ticks}\n{sums}\n{}", paragraph(&commentary)))
+    let text = format!("{ticks}\n{sums}\n{}", paragraph(&commentary));
+    let holders = execution.trace.holders_at(0, written(&execution, A)?);
+    Ok(Body::new(text).claim(
+        "Nobody holds the lock when the late write lands",
+        holders.is_empty(),
+    ))
 }
 
 fn by_tick(execution: &Execution) -> Vec<Vec<String>> {

@@ -5,10 +5,11 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::Experiment;
 use super::table::{paragraph, timeline_of};
 
-pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     let execution = Experiment::guide()?.run()?;
     let story = explanation::explain(&execution.trace, Property::StaleOverwrite);
     let commentary = format!(
@@ -17,10 +18,15 @@ pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
          to two clients at once.",
         execution.value()
     );
-    Ok(format!(
+    let text = format!(
         "{}\n{}\n{}",
         timeline_of(&execution, options.color, true),
         paragraph(&story),
         paragraph(&commentary)
+    );
+    let is_stale = execution.violations().contains(Property::StaleOverwrite);
+    Ok(Body::new(text).claim(
+        "A pause corrupts the value, although no leases overlap",
+        is_stale && execution.trace.leases_are_disjoint(),
     ))
 }

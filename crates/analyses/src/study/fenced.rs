@@ -5,6 +5,7 @@ use fencepost_schedule::Execution;
 use fencepost_trace::describe_event;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, timeline_of};
 
@@ -26,7 +27,7 @@ pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
         .collect()
 }
 
-pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     let unfenced = Experiment::guide()?.run()?;
     let fenced = Experiment::guide()?.with("resource.fencing", "on").run()?;
     let (before, after) = (log(&unfenced), log(&fenced));
@@ -42,12 +43,16 @@ pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
         }
     ));
     text += "\n";
-    for place in differ {
+    for &place in &differ {
         text += &format!("  off  {}\n  on   {}\n", before[place], after[place]);
     }
     text += "\n";
     text += &paragraph(&commentary(&unfenced, &fenced));
-    Ok(text)
+    let is_refused = matches!(fenced.wrote_at(A), Some((_, false)));
+    Ok(Body::new(text).claim(
+        "Fencing refuses that write, and changes nothing else",
+        is_refused && differ.len() == 1,
+    ))
 }
 
 fn commentary(unfenced: &Execution, fenced: &Execution) -> String {

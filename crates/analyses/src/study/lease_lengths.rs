@@ -1,21 +1,20 @@
 //! Study guide 6.5: varies lease and pause lengths, and compares the guide's grid with exhaustive search.
 
-use fencepost_check::prelude::*;
 use fencepost_loader::Fencing;
 use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
-use fencepost_trace::explanation;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, B, Experiment};
 use super::grid::{self, Cell, Outcome, PAUSES, TTLS, count};
-use super::search::SearchOptions;
+use super::search::{SearchOptions, cause};
 use super::table::{or_none, paragraph, table, write_of, yes};
 
 /// The guide's lease lengths, plus those around the threshold.
 const LENGTHS: [u16; 14] = [1, 3, 5, 10, 12, 13, 14, 15, 16, 17, 18, 25, 40, 1000];
 
-pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let written = grid::written(Fencing::Off)?;
     let searched = grid::searched(Fencing::Off, searches)?;
     let parts = [
@@ -40,7 +39,15 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError>
              formula: fencepost sweep pause=1..40 ttl=1..40",
         ),
     ];
-    Ok(parts.join("\n"))
+    let text = parts.join("\n");
+    let comes = grid::b_comes()?;
+    let inequality = format!("A run has a stale write exactly if pause > max({comes}, ttl)");
+    let agreeing = agreeing(&written, comes, grid::is_corrupt, is_stale);
+    let missed = missed(&written, &searched).count();
+    let correction = format!("some schedule corrupts the value in {missed} more cells");
+    Ok(Body::new(text)
+        .claim(&inequality, agreeing == written.len())
+        .claim_or("Every other pause is harmless", missed == 0, &correction))
 }
 
 pub(super) fn run(ttl: u16) -> Result<Execution, StudyError> {
@@ -126,12 +133,15 @@ fn boundaries(searched: &[Cell]) -> Result<String, StudyError> {
     )))
 }
 
+/// The cells that the guide counts as clean, and in which a search finds harm.
+fn missed<'a>(written: &'a [Cell], searched: &'a [Cell]) -> impl Iterator<Item = &'a Cell> {
+    let both = written.iter().zip(searched);
+    both.filter_map(|(guide, found)| (!is_stale(guide) && is_harmed(found)).then_some(found))
+}
+
 fn difference(written: &[Cell], searched: &[Cell]) -> String {
-    let named: Vec<_> = written
-        .iter()
-        .zip(searched)
-        .filter(|(guide, found)| !is_stale(guide) && is_harmed(found))
-        .map(|(_, found)| {
+    let named: Vec<_> = missed(written, searched)
+        .map(|found| {
             let what = match found.outcome {
                 Outcome::StaleOverwrite => "a stale overwrite",
                 Outcome::LostUpdate | Outcome::Clean => "a lost update",
@@ -192,16 +202,12 @@ fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, S
     };
     let query = grid::query(cell.ttl, cell.pause, Fencing::On);
     let found = searches.search(&query, &[Property::LostUpdate])?;
-    let verdict = found.verdict(Property::LostUpdate.into());
-    let Some(example) = verdict.counterexample() else {
+    let Some(cause) = cause(&found, Property::LostUpdate) else {
         return Ok(String::new());
     };
-    let trace = found.trace(example);
     Ok(paragraph(&format!(
-        "With fencing on, ttl {}, pause {}: {}",
-        cell.ttl,
-        cell.pause,
-        explanation::explain(&trace, Property::LostUpdate)
+        "With fencing on, ttl {}, pause {}: {cause}",
+        cell.ttl, cell.pause
     )))
 }
 

@@ -4,8 +4,9 @@ use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, B, Experiment};
-use super::search::{Query, SearchOptions};
+use super::search::{SearchOptions, violates};
 use super::table::{NONE, or_none, paragraph, table, yes};
 
 /// The tick at which a run that retries forever is stopped.
@@ -22,7 +23,7 @@ fn run(expires: bool, a_returns: bool) -> Result<Execution, StudyError> {
         .run()
 }
 
-pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let mut rows = Vec::new();
     for (expires, returns) in [(true, true), (true, false), (false, true), (false, false)] {
         rows.push(row(&run(expires, returns)?, expires, returns));
@@ -43,12 +44,30 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError>
          for ever. The clause that lets B go on is the clause that lets A's write come too late. A search \
          of every schedule, with clients that come and stop when they like:",
     );
-    Ok(format!(
+    let asked = [
+        Property::StaleOverwrite,
+        Property::LostUpdate,
+        Property::StuckLock,
+    ];
+    let variants = [("expire", "lease"), ("never expire", "unfenced")];
+    let (verdicts, [expiring, endless]) =
+        searches.compare("no-expiry", "leases", variants, &asked)?;
+    let text = format!(
         "{}\n{}\n{}",
         table(&titles, rows),
         paragraph(&commentary),
-        searched(searches)?
-    ))
+        verdicts
+    );
+    let violated = |search| asked.map(|it| violates(search, it));
+    Ok(Body::new(text)
+        .claim(
+            "Without expiry the value is safe, but the lock gets stuck",
+            violated(&endless) == [false, false, true],
+        )
+        .claim(
+            "With expiry it never gets stuck, but the value is unsafe",
+            violated(&expiring) == [true, true, false],
+        ))
 }
 
 fn row(execution: &Execution, expires: bool, returns: bool) -> Vec<String> {
@@ -73,21 +92,4 @@ fn times(count: usize) -> String {
         1 => "once".to_string(),
         count => format!("{count} times"),
     }
-}
-
-fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
-    let asked = [
-        Property::StaleOverwrite,
-        Property::LostUpdate,
-        Property::StuckLock,
-    ];
-    let mut rows = Vec::new();
-    for (leases, variant) in [("expire", "lease"), ("never expire", "unfenced")] {
-        let query = Query::variant("no-expiry", variant);
-        let mut row = vec![leases.to_string()];
-        row.extend(searches.verdicts(&query, &asked)?);
-        rows.push(row);
-    }
-    let titles = ["leases", "stale-overwrite", "lost-update", "stuck-lock"];
-    Ok(table(&titles, rows))
 }

@@ -7,13 +7,14 @@ use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
 use fencepost_trace::{Step, Trace};
 
+use super::body::Body;
 use super::experiment::{A, B, Experiment};
 use super::grid::{self, PAUSES, TTLS};
 use super::search::{Query, SearchOptions};
 use super::table::{table, write_of};
 use super::{StudyError, arithmetic, lease_lengths, recheck, servers, strict};
 
-pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let answers = [
         holder()?,
         half_open()?,
@@ -23,7 +24,7 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError>
         perfect_lock(searches)?,
         without_tokens(searches)?,
     ];
-    Ok(answers.join("\n"))
+    Ok(Body::new(answers.join("\n")))
 }
 
 const INDENT: &str = "   ";
@@ -184,14 +185,14 @@ fn perfect_lock(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let commentary: Vec<_> = asked
         .iter()
         .zip(&found)
-        .map(|(property, verdict)| format!("{} {verdict}", property.name()))
+        .map(|(property, verdict)| format!("{}: {verdict}", property.name()))
         .collect();
     Ok(answered(
         "6. Does a lock service that never forgets make the failure of 6.1 go away?",
         &format!(
-            "No. One server that never fails stands for such a service, and every schedule of it was searched: \
-             {}. The lock was never at fault.",
-            commentary.join(", ")
+            "No. One server that never fails stands for such a service, and every schedule of it was searched \
+             ({}). The lock was never at fault.",
+            commentary.join("; ")
         ),
     ))
 }

@@ -6,8 +6,9 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::Step;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, Experiment};
-use super::search::{Query, SearchOptions};
+use super::search::{SearchOptions, violates};
 use super::table::{NONE, paragraph, table, write_of, yes};
 
 /// The guide's recheck ticks, plus the first tick after A's lease expires.
@@ -60,7 +61,7 @@ pub(super) fn answer(execution: &Execution) -> Option<bool> {
     Some(yes >= usize::from(execution.model.quorum()))
 }
 
-pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
+pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let mut rows = Vec::new();
     for check in CHECKS {
         let execution = run(check)?;
@@ -84,27 +85,29 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<String, StudyError>
                  behind it:";
     let second = "The last line is the one that helps: the store itself looks at the lock, in the same step in \
                   which it writes.";
-    Ok(format!(
-        "{}\n{}\n{}\n{}",
-        table(&titles, rows),
-        paragraph(first),
-        searched(searches)?,
-        paragraph(second)
-    ))
-}
-
-fn searched(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let variants = [
         ("the client, right before the write", "before-the-write"),
         ("the client, three times", "again-and-again"),
         ("the store, in the step of the write", "owner"),
     ];
-    let mut rows = Vec::new();
-    for (who, variant) in variants {
-        let mut row = vec![who.to_string()];
-        row.extend(searches.verdicts(&Query::variant("recheck", variant), &asked)?);
-        rows.push(row);
-    }
-    Ok(table(&["who asks", "stale-overwrite", "lost-update"], rows))
+    let (verdicts, [once, thrice, store]) =
+        searches.compare("recheck", "who asks", variants, &asked)?;
+    let text = format!(
+        "{}\n{}\n{}\n{}",
+        table(&titles, rows),
+        paragraph(first),
+        verdicts,
+        paragraph(second)
+    );
+    let is_stale = |search| violates(search, Property::StaleOverwrite);
+    Ok(Body::new(text)
+        .claim(
+            "Checking the lock again before the write does not help",
+            is_stale(&once) && is_stale(&thrice),
+        )
+        .claim(
+            "A check by the store, as it writes, does help",
+            !is_stale(&store),
+        ))
 }

@@ -6,13 +6,15 @@ use std::time::Instant;
 use fencepost_catalogue as catalogue;
 use fencepost_check::prelude::*;
 use fencepost_check::released::search::{Engine, adapted};
-use fencepost_check::{self as check, Search};
+use fencepost_check::{self as check, Search, verdict_words};
 use fencepost_language::document::Override;
 use fencepost_loader::Model;
 use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;
+use fencepost_trace::explanation;
 
 use super::StudyError;
+use super::table::table;
 
 #[derive(Clone, Debug)]
 pub(super) struct Query {
@@ -92,8 +94,44 @@ impl<'a> SearchOptions<'a> {
         query: &Query,
         asked: &[Property],
     ) -> Result<Vec<String>, StudyError> {
-        let search = self.search(query, asked)?;
-        let word = |property: &Property| search.verdict((*property).into()).word().to_owned();
-        Ok(asked.iter().map(word).collect())
+        labels(query, &self.search(query, asked)?, asked)
     }
+
+    /// Searches variants of a model, each given with the label of its row. Returns a table of the verdicts, and the searches.
+    pub(super) fn compare<const N: usize>(
+        &self,
+        model: &'static str,
+        title: &str,
+        variants: [(&str, &'static str); N],
+        asked: &[Property],
+    ) -> Result<(String, [Search; N]), StudyError> {
+        let (mut rows, mut searches) = (Vec::new(), Vec::new());
+        for (label, variant) in variants {
+            let query = Query::variant(model, variant);
+            let search = self.search(&query, asked)?;
+            rows.push([vec![label.to_owned()], labels(&query, &search, asked)?].concat());
+            searches.push(search);
+        }
+        let mut titles = vec![title];
+        titles.extend(asked.iter().map(|it| it.name()));
+        let missing = |_| StudyError::defect("a search is missing");
+        Ok((table(&titles, rows), searches.try_into().map_err(missing)?))
+    }
+}
+
+fn labels(query: &Query, search: &Search, asked: &[Property]) -> Result<Vec<String>, StudyError> {
+    let program = query.model()?.program;
+    let label = |id| verdict_words::label(id, &program, search.verdict(id).word()).to_owned();
+    Ok(asked.iter().map(|it| label((*it).into())).collect())
+}
+
+/// Otherwise a property that was asked is proved.
+pub(super) fn violates(search: &Search, property: Property) -> bool {
+    search.verdict(property.into()).counterexample().is_some()
+}
+
+/// The counterexample in words, if there is one.
+pub(super) fn cause(search: &Search, property: Property) -> Option<String> {
+    let trace = search.trace(search.verdict(property.into()).counterexample()?);
+    Some(explanation::explain(&trace, property))
 }

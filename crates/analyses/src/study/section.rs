@@ -2,146 +2,145 @@
 
 use std::fmt;
 
-use fencepost_report::colour::Paint;
-use fencepost_report::{ReportOptions, ruled};
+use fencepost_report::ReportOptions;
 
+use super::body::Body;
+use super::table::heading;
 use super::{
-    SearchOptions, StudyError, arithmetic, corrupted, fenced, lease_lengths, no_expiry, questions,
-    recheck, servers, strict, vanishing,
+    SearchOptions, StudyError, arithmetic, corrupted, fenced, lease_lengths, lock_faults,
+    no_expiry, questions, recheck, servers, strict, vanishing,
 };
 
-/// A section of the study guide.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Section {
-    /// 5.1: the clause that makes a lock a lease.
-    NoExpiry,
-    /// 6.1: the corrupted run.
-    Corrupted,
-    /// 6.2: its arithmetic.
-    Arithmetic,
-    /// 6.3: the same schedule, fenced.
-    Fenced,
-    /// 6.4: the number of lock servers.
-    Servers,
-    /// 6.5: the length of leases and of pauses.
-    LeaseLengths,
-    /// 6.6: where the effect vanishes.
-    Vanishing,
-    /// 7.2: the check before the write.
-    Recheck,
-    /// 7.3: which comparison of tokens.
-    Strict,
-    /// 9: the questions.
-    Questions,
+/// A section of the study guide in which there is something to compute.
+#[derive(Clone, Copy)]
+pub struct GuideSection {
+    pub(super) number: &'static str,
+    pub(super) title: &'static str,
+    render: fn(&ReportOptions, &SearchOptions<'_>) -> Result<Body, StudyError>,
 }
 
-impl Section {
-    /// Every section, in the order of the guide.
-    pub const ALL: [Section; 10] = [
-        Section::NoExpiry,
-        Section::Corrupted,
-        Section::Arithmetic,
-        Section::Fenced,
-        Section::Servers,
-        Section::LeaseLengths,
-        Section::Vanishing,
-        Section::Recheck,
-        Section::Strict,
-        Section::Questions,
+impl GuideSection {
+    /// In the order of the guide.
+    pub const ALL: &[GuideSection] = &[
+        GuideSection {
+            number: "5.1",
+            title: "What the expiry of a lease buys, and what it costs",
+            render: |_, searches| no_expiry::render(searches),
+        },
+        GuideSection {
+            number: "5.2",
+            title: "Tokens from a majority of counters",
+            render: |_, searches| lock_faults::counters(searches),
+        },
+        GuideSection {
+            number: "6.1",
+            title: "The run that corrupts the value",
+            render: |options, _| corrupted::render(options),
+        },
+        GuideSection {
+            number: "6.2",
+            title: "Its arithmetic",
+            render: |_, _| arithmetic::render(),
+        },
+        GuideSection {
+            number: "6.3",
+            title: "The same schedule with fencing",
+            render: |options, _| fenced::render(options),
+        },
+        GuideSection {
+            number: "6.4",
+            title: "Do more lock servers help?",
+            render: |_, _| servers::render(),
+        },
+        GuideSection {
+            number: "6.5",
+            title: "Does another length of the lease help?",
+            render: |_, searches| lease_lengths::render(searches),
+        },
+        GuideSection {
+            number: "6.6",
+            title: "Where the effect vanishes",
+            render: |options, _| vanishing::render(options),
+        },
+        GuideSection {
+            number: "7.2",
+            title: "Asking once more before the write",
+            render: |_, searches| recheck::render(searches),
+        },
+        GuideSection {
+            number: "7.3",
+            title: "Refuse what is older, or require what is newer?",
+            render: |_, _| strict::render(),
+        },
+        GuideSection {
+            number: "7.5",
+            title: "Clocks that drift or jump",
+            render: |_, searches| lock_faults::clocks(searches),
+        },
+        GuideSection {
+            number: "8",
+            title: "A lock server that restarts empty",
+            render: |_, searches| lock_faults::restarts(searches),
+        },
+        GuideSection {
+            number: "9",
+            title: "The seven questions",
+            render: |_, searches| questions::render(searches),
+        },
     ];
-
-    /// Its number in the guide.
-    #[must_use]
-    pub fn number(self) -> &'static str {
-        match self {
-            Section::NoExpiry => "5.1",
-            Section::Corrupted => "6.1",
-            Section::Arithmetic => "6.2",
-            Section::Fenced => "6.3",
-            Section::Servers => "6.4",
-            Section::LeaseLengths => "6.5",
-            Section::Vanishing => "6.6",
-            Section::Recheck => "7.2",
-            Section::Strict => "7.3",
-            Section::Questions => "9",
-        }
-    }
-
-    /// The section's title.
-    #[must_use]
-    pub fn title(self) -> &'static str {
-        match self {
-            Section::NoExpiry => "What the expiry of a lease buys, and what it costs",
-            Section::Corrupted => "The run that corrupts the value",
-            Section::Arithmetic => "Its arithmetic",
-            Section::Fenced => "The same schedule with fencing",
-            Section::Servers => "Do more lock servers help?",
-            Section::LeaseLengths => "Does another length of the lease help?",
-            Section::Vanishing => "Where the effect vanishes",
-            Section::Recheck => "Asking once more before the write",
-            Section::Strict => "Refuse what is older, or require what is newer?",
-            Section::Questions => "The seven questions",
-        }
-    }
 
     /// The section with this number.
     ///
     /// # Errors
-    /// If there is none, or none in which there is something to compute.
-    pub fn find(number: &str) -> Result<Section, UnknownSection> {
-        Section::ALL
-            .into_iter()
-            .find(|section| section.number() == number.trim())
-            .ok_or_else(|| UnknownSection(number.to_string()))
+    /// If there is none.
+    pub fn find(number: &str) -> Result<&'static GuideSection, UnknownSection> {
+        Ok(&Self::ALL[position(Self::ALL, number)?])
     }
+
+    /// Its heading, with an empty line below it.
+    #[must_use]
+    pub fn heading(&self, options: &ReportOptions) -> String {
+        heading(&format!("{}  {}", self.number, self.title), options)
+    }
+
+    /// Runs its schedules and searches.
+    ///
+    /// # Errors
+    /// If a built-in schedule or model fails, or a search is cut off.
+    pub fn compute(
+        &self,
+        options: &ReportOptions,
+        searches: &SearchOptions<'_>,
+    ) -> Result<Body, StudyError> {
+        (self.render)(options, searches)
+    }
+}
+
+pub(super) fn position(known: &[GuideSection], number: &str) -> Result<usize, UnknownSection> {
+    let found = known.iter().position(|it| it.number == number.trim());
+    found.ok_or_else(|| UnknownSection {
+        asked: number.to_owned(),
+        known: known.iter().map(|it| (it.number, it.title)).collect(),
+    })
 }
 
 /// There is no such section.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnknownSection(String);
+pub struct UnknownSection {
+    asked: String,
+    /// Numbers and titles.
+    known: Vec<(&'static str, &'static str)>,
+}
 
 impl fmt::Display for UnknownSection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let asked = fencepost_language::document::wording::quoted(&self.0);
+        let asked = fencepost_language::document::wording::quoted(&self.asked);
         writeln!(f, "error: there is no section {asked}; the sections are")?;
-        for section in Section::ALL {
-            writeln!(f, "  {:<3}  {}", section.number(), section.title())?;
+        for (number, title) in &self.known {
+            writeln!(f, "  {number:<3}  {title}")?;
         }
         Ok(())
     }
 }
 
 impl std::error::Error for UnknownSection {}
-
-/// The heading of a section, with an empty line below it.
-#[must_use]
-pub fn heading(section: Section, options: &ReportOptions) -> String {
-    let paint = Paint {
-        color: options.color,
-    };
-    let heading = ruled(&format!("{}  {}", section.number(), section.title()));
-    format!("{}\n\n", paint.strong(&heading))
-}
-
-/// Computes and renders the body of a section.
-///
-/// # Errors
-/// If a built-in schedule or model fails, or a search is cut off.
-pub fn tell(
-    section: Section,
-    options: &ReportOptions,
-    searches: &SearchOptions<'_>,
-) -> Result<String, StudyError> {
-    match section {
-        Section::NoExpiry => no_expiry::render(searches),
-        Section::Corrupted => corrupted::render(options),
-        Section::Arithmetic => arithmetic::render(),
-        Section::Fenced => fenced::render(options),
-        Section::Servers => servers::render(),
-        Section::LeaseLengths => lease_lengths::render(searches),
-        Section::Vanishing => vanishing::render(options),
-        Section::Recheck => recheck::render(searches),
-        Section::Strict => strict::render(),
-        Section::Questions => questions::render(searches),
-    }
-}

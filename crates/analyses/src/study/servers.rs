@@ -4,6 +4,7 @@ use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table, write_of, yes};
 
@@ -14,7 +15,7 @@ pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
     Experiment::guide()?.with("lock.servers", servers).run()
 }
 
-pub(super) fn render() -> Result<String, StudyError> {
+pub(super) fn render() -> Result<Body, StudyError> {
     let runs = COUNTS.map(run).into_iter().collect::<Result<Vec<_>, _>>()?;
     let outcomes: Vec<_> = runs.iter().map(outcome).collect();
     let row = |(execution, outcome): (&Execution, &Vec<String>)| {
@@ -45,11 +46,9 @@ pub(super) fn render() -> Result<String, StudyError> {
     } else {
         "The number of servers makes a difference."
     };
-    Ok(format!(
-        "{}\n{}",
-        table(&titles, rows),
-        paragraph(commentary)
-    ))
+    let text = format!("{}\n{}", table(&titles, rows), paragraph(commentary));
+
+    Ok(Body::new(text).claim("More lock servers do not help", same))
 }
 
 fn outcome(execution: &Execution) -> Vec<String> {

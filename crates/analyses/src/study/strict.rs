@@ -5,6 +5,7 @@ use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, table, yes};
 
@@ -27,7 +28,7 @@ pub(super) fn two_writes(rule: Fencing) -> Result<Execution, StudyError> {
         .run()
 }
 
-pub(super) fn render() -> Result<String, StudyError> {
+pub(super) fn render() -> Result<Body, StudyError> {
     let mut rows = Vec::new();
     for (case, run) in [
         ("A's late write", late_write as fn(Fencing) -> _),
@@ -44,10 +45,14 @@ pub(super) fn render() -> Result<String, StudyError> {
     let commentary = "A stale token is below the bar, so both comparisons refuse it. They differ for the token that \
                 raised the bar itself: with <= a lease is good for one write, and the holder locks itself out \
                 with it.";
-    Ok(format!(
-        "{}\n{}",
-        table(&titles, rows),
-        paragraph(commentary)
+    let text = format!("{}\n{}", table(&titles, rows), paragraph(commentary));
+    let accepted = |rule| {
+        let writes = two_writes(rule)?.writes(A);
+        Ok::<_, StudyError>(writes.iter().filter(|(_, accepted)| *accepted).count())
+    };
+    Ok(Body::new(text).claim(
+        "Only < lets a holder write twice under one lease",
+        accepted(Fencing::On)? == 2 && accepted(Fencing::Strict)? == 1,
     ))
 }
 

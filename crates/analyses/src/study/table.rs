@@ -1,9 +1,18 @@
 //! Text tables, paragraphs and cell formatting shared by the study-guide sections.
 
 use fencepost_language::program::ClientId;
-use fencepost_report::wrapped;
+use fencepost_report::colour::Paint;
+use fencepost_report::{ReportOptions, ruled, wrapped};
 use fencepost_schedule::Execution;
 use fencepost_trace::timeline;
+
+/// With an empty line below it.
+pub(super) fn heading(title: &str, options: &ReportOptions) -> String {
+    let paint = Paint {
+        color: options.color,
+    };
+    format!("{}\n\n", paint.strong(&ruled(title)))
+}
 
 /// Numeric columns are right-aligned.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {

@@ -6,6 +6,7 @@ use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
+use super::body::Body;
 use super::experiment::Experiment;
 use super::grid::{self, Outcome, count};
 use super::table::{paragraph, timeline_of};
@@ -16,7 +17,7 @@ pub(super) fn idle() -> Result<Execution, StudyError> {
     Experiment::guide()?.b_arrives(LATE).run()
 }
 
-pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
+pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     let fenced = grid::written(Fencing::On)?;
     let stale = count(&fenced, Outcome::StaleOverwrite);
     let idle = idle()?;
@@ -37,10 +38,28 @@ pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
         unlocked.len(),
         at.join(", ")
     );
-    Ok(format!(
+    let text = format!(
         "{}\n{}\n{}",
         paragraph(&first),
         timeline_of(&idle, options.color, false),
         paragraph(&second)
-    ))
+    );
+    let correction = format!(
+        "updates are lost in {} of {} runs; fence reads too",
+        stale + lost,
+        fenced.len()
+    );
+    let harms = [Property::StaleOverwrite, Property::LostUpdate];
+    let is_harmed = harms.iter().any(|it| idle.violations().contains(*it));
+    Ok(Body::new(text)
+        .claim("With fencing, no run has a stale write", stale == 0)
+        .claim_or(
+            "Fencing writes is enough to keep the value right",
+            stale + lost == 0,
+            &correction,
+        )
+        .claim(
+            "Without a rival, the late write happens but does no harm",
+            !unlocked.is_empty() && !is_harmed,
+        ))
 }

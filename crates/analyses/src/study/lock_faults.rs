@@ -1,0 +1,92 @@
+//! Study guide 5.2, 7.5 and 8: the failures of the lock service itself, which the guide names but does not run.
+
+use fencepost_check::Search;
+use fencepost_semantics::property::Property::{
+    self, DoubleGrant, GrantOverlap, StaleOverwrite, TokenOrder,
+};
+
+use super::StudyError;
+use super::body::Body;
+use super::search::{SearchOptions, cause, violates};
+use super::table::paragraph;
+
+pub(super) fn counters(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
+    let introduction = "Three servers each count their own grants. A client's token is the highest count that it \
+        gets, and the store compares tokens. A search of every schedule, with two attempts for each client:";
+    let (model, broken) = ("independent-counters", "fenced");
+    let variants = [("all servers", "in-step"), ("any of the servers", broken)];
+    let (table, [all, some]) = searches.compare(
+        model,
+        "an attempt reaches",
+        variants,
+        &[TokenOrder, StaleOverwrite],
+    )?;
+    let example = example(&some, TokenOrder, model, broken);
+    Ok(body(introduction, &table, &example).claim(
+        "Tokens from independent counters can be out of order",
+        violates(&some, TokenOrder) && !violates(&all, TokenOrder),
+    ))
+}
+
+pub(super) fn clocks(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
+    let introduction = "The guide's clocks are perfect. With other clocks, the lock itself can fail, even if no \
+        client pauses. A search of every schedule of Redlock on three servers:";
+    let (model, broken) = ("redlock", "clock-jump");
+    let variants = [
+        ("are exact", "as-specified"),
+        ("run fast", "fast-clocks"),
+        (
+            "run fast, and clients allow for it",
+            "fast-clocks-allowed-for",
+        ),
+        ("jump ahead, once on one server", broken),
+    ];
+    let (table, [exact, fast, _, jump]) = searches.compare(
+        model,
+        "the servers' clocks",
+        variants,
+        &[GrantOverlap, DoubleGrant],
+    )?;
+    let example = example(&jump, DoubleGrant, model, broken);
+    Ok(body(introduction, &table, &example).claim(
+        "Clock drift lets the lock grant overlapping leases",
+        violates(&fast, GrantOverlap) && !violates(&exact, GrantOverlap),
+    ))
+}
+
+pub(super) fn restarts(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
+    let introduction = "The guide's servers never forget a lease. A search of every schedule of Redlock on three \
+        servers, with one restart and no pause:";
+    let (model, broken) = ("redlock", "forgetful-restart");
+    let variants = [
+        ("answers at once", broken),
+        ("waits until its leases are over", "delayed-restart"),
+    ];
+    let (table, [at_once, _]) = searches.compare(
+        model,
+        "the restarted server",
+        variants,
+        &[GrantOverlap, DoubleGrant],
+    )?;
+    let example = example(&at_once, DoubleGrant, model, broken);
+    Ok(body(introduction, &table, &example).claim(
+        "A server that restarts empty can grant a held lock again",
+        violates(&at_once, DoubleGrant),
+    ))
+}
+
+fn body(introduction: &str, table: &str, example: &str) -> Body {
+    Body::new(format!("{}\n{table}\n{example}", paragraph(introduction)))
+}
+
+/// The counterexample in words, and the command that draws it.
+fn example(search: &Search, property: Property, model: &str, variant: &str) -> String {
+    let Some(cause) = cause(search, property) else {
+        return String::new();
+    };
+    format!(
+        "{}  fencepost check {model} --variant {variant} --property {}\n",
+        paragraph(&format!("{cause} For the timeline:")),
+        property.name()
+    )
+}
