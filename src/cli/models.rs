@@ -1,6 +1,7 @@
 //! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
 use std::fs;
+use std::io::{IsTerminal, stdout};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -18,8 +19,8 @@ use super::{CliError, CliResult};
 
 /// List the built-in models, or show one of them
 ///
-/// Without NAME, lists the models, one on each line. With NAME, prints that model's source, which you
-/// can copy as a starting point.
+/// Without NAME, lists the systems; with --all or in a pipe, every model, one on each line. With NAME,
+/// prints that model's source, which you can copy as a starting point.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
@@ -32,6 +33,10 @@ pub(super) struct Models {
     /// Built-in model name, or a component such as library/lock; --expanded and --slots also take a model file
     #[arg(value_name = "NAME")]
     name: Option<String>,
+
+    /// List the reported bugs, the algorithms and the study guide's variations too
+    #[arg(long, conflicts_with = "name")]
+    all: bool,
 
     /// Expand a short-form model into a complete long-form file
     #[arg(long, requires = "name", conflicts_with_all = ["format", "slots"])]
@@ -78,7 +83,11 @@ impl Models {
         let format = self.format.or(self.verbose.then_some(Format::Human));
         let text = match (self.name.as_deref(), format) {
             (None, None | Some(Format::Human)) if !self.verbose => {
-                Sanitised::plain(&report::list(&catalogue::models()))
+                let list = match self.all || !stdout().is_terminal() {
+                    true => report::list,
+                    false => report::systems,
+                };
+                Sanitised::plain(&list(&catalogue::models()))
             }
             (Some(name), None) => Sanitised::plain(match fencepost_loader::library_code(name) {
                 Some(code) => code,

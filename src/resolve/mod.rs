@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use fencepost_catalogue as catalogue;
 use fencepost_check::LoadError;
 use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{did_you_mean, quoted};
+use fencepost_language::document::wording::quoted;
 use fencepost_loader::ModelFile;
 
 use directory::Listing;
@@ -107,11 +107,10 @@ fn from_catalogue(name: &str) -> Result<ModelFile, Vec<SpecError>> {
 }
 
 fn not_found(name: &str) -> SpecError {
-    let names = || catalogue::entries().iter().map(|(name, _)| *name);
     let stem = name.strip_suffix(".toml").unwrap_or(name);
     let stem = stem.rsplit(['/', '\\']).next().unwrap_or(stem);
     SpecError::new(format!("there is no model {}", quoted(name)))
         .note("there is neither a file nor a directory of this name")
         .note("`fencepost models` lists the catalogue")
-        .help(did_you_mean(stem, names()))
+        .help(catalogue::suggestion(stem))
 }

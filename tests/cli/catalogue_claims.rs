@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::process::{fencepost, stderr, stdout};
 
 /// The models and variants whose proof with three clients takes too long for a test.
-const SLOW_WITH_THREE: [(&str, &str); 12] = [
+const SLOW_WITH_THREE: [(&str, &str); 15] = [
     ("dynamodb-lock-client", "defaults"),
     ("etcd-election", "defaults"),
     ("etcd-mutex", "defaults"),
@@ -19,10 +19,13 @@ const SLOW_WITH_THREE: [(&str, &str); 12] = [
     ("kafka-leader", "as-documented"),
     ("kafka-leader", "restarts"),
     ("kafka-producer", "pauses"),
+    ("kubernetes-lease", "pauses-fenced"),
     ("redis-failover", "defaults"),
+    ("redis-failover", "sql-fence"),
     ("redis-failover", "wait-for-all"),
     ("redis-raft", "defaults"),
     ("redis-raft", "incr-of-requests"),
+    ("redis-raft", "sql-fence"),
     ("redlock", "defaults"),
 ];
 

@@ -318,3 +318,49 @@ fn the_verdicts_come_before_the_search_for_a_fix_and_outlast_its_interruption() 
     let advice = reports.checks[0].advice();
     assert!(advice.fix.is_none() && advice.unchecked.is_some());
 }
+
+/// The check fails, its schedule is refused with the fix, and the check passes with the options of the fix.
+fn assert_repaired(configuration: &str, options: &str) {
+    let command = format!("check {configuration}");
+    let text = shows(&run(&command), 1, &[&format!("`{options}` (checked)")]);
+    assert!(
+        field(&text, "Replay").unwrap().contains("refused"),
+        "{text}"
+    );
+    shows(&run(&format!("{command} {options}")), 0, &["PASSED"]);
+}
+
+const SQL_FENCE: &str = "--set sql-fence=true --accept false-rejection";
+
+#[test]
+fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
+    assert_repaired("shedlock --variant pauses", SQL_FENCE);
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_fence_repairs_a_pause_in_redis_redlock_and_kubernetes() {
+    for (configuration, options) in [
+        ("redis-single --variant as-documented", SQL_FENCE),
+        ("redlock --variant as-specified", SQL_FENCE),
+        // Only a pause that alone nearly outlasts the TTL can delay the read until the next holder's.
+        (
+            "redis-single --variant defaults --set pause=24.742s",
+            "--set sql-fence=true",
+        ),
+        ("redis-single --variant defaults --set pause=40s", SQL_FENCE),
+        (
+            "kubernetes-lease --variant defaults --set pause=8s",
+            "--set fenced=true",
+        ),
+    ] {
+        assert_repaired(configuration, options);
+    }
+}
+
+#[test]
+fn without_a_fix_of_both_harms_one_of_lost_updates_is_offered() {
+    let fix = fix_of("check s3-conditional-writes --variant unconditional").unwrap();
+    assert!(fix.contains("`--set if-match=true` (checked)"), "{fix}");
+    assert!(fix.contains("Not fixed: stale-overwrite"), "{fix}");
+}

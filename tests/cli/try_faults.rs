@@ -147,18 +147,14 @@ fn the_default_model_with_one_server_is_decided() {
 #[test]
 #[ignore = "exhaustive"]
 fn a_lock_object_outlives_its_holder() {
-    // The client computes with the result of a read that has failed.
-    let error = "undecided model error";
     let others = [
         ("any pauses of runner", STUCK),
         ("1 crash of runner", STUCK),
         ("1 restart of runner", STUCK),
-        ("1 crash of s3", error),
-        ("1 lost request to s3", error),
-        ("1 lost answer from s3", error),
+        // Nothing repeats a lost delete.
+        ("1 lost request to s3", STUCK),
         ("1 duplicate to s3, delay 1 tick", "breaks false-rejection"),
         ("any delay of s3, 2 in flight", LARGE),
-        ("1 partition of any length", error),
         ("clock drift of 25%", ABSENT),
         ("clock offsets of 1 tick", ABSENT),
         ("1 clock jump of 1 tick", ABSENT),

@@ -498,3 +498,45 @@ fn a_timed_variant_does_not_rule_out_another_engine_for_the_rest() {
     ]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
 }
+
+#[test]
+fn an_s3_client_whose_read_fails_loses_no_update() {
+    let verdicts = corruption("s3-conditional-writes", &["network.s3.get.loss=1"]);
+    assert_eq!(verdicts, ["proved within bounds"; 2]);
+}
+
+#[test]
+fn a_part_of_a_name_suggests_the_models_that_have_it() {
+    let redis = "`redis-single`, `redis-failover`, `redis-raft` or `redisson`?";
+    for (arguments, names) in [
+        (&["check", "redis"][..], redis),
+        (&["models", "Redis"], redis),
+        (&["margin", "postgres", "pause"], "`postgres-locks`?"),
+        (&["check", "s3"], "`s3-conditional-writes`?"),
+    ] {
+        let error = stderr(&fencepost(arguments));
+        assert!(error.contains(&format!("did you mean {names}")), "{error}");
+    }
+}
+
+#[test]
+fn the_short_key_pause_sets_the_length_and_keeps_the_number_of_pauses() {
+    for name in ["study-guide", "redis-single"] {
+        let file = catalogue::get(name).unwrap();
+        let settings = |rule: &str, more: &[&str]| {
+            let rule = format!("adversary.pauses={rule}");
+            let all = [&*rule].into_iter().chain(more.iter().copied());
+            let all = Vec::from_iter(all.map(|it| Override::parse(it).unwrap()));
+            file.model(None, &all).unwrap();
+            file.settings(None, &all).unwrap()
+        };
+        for (before, setting, after) in [
+            ("none", "pause=8", "{count=1,length=8}"),
+            ("any", "pause=8", "{count='any',length=8}"),
+            ("{count=2,length=3}", "pause=8", "{count=2,length=8}"),
+            ("any", "pause=0", "none"),
+        ] {
+            assert_eq!(settings(before, &[setting]), settings(after, &[]));
+        }
+    }
+}

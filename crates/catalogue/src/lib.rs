@@ -1,7 +1,8 @@
 //! The built-in models: the files of `models/` and its directories, embedded at compile time.
 
 use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{did_you_mean, quoted};
+use fencepost_language::document::help::Help;
+use fencepost_language::document::wording::{ask_if_meant, did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 use fencepost_loader::origin::BUILT_IN;
 
@@ -159,10 +160,25 @@ pub fn text(name: &str) -> Result<&'static str, SpecError> {
 }
 
 fn no_entry(name: &str) -> SpecError {
-    let names = || ENTRIES.iter().map(|(name, _)| *name);
     SpecError::new(format!("the catalogue has no model {}", quoted(name)))
         .note("`fencepost models` lists the built-in models")
-        .help(did_you_mean(name, names()))
+        .help(suggestion(name))
+}
+
+/// Asks whether the user meant one of the models whose names contain the word, or else the one that is spelt most like it.
+#[must_use]
+pub fn suggestion(word: &str) -> Option<Help> {
+    /// Fewer letters occur in many names by chance, unless they are a whole part, as `s3` is.
+    const MIN_LETTERS: usize = 3;
+    let (names, lower) = (ENTRIES.iter().map(|(name, _)| *name), word.to_lowercase());
+    let has_word = |name: &&str| match lower.len() < MIN_LETTERS {
+        true => name.split('-').any(|part| part == lower),
+        false => name.contains(&lower),
+    };
+    match &Vec::from_iter(names.clone().filter(has_word))[..] {
+        [] => did_you_mean(word, names),
+        containing => Some(ask_if_meant(containing)),
+    }
 }
 
 /// Loads one of the [`entries`]. Tests ensure that each is valid.

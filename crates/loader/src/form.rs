@@ -3,11 +3,14 @@
 use fencepost_language::document::SpecError;
 use fencepost_language::document::node::{Entry, Node};
 
-use super::{client_count, overrides as long_overrides, short};
+use super::{client_count, overrides as long_overrides, pause_length, short};
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     if client_count::is_key(root, &entry.key) {
         client_count::apply(root, entry, layer)
+    } else if pause_length::is_key(root, &entry.key) {
+        let expanded = pause_length::expanded(root, entry);
+        apply(root, &expanded, layer)
     } else if short::is_long(root) {
         long_overrides::apply(root, entry, layer)
     } else if short::overrides::is_shared_fault(&entry.key) {

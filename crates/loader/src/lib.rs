@@ -34,6 +34,7 @@ mod older_files;
 pub mod origin;
 mod overrides;
 mod pace;
+mod pause_length;
 mod properties;
 mod remarks;
 mod required;

@@ -5,7 +5,7 @@ use std::path::Path;
 use fencepost_catalogue as catalogue;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::document::wording::{listed, quoted};
 use fencepost_loader::ModelFile;
 
 pub(super) fn read(
@@ -39,5 +39,5 @@ fn unknown(field: &Field<'_>, name: &str) -> SpecError {
         "neither a name of the catalogue nor the path of a `.toml` file",
     )
     .note(format!("the catalogue has {}", listed(names(), "and")))
-    .help(did_you_mean(name, names()))
+    .help(catalogue::suggestion(name))
 }

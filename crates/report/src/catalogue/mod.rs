@@ -24,15 +24,40 @@ const NAMES: usize = 26;
 const NEXT_STEPS: &str = "Show a model file:  fencepost models NAME\n\
                           Check it:           fencepost check NAME\n";
 
-/// One line for each model, in the groups of the catalogue.
-#[must_use]
-pub fn list(models: &[ModelFile]) -> String {
-    let heading = |model: &ModelFile| match Path::new(path_of(&model.origin)).parent() {
+const LIST_VARIANTS: &str = "List its variants:  fencepost models NAME --verbose\n";
+
+const SYSTEMS: &str = "Systems";
+
+fn heading(model: &ModelFile) -> &'static str {
+    match Path::new(path_of(&model.origin)).parent() {
         Some(it) if it.ends_with("study") => "Questions of the study guide",
         Some(it) if it.ends_with("cases") => "Bugs and their fixes",
         Some(it) if it.ends_with("algorithms") => "Published algorithms",
-        _ => "Systems",
-    };
+        _ => SYSTEMS,
+    }
+}
+
+/// The systems alone, for a terminal, where the other models would push them off the screen.
+#[must_use]
+pub fn systems(models: &[ModelFile]) -> String {
+    let systems = Vec::from_iter(models.iter().filter(|it| heading(it) == SYSTEMS));
+    let width = systems.iter().map(|it| it.name.len()).fold(0, usize::max);
+    let mut text = format!("{SYSTEMS}:\n");
+    for model in &systems {
+        let name = format!("  {:width$}  ", model.name);
+        let indent = " ".repeat(name.len());
+        let _ = writeln!(text, "{}", wrapped(&model.summary, &name, &indent));
+    }
+    let others = models.len() - systems.len();
+    format!(
+        "{text}\n{others} more models cover reported bugs, algorithms and the study guide.\n\n\
+         List all models:    fencepost models --all\n{NEXT_STEPS}{LIST_VARIANTS}"
+    )
+}
+
+/// One line for each model, in the groups of the catalogue.
+#[must_use]
+pub fn list(models: &[ModelFile]) -> String {
     let mut text = String::new();
     for group in models.chunk_by(|one, next| heading(one) == heading(next)) {
         let _ = writeln!(text, "{}:", heading(&group[0]));
@@ -42,7 +67,7 @@ pub fn list(models: &[ModelFile]) -> String {
         }
         text.push('\n');
     }
-    text + "List its variants:  fencepost models NAME --verbose\n" + NEXT_STEPS
+    text + LIST_VARIANTS + NEXT_STEPS
 }
 
 /// Each model with its variants and their expected verdicts.
@@ -164,6 +189,14 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
 mod tests {
     use super::super::options::WIDTH;
     use super::*;
+
+    #[test]
+    fn the_list_for_a_terminal_only_counts_what_is_no_system() {
+        let names = ["redlock", "recheck", "get-then-del"];
+        let text = systems(&names.map(|it| fencepost_catalogue::get(it).unwrap()));
+        assert_eq!(names.map(|it| text.contains(it)), [true, false, false]);
+        assert!(text.contains("\n2 more models"), "{text}");
+    }
 
     #[test]
     #[ignore = "exhaustive"]
