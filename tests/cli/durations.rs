@@ -144,7 +144,11 @@ fn rounding_is_reported() {
         "`ttl * share` (line 31) is rounded to 9.750000001 s",
     ];
     shows(&check, 0, &notes);
-    shows(&format!("{check} --trace-format html"), 0, &notes);
+    let on_page = [
+        "<code>network.delay</code> is rounded to 6.666667 ms",
+        "(line 31) is rounded to 9.750000001 s",
+    ];
+    shows(&format!("{check} --trace-format html"), 0, &on_page);
     assert_eq!(json(&check)["runs"][0]["rounded"], Value::from_iter(notes));
     assert!(!shows(&format!("check {DRIFT}"), 0, &[]).contains("rounded"));
     let sweep = format!("sweep ttl=9s..11s {DRIFT} --set network.delay=ttl/9000");

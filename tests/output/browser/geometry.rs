@@ -3,8 +3,9 @@
 use super::chrome::Chrome;
 use crate::server::Server;
 
-/// The counterexample's own drawing comes first. The scripts below look only at that one, as `own`.
-const DIAGRAM: &str = "document.querySelector('.diagram > svg')";
+/// The counterexample's own drawing is the first visible one. The scripts below look only at that one, as `own`.
+const DIAGRAM: &str =
+    "[...document.querySelectorAll('.diagram > svg')].find(it => it.checkVisibility())";
 
 /// The elements that scroll sideways.
 const SIDEWAYS: &str = "[...document.querySelectorAll('html, body *:not(svg *)')].filter(it =>
@@ -13,12 +14,12 @@ const SIDEWAYS: &str = "[...document.querySelectorAll('html, body *:not(svg *)')
 
 /// The labels that are too small, leave the drawing, or touch another label or a mark other than their own.
 const BAD_LABELS: &str = "(() => {
-    const svg = document.querySelector('.diagram > svg'), all = svg.getBoundingClientRect();
+    const svg = own.firstChild, all = svg.getBoundingClientRect();
     const boxes = [...svg.querySelectorAll('text, [data-mark], [data-arrow], [data-bar], [data-label]')]
         .map(it => [it, it.getBoundingClientRect()]);
     const touch = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1
         && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
-    return boxes.filter(([it, box]) => it.localName === 'text' && (box.height < smallest
+    return boxes.filter(([it, box]) => it.localName === 'text' && (box.height < 11
         || box.left < all.left || box.right > all.right || box.bottom > all.bottom
         || boxes.some(([other, place]) => !other.contains(it) && touch(box, place))))
         .map(([it]) => it.textContent);
@@ -73,19 +74,12 @@ fn in_each_page(model: &str, property: &str, more: impl Fn(&Chrome, &str)) {
         ("report", format!("file://{}", report.display())),
     ] {
         chrome.visit(&address, DIAGRAM);
-        if page == "report" {
-            chrome.press("End");
-        }
-        // In stateright's page, two drawings share the room beside its lists.
-        let smallest = if page == "stateright" { 9 } else { 11 };
-        chrome.text(&format!("window.smallest = {smallest}"));
         chrome.text(&format!("window.own = {DIAGRAM}.parentNode"));
         chrome.picture(&format!("{page}-{name}"));
-        let last_row_is_visible = "(() => {
-            const box = [...own.querySelectorAll('[data-row]')].pop().firstChild.getBoundingClientRect();
-            return document.elementFromPoint(box.x + 3, box.y + 5)?.closest('.overlay');
-        })()";
-        assert!(chrome.holds(last_row_is_visible), "{page}");
+        assert!(
+            chrome.is_on_screen("own.closest('.wide, .narrow').querySelector('.strip')"),
+            "{page}"
+        );
         for defects in [SIDEWAYS, BAD_LABELS, HIDDEN_NAMES] {
             assert_eq!(chrome.text(defects), "", "{page}");
         }
@@ -199,7 +193,9 @@ fn threads_and_timers_fit() {
         "etcd-mutex --variant cut-off",
         "belief-overlap",
         |chrome, _| {
-            assert_contains(&texts(chrome, ".lanes text"), "worker|keep-alive|watch");
+            for thread in ["worker", "keep-alive", "watch"] {
+                assert_contains(&texts(chrome, ".lanes text"), thread);
+            }
             assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=timer]')"));
         },
     );

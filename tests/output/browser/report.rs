@@ -8,6 +8,12 @@ use tempfile::NamedTempFile;
 use super::chrome::Chrome;
 use crate::runs::{checked, hostile, invocation, long_run};
 
+/// The number of tables and drawings that scroll sideways.
+const CUT: &str = "[...document.querySelectorAll('.scroll')].filter(it => it.scrollWidth > it.clientWidth).length";
+/// The visible texts of drawings that are smaller than 11 pixels.
+const TINY: &str = "[...document.querySelectorAll('.shown svg')]
+    .filter(it => it.checkVisibility() && 12 * it.getScreenCTM().a < 11).map(it => it.textContent)";
+
 /// The page on disk, and its address.
 fn on_disk(runs: &[CheckResult]) -> (NamedTempFile, String) {
     written(".html", &html::render(runs, &invocation()).unwrap())
@@ -74,11 +80,17 @@ fn the_first_screen_has_the_closing_block_and_both_drawings() {
     for wanted in ["FAILED", "Cause", "--fencing reads (checked)", "refused"] {
         assert!(block.contains(wanted), "{wanted} in {block}");
     }
-    for part in [".own .pointer", ".compared .pointer", ".difference"] {
+    for part in [
+        ".own .strip",
+        ".compared .strip",
+        ".own [data-bar=paused]",
+        ".bar",
+    ] {
         let part = format!("document.querySelector('.shown {part}')");
         assert!(chrome.is_on_screen(&part), "{part}");
     }
     let save = "document.querySelector('.shown .compared .save')";
+    chrome.text(&format!("{save}.scrollIntoView({{ block: 'center' }})"));
     let saved = chrome.download(save, "stale-overwrite.compared.svg");
     assert!(saved.contains("refused"), "{saved}");
     chrome.print("report-fix-print");
@@ -96,7 +108,16 @@ fn several_variants_open_with_an_overview() {
     let link = "document.querySelector('.overview [href=\"#no-expiry-lease-stale-overwrite\"]')";
     chrome.click_on(link);
     chrome.wait_for("document.querySelector('.shown').id === 'no-expiry-lease-stale-overwrite'");
-    assert!(chrome.is_on_screen("document.querySelector('.shown .own .lanes')"));
+    assert!(chrome.is_on_screen("document.querySelector('.shown .own .strip')"));
+    assert!(
+        chrome.holds("document.querySelector('.closing.fails').innerText.includes('LOST UPDATES')")
+    );
+    assert!(chrome.holds(
+        "document.querySelector('.overview').innerText.includes('LOST UPDATES with 1 pause')"
+    ));
+    assert!(!chrome.holds("document.querySelector('.world').open"));
+    chrome.click(".overview th a");
+    chrome.wait_for("document.querySelector('.world').open");
 }
 
 #[test]
@@ -185,6 +206,8 @@ fn the_page_supports_small_screens_and_dark_mode() {
         chrome.open(&address);
         let overflows = "document.documentElement.scrollWidth > innerWidth";
         assert!(!chrome.holds(overflows), "{name}");
+        assert_eq!(chrome.text(CUT), "0", "{name}");
+        assert!(width < 390 || chrome.text(TINY).is_empty(), "{name}");
         let background = chrome.text("getComputedStyle(document.body).backgroundColor");
         assert_eq!(
             background != "rgb(255, 255, 255)",
@@ -219,7 +242,7 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
         chrome.holds(&script.replace("WHOLE", &format!("'{whole}'")))
     };
     chrome.click(".shown label[for$=walk]");
-    assert!(inside(".shown .own [data-current]", ".shown .own .drawing"));
+    assert!(chrome.is_on_screen("[...document.querySelectorAll('.shown .own [data-current]')].find(it => it.checkVisibility())"));
     assert!(inside(".shown .steps [aria-current]", ".shown .steps"));
     assert!(chrome.holds("document.querySelector('.state').innerText.includes('All 51 servers')"));
     for _ in 0..20 {
@@ -228,7 +251,10 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
     assert!(step(&chrome).starts_with("Step 180 of 200"));
     chrome.picture("report-long");
     chrome.show_as("print");
-    assert!(!chrome.holds("document.querySelector('.drawing').checkVisibility()"));
+    assert!(
+        !chrome
+            .holds("[...document.querySelectorAll('.diagram')].some(it => it.checkVisibility())")
+    );
     assert!(chrome.holds("document.querySelector('.on-paper').checkVisibility()"));
     chrome.print("report-long-print");
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
@@ -306,4 +332,65 @@ fn a_page_without_counterexamples_shows_the_verdicts() {
     );
     assert!(chrome.text("document.body.innerText").contains("proved"));
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn a_step_has_one_number_and_only_failures_are_red() {
+    let (_file, address) = of_command(&["--fencing", "off"]);
+    let chrome = Chrome::start();
+    chrome.open(&address);
+    let last = |selector: &str| {
+        chrome.text(&format!(
+            "[...document.querySelectorAll('.shown {selector}')].pop().textContent"
+        ))
+    };
+    for number in [
+        ".own [data-number]",
+        ".code [data-current] b",
+        ".steps [aria-current] b",
+    ] {
+        assert_eq!(last(number), "20", "{number}");
+    }
+    assert!(step(&chrome).starts_with("Step 20 "));
+    let has_red = |part: &str| {
+        chrome.holds(&format!(
+            "document.querySelector('{part} [fill=\"#c2001d\"]')"
+        ))
+    };
+    assert!(has_red(".shown .own") && !has_red(".shown .compared") && !has_red("#belief-overlap"));
+    let violated = "[...document.querySelectorAll('.verdict.violated')].map(it => it.closest('tr').cells[0].textContent)";
+    assert_eq!(chrome.text(violated), "stale-overwrite,lost-update");
+    let frame = "getComputedStyle(document.querySelector('.own .pointer')).outlineColor";
+    assert_eq!(
+        chrome.text(frame),
+        chrome.text("getComputedStyle(document.body).color")
+    );
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn in_a_frame_the_bug_stays_beside_its_fix_and_links_stay_inside() {
+    let report = std::fs::read_to_string(of_command(&["--fencing", "off"]).0).unwrap();
+    let report = report.replace('&', "&amp;").replace('"', "&quot;");
+    let page = format!(
+        "<!doctype html><meta charset=utf-8><main><iframe width=900 height=700 srcdoc=\"{report}\"></iframe></main>"
+    );
+    let (_file, address) = written(".html", &page);
+    let chrome = Chrome::start();
+    chrome.open(&address);
+    let inside = |script: &str| chrome.text(&format!("(document => {script})(frames[0].document)"));
+    let top = |part| {
+        inside(&format!(
+            "document.querySelector('{part} .drawing').getBoundingClientRect().top"
+        ))
+    };
+    assert_eq!(top(".own"), top(".compared"));
+    assert_eq!(inside(TINY), "");
+    inside("document.querySelector('#others a:nth-child(2)').click()");
+    inside("document.querySelector('.shown .bar button').click()");
+    assert_eq!(
+        inside("[document.querySelector('.shown').id, document.URL]"),
+        "lost-update,about:srcdoc"
+    );
 }

@@ -7,5 +7,6 @@ mod explanations;
 mod fixtures;
 mod random_paths;
 mod replay;
+mod strip;
 mod svg;
 mod unanswered;

@@ -71,8 +71,11 @@ proptest! {
             prop_assert!(!describe_event(&trace, position).is_empty());
             prop_assert!(!describe_node(&trace, &step.after).is_empty());
         }
-        let picture = svg::draw(&trace);
-        let parsed = roxmltree::Document::parse(&picture);
-        prop_assert!(parsed.is_ok(), "{:?} in {}", parsed.err(), picture);
+        let drawing = svg::Drawing::new(&trace, None, &[]);
+        let diagrams = [svg::WIDTH, 380.0].map(|it| drawing.diagram("", it).svg);
+        for picture in diagrams.into_iter().chain(drawing.strip("", 380.0)) {
+            let parsed = roxmltree::Document::parse(&picture);
+            prop_assert!(parsed.is_ok(), "{:?} in {}", parsed.err(), picture);
+        }
     }
 }

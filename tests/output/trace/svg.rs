@@ -286,6 +286,24 @@ fn a_message_has_the_token_under_which_it_was_sent() {
     assert_has_row(&picture, &["B's write", "token 2 overwrites token 1"]);
 }
 
+/// Each tick is a step too. The seven of the pause share a row.
+#[test]
+fn rows_have_the_numbers_of_their_steps_at_any_width() {
+    let trace = violation(&study_guide(Fencing::Off), Property::StaleOverwrite);
+    for width in [svg::WIDTH, 380.0] {
+        let diagram = svg::Drawing::new(&trace, None, &[]).diagram("", width);
+        let document = roxmltree::Document::parse(&diagram.svg).expect("the picture is XML");
+        let numbers = document
+            .descendants()
+            .filter_map(|it| it.attribute("data-number"));
+        assert_eq!(
+            Vec::from_iter(numbers).join(","),
+            "1,3,5,,13,14,16,18,19,20"
+        );
+        assert_eq!(diagram.width, width);
+    }
+}
+
 #[test]
 fn time_is_not_grey() {
     let picture = counterexample_picture(&study_guide(Fencing::Off), Property::StaleOverwrite);
@@ -337,7 +355,7 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
             "",
             "",
             [
-                "6 ticks, due at t=9",
+                "[3, 9)",
                 "8 ticks, due at t=11",
                 "2 ticks left, due at t=11",
             ],
@@ -346,7 +364,7 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
             "s",
             "[time]\nstep = \"1s\"",
             [
-                "6 s, due at t=8 s",
+                "[2 s, 8 s)",
                 "8 s, due at t=10 s",
                 "2 s left, due at t=10 s",
             ],
@@ -355,10 +373,7 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
         let trace = violation(&with_long_estimate(unit, more), property);
         for violated in [Some(property.into()), None] {
             let picture = svg::Diagram::of(&trace, violated, "").svg;
-            let labels = [
-                format!("A's lease: {lease}"),
-                format!("A's timer estimate: {timer}"),
-            ];
+            let labels = [format!("A {lease}"), format!("A's timer estimate: {timer}")];
             assert_has_row(&picture, &["A's heart: renews", &labels[0], &labels[1]]);
             assert_has_row(
                 &picture,
@@ -417,7 +432,7 @@ fn the_range_of_a_step_contains_its_labels() {
     let document = roxmltree::Document::parse(&diagram.svg).expect("the picture is XML");
     let label = document
         .descendants()
-        .find(|it| it.attribute("data-label") == Some("A's lease"));
+        .find(|it| it.attribute("data-label") == Some("A's timer estimate"));
     let y = label.and_then(|it| it.first_child()?.attribute("y1")?.parse::<f64>().ok());
     let renews = |it: &fencepost_trace::Step| matches!(it.event, Event::Act { thread: 1, .. });
     let position = trace.steps.iter().rposition(renews).expect("a renewal");
