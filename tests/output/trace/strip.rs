@@ -121,6 +121,10 @@ fn a_loop_and_what_holds_in_it_have_no_end() {
         place(&strip, "A", "paused"),
     );
     assert!(pause.0 <= cycle.0);
+    assert!(
+        strip.contains("data-owner=\"B\"") && strip.contains("asks for the lock"),
+        "{strip}"
+    );
     assert_close(pause.1, cycle.1);
     assert!(!strip.contains("paused, "), "it has no duration");
 }

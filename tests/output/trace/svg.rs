@@ -282,6 +282,11 @@ fn a_message_has_the_token_under_which_it_was_sent() {
                 hold with token\nsave: send store.write\nfree: drop\n      lock.free\nstop\n'''\n\
                 [network.store]\ndelay = 6\n";
     let picture = counterexample_picture(&model(text), Property::LostUpdate);
+    let trace = violation(&model(text), Property::LostUpdate);
+    let strip = svg::Drawing::new(&trace, None, &[])
+        .strip("", svg::WIDTH)
+        .expect("a strip");
+    assert_eq!(shapes(&strip, "data-period", "write in flight").len(), 2);
     assert_has_row(&picture, &["A's write", "write under token 1"]);
     assert_has_row(&picture, &["B's write", "token 2 overwrites token 1"]);
 }

@@ -86,10 +86,16 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
                 .map(|it| format!("<dd>{}</dd>", prose(it))),
         );
     }
+    // The answer names one fix.
+    let fixes = if answer.is_some() {
+        &[][..]
+    } else {
+        &block.fix
+    };
     for (label, items) in [
         (block.label, std::slice::from_ref(&block.result)),
         ("Cause", &block.cause),
-        ("Fix", &block.fix),
+        ("Fix", fixes),
         ("Replay", &block.replay),
         ("Warning", &block.warnings),
         ("Scope", &block.scope),
@@ -98,6 +104,13 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
             let _ = write!(html, "<dt>{}</dt>", markup(label));
             html.extend(items.iter().map(|it| format!("<dd>{}</dd>", prose(it))));
         }
+    }
+    if fixes.len() < block.fix.len() {
+        let all = String::from_iter(block.fix.iter().map(|it| format!("<p>{}</p>", prose(it))));
+        let _ = write!(
+            html,
+            "<dd><details><summary>All fixes</summary>{all}</details></dd>"
+        );
     }
     html + "</dl>"
 }

@@ -107,7 +107,7 @@ fn stops(story: &Story<'_>) -> BTreeMap<Instant, Stop> {
     let mut stops = BTreeMap::from_iter(fixed.map(|it| (it, Stop::default())));
     for line in story.lines.values() {
         for bar in &line.bars {
-            let needs_room = bar.kind != BarKind::Minority;
+            let needs_room = !bar.kind.is_thin();
             stops.entry(bar.from).or_default().starts_bar |= needs_room;
             if let Some(to) = bar.to {
                 stops.entry(to).or_default().ends_bar |= needs_room;
@@ -170,6 +170,9 @@ impl<'a> Strip<'a> {
             .filter(|it| matches!(it.kind, MarkKind::Crash | MarkKind::Fault));
         let faults = faults.map(|it| (Sign::Mark(it.kind), &it.name, around(it.at)));
         for (sign, name, (left, right)) in faults.chain(bars) {
+            if matches!(sign, Sign::Bar(kind) if kind.is_thin()) {
+                continue;
+            }
             let width = text_width(name) + 2.0 * PADDING;
             // The space beyond the name shows to which neighbour it belongs.
             let sides = [
@@ -196,7 +199,7 @@ impl<'a> Strip<'a> {
 
     /// The name of a bar, with its duration if it ends and that fits between the marks.
     fn label_in(&self, bar: &'a Bar, marks: &[(f64, f64)]) -> Option<Label<'a>> {
-        if bar.kind == BarKind::Minority {
+        if bar.kind.is_thin() {
             return None;
         }
         let ((left, right), name) = (self.x_range(bar), &bar.name);
@@ -305,11 +308,21 @@ impl<'a> Strip<'a> {
     fn draw_line(&self, canvas: &mut Canvas, placed: &Placed<'_>) {
         let y = placed.y;
         for bar in &placed.line.bars {
+            let (left, right) = self.x_range(bar);
+            if !bar.kind.is_thin() {
+                // The line of the outcome must not cross the bar's text.
+                canvas.tint(
+                    (left, y - signs::HEIGHT / 2.0),
+                    (right - left, signs::HEIGHT),
+                    Colour::BACKGROUND,
+                    0.8,
+                );
+            }
             canvas.group("period", &bar.name, |it| {
                 signs::bar(
                     it,
                     bar.kind,
-                    self.x_range(bar),
+                    (left, right),
                     y,
                     bar.to.is_none(),
                     placed.colour(),

@@ -21,16 +21,13 @@ pub(super) fn bar(
     let paint = match kind {
         BarKind::Lease | BarKind::Minority => colour.outlined(0.45),
         BarKind::Promise => colour.outlined(0.18) + " stroke-dasharray=\"3 2\"",
+        BarKind::InFlight => Colour::SERVER.outlined(0.6),
         BarKind::Holder => colour.outlined(0.06),
         BarKind::Paused => canvas.hatched(),
         BarKind::Absent => Colour::SERVER.outlined(0.3),
         BarKind::Repeats(style) => Colour::of_text(style).outlined(0.12),
     };
-    let half = if kind == BarKind::Minority {
-        2.0
-    } else {
-        HEIGHT / 2.0
-    };
+    let half = if kind.is_thin() { 2.0 } else { HEIGHT / 2.0 };
     let (top, bottom, corner) = (
         y - half,
         y + half,
@@ -58,6 +55,7 @@ pub(super) fn mark(canvas: &mut Canvas, kind: MarkKind, at: Point, fails: bool) 
         MarkKind::Read => canvas.badge(at, "R", (Colour::BACKGROUND, ink), 8),
         MarkKind::Write => canvas.badge(at, "W", (ink, Colour::BACKGROUND), 0),
         MarkKind::Effect => canvas.badge(at, "E", (ink, Colour::BACKGROUND), 8),
+        MarkKind::Attempt => canvas.badge(at, "?", (Colour::BACKGROUND, ink), 8),
         MarkKind::Refused => canvas.symbol(at, Symbol::Refused, ink),
         MarkKind::Lost => canvas.cross(at),
         MarkKind::Crash => canvas.symbol(at, Symbol::Crash, ink),

@@ -47,7 +47,16 @@ pub(super) enum BarKind {
     Paused,
     /// Down, or cut off.
     Absent,
+    /// A write has been sent, and has not arrived.
+    InFlight,
     Repeats(TextStyle),
+}
+
+impl BarKind {
+    /// Such a bar has no text in it, and the axis is not stretched for it.
+    pub(super) fn is_thin(self) -> bool {
+        matches!(self, BarKind::Minority | BarKind::InFlight)
+    }
 }
 
 pub(super) struct Bar {
@@ -63,6 +72,7 @@ pub(super) enum MarkKind {
     Read,
     Write,
     Effect,
+    Attempt,
     Refused,
     Lost,
     Crash,
@@ -294,6 +304,20 @@ impl<'a> Story<'a> {
         for (tracked, access) in calls.iter().zip(tokens::accesses(trace, &calls)) {
             let Some(access) = access else { continue };
             let client = trace.client_of(tracked.call.thread);
+            let [from, to] = [
+                trace.sent_at(tracked.position, tracked.call.thread),
+                tracked.position,
+            ]
+            .map(|it| after(trace, it + 1));
+            if access.is_write && from.time < to.time {
+                let line = self.lines.entry((Some(Actor::Client(client)), Track::Main));
+                line.or_default().bars.push(Bar {
+                    kind: BarKind::InFlight,
+                    name: "write in flight".to_owned(),
+                    from,
+                    to: Some(to),
+                });
+            }
             let (mut kind, mut name) = match access.is_write {
                 true => (MarkKind::Write, "write"),
                 false => (MarkKind::Read, "read"),
@@ -303,7 +327,7 @@ impl<'a> Story<'a> {
             {
                 let request = if access.is_accepted { "request" } else { name };
                 self.outcome = Some(Outcome {
-                    at: after(trace, tracked.position + 1),
+                    at: to,
                     text: format!(
                         "{}'s {request} is refused",
                         phrase::name(trace.program(), client)
@@ -357,6 +381,11 @@ impl<'a> Story<'a> {
                         phrase::plain(&program.effects[usize::from(effect)])
                     );
                     self.mark(client(thread), position, MarkKind::Effect, &name);
+                }
+                // A client that waits for ever may have nothing else to show.
+                Observation::Wanted(client, lock) if trace.loop_from.is_some() => {
+                    let name = format!("asks for {}", phrase::lock(program, lock));
+                    self.mark([Actor::Client(client)], position, MarkKind::Attempt, &name);
                 }
                 Observation::Served(thread, ..) => {
                     self.mark(
