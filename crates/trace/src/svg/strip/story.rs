@@ -96,7 +96,7 @@ pub(super) struct Line {
 }
 
 /// How the story ends: with a violation, or else with the last refused read or write.
-pub(super) struct Outcome {
+pub(super) struct Ending {
     pub at: Instant,
     pub text: String,
     pub style: TextStyle,
@@ -108,7 +108,7 @@ pub(super) struct Story<'a> {
     instants: Vec<Instant>,
     /// A line without an owner concerns the whole system.
     pub lines: BTreeMap<(Option<Actor>, Track), Line>,
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<Ending>,
     pub end: Instant,
 }
 
@@ -326,7 +326,7 @@ impl<'a> Story<'a> {
                 && !(access.is_write && access.is_accepted)
             {
                 let request = if access.is_accepted { "request" } else { name };
-                self.outcome = Some(Outcome {
+                self.outcome = Some(Ending {
                     at: to,
                     text: format!(
                         "{}'s {request} is refused",
@@ -457,7 +457,7 @@ impl<'a> Story<'a> {
         };
         if let Some((taken, property)) = violation {
             let verdict = rows.verdict(property);
-            self.outcome = Some(Outcome {
+            self.outcome = Some(Ending {
                 at: after(trace, taken),
                 text: verdict.rest,
                 style: verdict.style,
