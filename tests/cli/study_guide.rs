@@ -599,6 +599,8 @@ fn the_faults_that_the_guide_leaves_out_break_the_lock_itself() {
     ] {
         let text = shows(&run(&format!("study {section}")), 0, &rows);
         let (_, command) = text.rsplit_once("fencepost ").unwrap();
-        shows(&run(command.trim()), 1, &["counterexample"]);
+        // The limit ends the search for a fix.
+        let command = format!("{} --max-states 10000", command.trim());
+        shows(&run(&command), 1, &["counterexample"]);
     }
 }

@@ -82,7 +82,6 @@ fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
         let (limit, code, verdict) = match result {
             "survives" => ("", 0, "proved"),
             "breaks" => ("", 1, "violated"),
-            _ if found.contains("model error") => ("", 2, ""),
             _ => (" --max-states 10", 3, "unknown"),
         };
         let again = json(&format!("{command}{limit}"));
@@ -90,7 +89,7 @@ fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
         let same = items(&again["runs"][0]["properties"]).filter(|it| {
             it["verdict"].as_str().unwrap().starts_with(verdict) && it["hollow"].is_null()
         });
-        assert!(code == 2 || same.count() == properties.len(), "{command}");
+        assert_eq!(same.count(), properties.len(), "{command}");
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -331,4 +330,15 @@ fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
             );
         }
     }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_model_error_under_an_added_fault_leaves_its_row_undecided() {
+    // The client then computes with the result of a read that has failed.
+    let model = fencepost::catalogue::text("s3-conditional-writes").unwrap();
+    let model = model.replace("          if seen is none\n            go to unlock\n", "");
+    let options = ["--variant", "lost-answers-read-back", "--try-faults"];
+    let text = stdout(&check_text(&model, &options));
+    assert!(text.contains("undecided: model error"), "{text}");
 }
