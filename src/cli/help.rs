@@ -77,9 +77,10 @@ fn with_short_help(command: Command) -> Command {
         return command;
     };
     let is_rare = |option: &str| !option.is_empty() && !everyday.split(' ').any(|it| it == option);
+    let example = format!("  fencepost {} ", command.get_name());
     let is_rare_example = |line: &str| {
         let mut options = line.split(' ').filter_map(|it| it.strip_prefix("--"));
-        line.starts_with("  fencepost ") && options.any(is_rare)
+        line.starts_with(&example) && options.any(is_rare)
     };
     let text = command.get_after_help().cloned().unwrap_or_default();
     let long = command.get_after_long_help().unwrap_or(&text).clone();

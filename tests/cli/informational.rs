@@ -150,6 +150,7 @@ fn only_the_short_help_leaves_out_the_rarer_options() {
         ("check", "--variant", "--hosts"),
         ("check", "--property", "false-rejection"),
         ("test", "--fail-fast", "--partition"),
+        ("test", "fencepost new worker", "--nodes"),
         ("audit", "--skew", "--precision"),
         ("margin", "--tolerate", "--no-reductions"),
     ] {
