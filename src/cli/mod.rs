@@ -53,7 +53,7 @@ use result::{CliError, CliResult};
                   logs of a real system.",
     after_help = "Examples:
   fencepost check --fencing off    see a paused client corrupt the data
-  fencepost study                  check each claim of the study guide
+  fencepost study                  check the claims of the study guide
   fencepost models                 list the built-in models
   fencepost check my-lock.toml     check your own model
   fencepost test billing.toml      test an application

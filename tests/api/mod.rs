@@ -1,4 +1,16 @@
 //! Compiles only while code written against a released version still compiles.
+//!
+//! At a release, run these commands with Rust 1.95, add the new module below, and empty `hidden-allowed.txt`:
+//!
+//! ```sh
+//! RUSTDOC=$PWD/tests/api/rustdoc-json cargo doc --lib --no-deps
+//! python3 tests/api/generate.py target/doc tests/api/v0_{1,2,3,4,5,6,7}.rs > tests/api/v0_8.rs
+//! python3 tests/api/hidden.py target/doc --list > tests/api/hidden-released.txt
+//! ```
+//!
+//! Also copy a sample of the release's models, schedules, schemas, histories, log profiles and application files to
+//! `tests/cli/released`, and list them and its new flags in `tests/cli/compatibility.rs`. Workers, support files,
+//! server files and expectations go to `crates/harness/tests/released`.
 
 #![allow(
     unused,

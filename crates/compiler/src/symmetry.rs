@@ -2,6 +2,23 @@
 //!
 //! The conditions are syntactic, like those for Murphi's scalarsets: no member is named, no order among them
 //! is observable, and faults and clocks treat them equally. They are sufficient, not necessary.
+//!
+//! If A and B run the same code, "A holds and B waits" has the same future as "B holds and A waits", with the names
+//! swapped. The search stores one of the two. Clients or servers are interchangeable in this way if:
+//!
+//! - Code and faults treat them alike.
+//! - They index no lock, data or separately ranked counter.
+//! - No replicated write is in flight between steps.
+//! - Each table is indexed by at most one client and one server, or by two clients. The table's owner counts as an
+//!   index.
+//!
+//! Servers must meet further conditions, mainly so that the order in which a call visits them cannot matter:
+//!
+//! - They send nothing, and write no `shared` variable.
+//! - On the instant network, no operation waits or creates an id.
+//! - If an instant call to several servers changes a lock, it only grants to its caller, only clears, or only
+//!   revokes. It also has no `read` or `effect`, and the model has no `copy of` grant.
+//! - In ticks, no server's own state refers to a server.
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::analysis::types::contains;

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::semantic_rules;
 
-/// What a verdict assumes. `docs/reference/json.md` describes the fields.
+/// What a verdict assumes. `docs/report.schema.json` describes the fields.
 #[derive(Serialize)]
 pub(super) struct Assumptions {
     clients: usize,

@@ -81,7 +81,7 @@ pub fn run_in_detail(
     )
 }
 
-/// The verdicts as JSON, specified in `docs/reference/schedules.md`.
+/// The verdicts as JSON, specified in `docs/run.schema.json`.
 pub fn json(
     file: &ScheduleFile,
     execution: &Execution,

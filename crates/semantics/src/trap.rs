@@ -3,6 +3,10 @@
 //! A *trap* is a strongly connected set of states that no fault-free transition leaves, with no tick, no
 //! model error and no transition removed by a bound. In a finite space, every state from which time can never
 //! pass leads into one. Engines test states as they expand them and report the cheapest state of any trap.
+//!
+//! An `action` never holds up a tick, so a cycle of actions alone is no error. It is no liveness violation either,
+//! because a fair loop lets time pass (`action-repeats-at-once`). Nothing forces an action to happen
+//! (`action-never-happens`), except where it is the only exit from a zero-time cycle of handlers or operations.
 
 use std::collections::HashSet;
 use std::hash::Hash;

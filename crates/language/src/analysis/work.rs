@@ -3,6 +3,50 @@
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
 //! `drop` or next `want`, the end of its own `while` timer, or its end. After an inner section, the outer work goes on.
 //! A `background` thread is never at work. A handler is at work from its `under` to its end.
+//!
+//! # The exact rules
+//!
+//! - Each lock counts separately, and a thread is started under all that its starter holds. It does not inherit a
+//!   timer, and `under` does not lift its own while that runs.
+//! - On a shared lock, a client's threads use one permit together, unless they are contenders.
+//! - An `under` directly before `drop` begins no work. Directly after `want`, it does so only if the client already
+//!   holds.
+//! - A handler's `under` begins no work if the handler then only drops or manages the lock.
+//! - A client without `hold` works for the client on its node that has one.
+//! - Progress and `holds` in user properties follow the client's hold, which any `drop` can end.
+//!
+//! Work that a thread has inherited, or begun by an earlier `under`, goes on during and after a section from `want`
+//! to `drop`. In two cases it ends at that `want` instead, and a proof says so:
+//!
+//! - After the `drop`, the thread only manages the lock and stops.
+//! - The thread repeats a `want` without `under` in a loop. It is then a contender, whoever started it.
+//!
+//! A request manages the lock if its operation can grant or clear that lock, has no `effect` or `serve`, and writes
+//! no guarded data. Code with several locks may also renew or release another that it names in an `under`, and
+//! release one that it names in a `drop`. Any other request is work.
+//!
+//! The checker assumes that whatever else such an operation does is the lock's bookkeeping, like a count or a queue
+//! of waiters, and a proof says so.
+//!
+//! A thread may be silent about one of several locks if only holders start it. The same goes for the entries of one
+//! table, for the two sides of a read-write lock, and for a lock that is only taken within the thread's own. None of
+//! this covers a lock that the thread does not inherit, and that the code it works for can take while it runs. It
+//! works for its direct and indirect starters, and for the holders of a lock that it is `under`.
+//!
+//! The threads that a contender starts as holder work for that contender.
+//!
+//! | Code | Its `hold` and `drop` |
+//! |---|---|
+//! | A contender | Affect only that thread |
+//! | A handler, or a thread without `want`, such as a watchdog | Act for the client: `drop` ends the holds of all threads but not their work, and `hold` renews them |
+//! | A contender after `under`, until its next `want` or `drop` | Share the client's hold: `hold` conflicts with no other thread of the client, and `drop` ends all holds |
+//!
+//! If two contenders have no `hold` of their own, `belief-overlap` and progress are *unknown*. Promises are made to
+//! clients, so `grant-overlap` and `double-grant` do not compare threads.
+//!
+//! If the inner attempt of a nested hold fails, the inner `drop` ends only that attempt. The latest `hold` sets the
+//! timer for all levels. Nesting without limit makes the check *unknown*. A holder can also acquire again without
+//! nesting.
 
 use std::collections::{BTreeSet, HashMap};
 

@@ -2,6 +2,14 @@
 //!
 //! An instant is a reading of a clock plus a constant. So a comparison asks whether a later reading exceeds an
 //! earlier one by a *threshold*, and a program has finitely many of these.
+//!
+//! Suppose that code stores `t = now`, and later tests whether 10 s have passed since `t`. The search does not need
+//! the value of `t`. It starts a timer of 10 s, and the test asks whether that timer still runs.
+//!
+//! A stored reading has one timer per threshold, clock and number of jumps. In the same way, `left of` has a shorter
+//! timer for each constant that it is compared with. So readings add no constraint between two timers. A comparison
+//! that the analysis has missed is an error. The oracle compares the readings' values instead, except on clocks that
+//! drift.
 
 use std::collections::BTreeMap;
 

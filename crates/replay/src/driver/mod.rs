@@ -1,4 +1,8 @@
 //! Drivers map a model's operations to real requests. They see neither the schedule nor the model's answers.
+//!
+//! To add a system, add a file here and list it in `SYSTEMS`. Its `Mapping` names the operations and faults that it
+//! supports; anything else on a path is reported before a server starts. Its `Driver` starts the server, turns each
+//! operation into requests, and reads the lock's state.
 
 mod config;
 mod etcd;

@@ -123,7 +123,7 @@ fn expected(variant: &Variant) -> String {
     parts.join("; ")
 }
 
-/// The models for a program. The shape is described in `docs/reference/json.md`.
+/// The models for a program. The shape is described in `docs/catalogue.schema.json`.
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.

@@ -1,4 +1,4 @@
-//! The JSON report of `check`, specified in `docs/reference/json.md`. Field names are part of the format.
+//! The JSON report of `check`, specified in `docs/report.schema.json`. Field names are part of the format.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,10 @@
 //! Extends the proofs of a timed program from the extremes of its clocks' offsets and jumps to everything between them.
+//!
+//! One timer for each threshold of a comparison is exact for listed offsets and whole jumps. With a range of offsets,
+//! or jumps of a compared clock, a proof must also hold in a second search. There, each threshold has its own offset
+//! and its own part of each jump. If that search finds a violation, the verdict is *unknown*. The tests are in
+//! `crates/oracle/src/tests/stamps.rs`, which also checks that half an offset or jump violates nothing that was
+//! proved.
 
 use std::sync::Arc;
 

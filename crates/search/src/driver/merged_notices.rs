@@ -1,8 +1,18 @@
 //! Proofs about a program that merges notices.
 //!
-//! Merging under-approximates the model, and [repeated handlers](Program::with_repeated_handlers) over-approximate it.
-//! So counterexamples come from the merged program, and proofs from the other. Where the two disagree, the driver
-//! restarts without merging.
+//! A paused client can collect any number of notices, so no finite queue is exact. Often their number hardly matters:
+//! think of a handler for "session lost" that sets a flag. A handler is *idempotent* if it takes no value and only
+//! assigns constants, drops, and stops or restarts threads. For such handlers, two programs enclose the model:
+//!
+//! - The *merged* program drops a notice when its queue is full. It has fewer executions than the model, so it
+//!   supplies counterexamples and no proof. Even an idempotent handler can matter twice, if a thread runs in between
+//!   (`merged-notices`).
+//! - The *repeating* program, [`Program::with_repeated_handlers`], keeps one notice, and each run of the handler may
+//!   put it back, with the notice's longest delay. It imitates any execution of the model, by putting the notice back
+//!   exactly if the model has another one waiting. The notices carry no value, so nothing else tells them apart. It
+//!   supplies proofs and no counterexample (`merged-notices-too-few`).
+//!
+//! Where the two programs disagree, the check restarts with exact queues. The verdict is *unknown* if one overflows.
 
 use std::sync::Arc;
 

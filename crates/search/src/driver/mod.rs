@@ -1,6 +1,21 @@
 //! The driver: chooses the engine, runs the passes, restarts where an abstraction is inexact, and merges the findings.
 //!
-//! Every search of every command goes through [`check`]. `docs/internals/soundness.md` lists each reason for a further search.
+//! Every search of every command goes through [`check`].
+//!
+//! The driver uses the requested engine, with two exceptions: timed programs need zones, and snapshots of tables or
+//! replicas need the interpreter. It searches again when one of the abstractions is not enough:
+//!
+//! | Reason | Next search | Code |
+//! |---|---|---|
+//! | A `Restart`, such as inexact ranks | Without the assumption that failed | `mod.rs` |
+//! | A timed search fills a link or a notice queue | With larger links, or merged notices | `in_flight.rs` |
+//! | Compared clocks have a range of offsets, or jump | With any offset and any part of each jump | `clock_ranges.rs` |
+//! | A liveness violation is possible | With only the monitors that its lasso needs | `lassos.rs`, or `stages.rs` if timed |
+//! | The model is large | One monitor at a time, symbolically, or with slow clients | `split.rs`, `pauses.rs` |
+//!
+//! The search of an over-approximation yields `Proofs` (`proofs.rs`), which cannot hold a counterexample. `--verbose`
+//! prints each `Pass` with its reason. In a cluster, all processes must run the same passes, so process 0 alone runs
+//! any search that depends on its own results.
 
 mod clock_ranges;
 pub(crate) mod in_flight;

@@ -1,8 +1,21 @@
 //! Proofs of safety that leave unlimited pauses out of the state.
 //!
-//! A client that can be paused in every tick reaches the same states as one that runs [at any
-//! pace](Program::at_any_pace), and the second need not remember who is paused. Its paths do not count faults, so
-//! counterexamples come from the program itself. docs/internals/soundness.md has the argument.
+//! A client that is paused for ten ticks looks to everyone else like one that takes ten ticks over its next step. The
+//! second needs fewer states, because nothing records who is paused.
+//!
+//! The *slow* program, [`Program::at_any_pace`], has no pauses, and a tick need not wait for its threads and
+//! handlers. A thread still steps at most once per tick. Leaving the pauses out of an execution of the model gives an
+//! execution of the slow program. Conversely, the model imitates the slow program by pausing each client that is
+//! still ready just before a tick, and resuming it just after. No monitor of a built-in safety property observes a
+//! pause, so both have the same violations, run-time errors, cutoffs and unused code, and the same proofs are
+//! vacuous.
+//!
+//! Both also stop time in the same states. Within a tick, threads and operations take finitely many steps, and
+//! handlers change no server. So time stops only where a `when` rule is urgent for ever, and then no client can run
+//! anyway.
+//!
+//! The slow program does not count pauses as faults, so it supplies only proofs. At a violation or an error, the
+//! model itself is searched for the cheapest path.
 
 use std::sync::Arc;
 

@@ -1,6 +1,10 @@
 //! Decides a timed program's safety first, and then its progress.
 //!
-//! The search for safety also tries to decide progress. Only what it leaves open gets a search of its own.
+//! Monitors do not influence the model, so the search for safety also has those of progress, unless they would rule
+//! out client symmetry. If it completes, it proves each liveness property for which it has no candidate cycle. The
+//! others get a search of their own. A relaxation cannot decide progress, because it lets a timer run out at any
+//! moment or never. So the search gives up a large one without timers, and completes the timed automaton, which
+//! progress would need anyway.
 
 use super::Driver;
 use crate::engine::{Abort, Until};

@@ -1,8 +1,7 @@
 //! Proofs for any number of identical clients, by view abstraction (Abdulla, Haziza and Holík).
 //!
 //! A *view* is the global state and two clients; the others are *hidden*. [`prove`] computes a set of views that has
-//! every projection of every reachable state, for every number of clients. docs/internals/soundness.md has the
-//! argument.
+//! every projection of every reachable state, for every number of clients.
 //!
 //! | Module | Job |
 //! |---|---|
@@ -13,6 +12,30 @@
 //! | `closure` | The fixpoint |
 //! | `traps` | Whether time can stop |
 //! | `cross_check` | A test of the result against real clients |
+//!
+//! # The abstraction
+//!
+//! Of names and ids a view keeps which are equal, and of counters, grants and places in a queue their order. The set
+//! of views is closed under these rules:
+//!
+//! 1. A client of a view takes a step, or a step without a client happens: a tick, or a server's rule, action or
+//!    fault.
+//! 2. A hidden client takes a step. It is applied to the view of A and B if the same step of some client C occurs in
+//!    a view of A and C and in one of B and C, with the same change of the global state.
+//!
+//! For example, the view of A and B must allow for a hidden client taking the free lock. It does if C can take the
+//! lock beside A, and also beside B.
+//!
+//! The first rule runs the ordinary compiled model of two clients. If a variable names a hidden client, that client
+//! has no code, rules or faults there.
+//!
+//! # Why it is sound
+//!
+//! Every accepted construct keeps this condition: *if any number of clients can take a step, so can each view that
+//! contains its actor, with the same result; a step without an actor is possible in every view.* By induction, every
+//! projection of every reachable state is then a view, since the second rule combines the two views that contain the
+//! actor. A violation, a run-time error or a cutoff involves the actor and at most one other client, so it occurs in
+//! a view too. The converse fails: a view can be spurious, so the abstraction never reports a violation.
 
 mod closure;
 mod codec;

@@ -1,6 +1,11 @@
 //! The open queue: a `queue of client` of which a view keeps only the head and the places of its own clients.
 //!
 //! Any other queue of clients is kept whole, as a row of names, so enough clients overflow it.
+//!
+//! The actor may join the open queue and test itself with `in`. Code may also use `remove`, `is empty`, `first of`
+//! and, outside guards, `first … where`. A step may remove or search only once, so it depends on at most one more
+//! hidden member. The search places that member directly behind the head, and lets it both pass and fail any test of
+//! its table entries.
 
 use fencepost_compiler::Compiled;
 use fencepost_language::analysis::types::contains;

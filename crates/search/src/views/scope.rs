@@ -1,7 +1,41 @@
-//! The list of accepted constructs. docs/internals/soundness.md has the argument for each.
+//! The list of accepted constructs.
 //!
 //! Together they ensure that a step depends only on the global state and on its actor, and that its effect on another
 //! client depends only on those and on that client. A construct that is not listed here is rejected.
+//!
+//! - **Clients of one kind, each on its own node.** They pass the conditions of symmetry reduction. The programs for
+//!   two, three and four clients have the same code, and the same slots per client.
+//! - **Threads, handlers, calls, waiting operations, and a client's own variables.** They read the global state and
+//!   their own client.
+//! - **Numbers, choices, timers, merged instants, records, and collections without sets of clients or ids.** A view
+//!   has their exact values. A count of clients grows through hidden clients too, until it is capped or overflows.
+//! - **Variables that name a client, and ids.** Only equality is observable. A view records which hidden names are
+//!   equal, and an id's creator does not matter.
+//! - **Counters.** Only their order is observable. A counter that is raised below another one is seen in the view
+//!   that has both.
+//! - **A server's table per client.** A step reads only the entry of its actor: the caller, or the client of `for any
+//!   client`. It may assign any entry, which affects that client alone.
+//! - **Notices.** Delivery changes only the recipient. If a queue overflows, the search is repeated with handlers
+//!   that run any number of times.
+//! - **Delayed, lost and duplicated messages.** A connection belongs to one client.
+//! - **Urgency, priorities and the start of a tick.** Other clients can only block a step or the tick, so leaving
+//!   them out adds behaviour.
+//! - **Pauses, crashes, restarts, declared faults, and partitions among servers.** A fault has one client as its
+//!   actor, or affects each client separately. Budgets are global, and stay bounds for all clients together.
+//! - **Clock rates, offsets and jumps.** Skew is bounded pair by pair. No clock in a view is assumed to be the exact
+//!   one.
+//! - **Grants to the actor.** Promises and beliefs are stored per client, never derived. An overlap has two parties.
+//! - **Grants to other clients, if each lock is stored once, no step has two grants, and none uses `promised` or
+//!   `copy of`.** If the variable named someone else, the grant is new. Otherwise the recipient already has the
+//!   latest grant, so a renewal and a new grant look alike.
+//! - **The order of grants.** Each grant in a view records whether it is the latest, and whether a write has
+//!   overtaken it.
+//! - **Data that is stored once, snapshots and versions.** A write outdates each client's bases and snapshots
+//!   separately.
+//! - **One `queue of client` with room for at least 4.** See `queue.rs`. The proof assumes that the queue has room
+//!   for every client.
+//! - **Any other queue of clients.** All its members are names in the view, so its length is exact, and enough
+//!   clients overflow it.
 
 use fencepost_language::analysis::types::contains;
 use fencepost_language::program::operands::{Access, Operand};

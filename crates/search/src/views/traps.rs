@@ -2,6 +2,11 @@
 //!
 //! Every step in a trap is on a cycle. A cycle may take many clients, but each of them sees it as a cycle of its own
 //! singles. So a step that is on no such cycle, for its actor or for its observer, is in no trap, and neither is its view.
+//!
+//! The search repeats this until nothing changes. A proof requires that no view with an urgent step remains.
+//!
+//! A step that depends on hidden members of the queue rules out no view, since it may be spurious. One that shortens
+//! the queue is on a cycle only if some remaining step lengthens it.
 
 use std::cmp::Ordering;
 

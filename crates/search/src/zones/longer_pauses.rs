@@ -6,6 +6,10 @@
 //!
 //! A *suspect* is a reached location with a violation or a model error. The zones over-approximate, so it can be spurious.
 //! The *threshold* is the shortest pause with which a suspect is reached.
+//!
+//! A proof needs a fixed point without a violation, an error or a cutoff. A model that needs merged notices, a second
+//! search for its clocks or a guessed annotation gets an ordinary check instead.
+//! `crates/oracle/src/tests/longer_pauses.rs` compares extended proofs with ordinary ones.
 
 use std::rc::Rc;
 

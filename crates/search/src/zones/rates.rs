@@ -1,4 +1,13 @@
 //! What a search assumes about the rates of the clocks, and the window in which each timer then ends.
+//!
+//! If each timer drifts by itself, a timer of 10 s can outlast one of 10.1 s that started with it on the same clock.
+//! To exclude that, the search measures time on that clock, whose timers then keep their lengths. The other timers
+//! run at any rate that they can have relative to it. Leases and comparisons on the measuring clock need no allowance
+//! for rounding: an event at a whole nanosecond before the rounded end also precedes the exact one.
+//!
+//! Each drifting clock gets such a search. Each is an over-approximation, so a transition that one of them never
+//! takes is impossible. Those transitions are removed, and the searches are repeated. With symmetry reduction, each
+//! zone records the current name of the measuring clock.
 
 use std::rc::Rc;
 

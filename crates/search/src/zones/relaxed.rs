@@ -1,4 +1,10 @@
 //! Shortcuts for large automata: proofs of safety on programs that have more behaviour, but fewer locations.
+//!
+//! - Threads and handlers run at any pace instead of pausing.
+//! - One attempt at the proof also lets tests of timers give any result.
+//! - A thread at a wait that takes no time moves on to the next label.
+//! - The reply of a single server to a call without a timeout arrives at once, unless crashes or partitions are
+//!   possible. Its thread can still take it at any later time, and nothing else sees it.
 
 use std::sync::Arc;
 

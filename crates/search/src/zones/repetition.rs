@@ -1,4 +1,9 @@
 //! Fills a long wait with one edge that repeats a round of the busy loops, so that a counterexample does not grow with it.
+//!
+//! A counterexample can repeat a *round*: events that lead back to the same state, except that all timers but the
+//! step deadlines have run on. Only those timers can keep the round from happening again, so it can repeat until the
+//! first of them ends. The oracle checks that such a round precedes each repetition, and judges the history without
+//! the repeats.
 
 use std::borrow::Cow;
 use std::collections::VecDeque;

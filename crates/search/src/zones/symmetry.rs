@@ -1,4 +1,16 @@
 //! Connects an automaton that is reduced by symmetry to the full one, in which counterexamples are built.
+//!
+//! Symmetry reduction is exact. It renames clients and servers, with their timers, under the conditions of the
+//! explicit search. The code of a fault with a budget of 0 never runs, so it may name clients. The tests below check
+//! that renaming commutes with every event, and the random comparison checks each program's safety with and without
+//! it.
+//!
+//! A search for progress renames clients only with weaker conditions that name none (`zones/conditions.rs`). Every
+//! violation is then a cycle of the reduced automaton that meets one. So that automaton can prove progress.
+//!
+//! Nothing is renamed for a user property, if partitions are possible, or if `left of` is compared. Machines keep
+//! their names if their clocks can differ and their readings are compared. If the reduced search can neither confirm
+//! nor exclude a violation, it is repeated with fewer reductions.
 
 use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};

@@ -1,7 +1,21 @@
 //! Ghost state: the grant that each client, thread, handler and message is under, for one lock.
 //!
-//! A grant is stored as its rank among those still in use: 1 is the oldest, and 0 is none. docs/reference/properties.md
-//! states the rules by which a thread takes a grant.
+//! A grant is stored as its rank among those still in use: 1 is the oldest, and 0 is none.
+//!
+//! | Event | The thread is then under |
+//! |---|---|
+//! | Its own call or attempt obtains a grant | That grant, even if the answer is lost |
+//! | `hold`, `under`, a restart, or the start of a handler | Its client's newest grant, or else its node's |
+//! | `hold` in a contender whose own call obtained a grant | Still that grant |
+//! | Another thread starts it | That thread's grant |
+//! | A release, `drop` or `want` | The same grant as before |
+//!
+//! Suppose that A's lease lapses, and its heartbeat thread acquires again. A's other threads move to the new grant,
+//! unless a `drop` or another client's grant came between. A contender never moves in this way to another contender's
+//! grant.
+//!
+//! A write without a grant is only an `unlocked-write`, unless the thread's node has had a grant. Then it needs
+//! `under`.
 
 mod footprint;
 mod ranks;

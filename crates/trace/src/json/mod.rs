@@ -1,5 +1,5 @@
-//! JSON export: every step with its observations and the state after it. `docs/reference/json.md` and
-//! `docs/trace.schema.json` define the format.
+//! JSON export: every step with its observations and the state after it.
+//! `docs/trace.schema.json` defines the format.
 
 mod typed;
 

@@ -1,5 +1,18 @@
 //! Recognises calls whose success implies a quorum. The previous grant is dead before such a call, unless the call
 //! may renew it.
+//!
+//! The analysis often cannot tell that a grant is dead. Suppose that A's lease has ended, and A says `want` again. A
+//! correct client acquires before it writes, so its old grant no longer matters. The search therefore forgets an
+//! ended grant in two cases:
+//!
+//! | Client | Its grant is forgotten |
+//! |---|---|
+//! | It uses the lock in one thread | At `want` |
+//! | It has several threads, is alone on its node, and never releases the lock | Once no running thread needs the grant before a `want` |
+//!
+//! If A does write without acquiring, that write is under no grant. The search sees this, and restarts with the grant
+//! kept. The second case excludes releases, because only a release could depend on a missing grant without being
+//! noticed.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,9 @@
 //!
 //! Each has a small automaton of its own, and leaves its results in the shared store. The search makes them locations and
 //! edges only when it would have built them itself. So it takes the same steps for any number of threads.
+//!
+//! A result depends only on its state and its action. A helper's step may never be taken. If it would be the first to
+//! meet a cutoff or the subject of a property, its result is discarded.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};

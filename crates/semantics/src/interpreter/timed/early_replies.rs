@@ -3,6 +3,10 @@
 //! All replies have the same range of delays, so any execution has an equivalent one in which equal replies arrive in the
 //! order of their sending. Only the one that decides the call then has an arrival time that matters. That needs every
 //! reply of a call to be treated alike, so the conditions depend only on the call.
+//!
+//! This applies to a call that sees only how many servers have answered yes and no. The reduction is off if replies
+//! can be lost, requests can be duplicated or the operation sends messages. `crates/oracle/src/tests/quorums.rs`
+//! compares the earliest and latest ends of random calls with the grid.
 
 use fencepost_language::program::{Call, Instruction, LossKind, Program};
 

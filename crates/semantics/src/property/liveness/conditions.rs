@@ -1,4 +1,19 @@
 //! The liveness properties of docs/reference/properties.md as conditions on the events and facts of a cycle.
+//!
+//! Each contender counts as a client.
+//!
+//! - A client **gets** the lock by executing `hold` during an attempt. Restarting the timer of `hold while` with a
+//!   quorum counts too. A client without `hold` gets the lock when it has a quorum and receives a positive answer or
+//!   a notice.
+//! - An attempt ends when the client gets the lock or crashes, or at the thread's `drop`, `wait any` or `stop`. After
+//!   the thread's last line, the attempt stays open only while other code of the client could get the lock.
+//! - A client **keeps asking** if an attempt stays open or `want` repeats. A thread that is paused forever does not
+//!   ask.
+//! - A **healthy** holder has a quorum and acts as holder, while an unpaused thread stays at a mark or keeps
+//!   returning to it. A holder that keeps asking in vain for another lock is not healthy.
+//! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock for good. Any other
+//!   client that keeps a quorum must be healthy too, or keep asking.
+//! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
 
 use std::collections::BTreeSet;
 
