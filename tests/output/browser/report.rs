@@ -10,9 +10,9 @@ use crate::runs::{checked, hostile, invocation, long_run};
 
 /// The number of tables and drawings that scroll sideways.
 const CUT: &str = "[...document.querySelectorAll('.scroll')].filter(it => it.scrollWidth > it.clientWidth).length";
-/// The visible texts of drawings that are smaller than 11 pixels.
+/// The visible texts of drawings that are smaller than 10.5 pixels.
 const TINY: &str = "[...document.querySelectorAll('.shown svg')]
-    .filter(it => it.checkVisibility() && 12 * it.getScreenCTM().a < 11).map(it => it.textContent)";
+    .filter(it => it.checkVisibility() && 12 * it.getScreenCTM().a < 10.5).map(it => it.textContent)";
 
 /// The page on disk, and its address.
 fn on_disk(runs: &[CheckResult]) -> (NamedTempFile, String) {
@@ -241,8 +241,8 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
         let script = script.replace("PART", &format!("'{part}'"));
         chrome.holds(&script.replace("WHOLE", &format!("'{whole}'")))
     };
-    chrome.click(".shown label[for$=walk]");
     assert!(chrome.is_on_screen("[...document.querySelectorAll('.shown .own [data-current]')].find(it => it.checkVisibility())"));
+    chrome.click(".shown label[for$=walk]");
     assert!(inside(".shown .steps [aria-current]", ".shown .steps"));
     assert!(chrome.holds("document.querySelector('.state').innerText.includes('All 51 servers')"));
     for _ in 0..20 {

@@ -121,7 +121,9 @@ function followAddress(hash) {
 }
 
 function followLink(hash) {
-  followAddress(hash);
+  if (followAddress(hash) && hash.includes("/")) {
+    followStep(sections[shown]);
+  }
   const target = document.getElementById(hash.slice(1));
   if (target?.localName === "details") {
     target.open = true;
