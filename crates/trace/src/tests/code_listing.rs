@@ -212,7 +212,7 @@ fn a_delayed_call_is_marked_when_it_is_sent_executed_and_answered() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn marks_are_numbered_in_order_and_lie_on_executed_lines_of_the_slice() {
+fn marks_lie_on_executed_lines_of_the_slice() {
     let mut checked = 0;
     for (trace, sources) in random_paths() {
         let violations = trace.model.asked.iter();
