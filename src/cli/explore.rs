@@ -10,8 +10,11 @@ use std::{path, slice, thread};
 
 use anstream::adapter::strip_str;
 use clap::Args;
-use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options};
-use fencepost_explore::{Address, Reloadable, Server, Stateright};
+use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options, Session};
+use fencepost_explore::{
+    Address, CheckRequest, Checker, Reloadable, ReloadableExt, Server, Stateright,
+};
+use fencepost_loader::ModelFile;
 use fencepost_report::ReportOptions;
 use fencepost_report::formats::{links, text};
 use fencepost_semantics::property::PropertyId;
@@ -46,6 +49,10 @@ pub(super) struct Explore {
     #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
+    /// Report a violation of this property, but not as a failure (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
+    accept: Vec<PropertyId>,
+
     /// Replay each counterexample's schedule in this variant, and say where its outcome first differs
     ///
     /// Without it, the schedule is replayed with the checked fix, if there is one. The variant is searched too.
@@ -74,19 +81,20 @@ impl Explore {
             false,
             self.model_args.overrides()?,
         );
-        let (server, check) = loop {
+        let (server, file, check) = loop {
             let Some(revision) = watch.next() else {
                 return Ok(Conclusion::Unknown.exit_code());
             };
             revision.announce();
             let mut server = None;
-            let check = self.check(&self.model, &revision, || {
+            let file = one_model("explore", &self.model)?;
+            let check = self.check(&file, &revision, || {
                 Server::listen(&self.addr)
                     .map(|it| server = Some(it))
                     .map_err(CliError::invalid)
             })?;
             if let Some(server) = server.filter(|_| !revision.is_outdated()) {
-                break (server, check);
+                break (server, file, check);
             }
         };
         if check.was_interrupted() {
@@ -95,7 +103,8 @@ impl Explore {
             emit(&text::report(&[check], &options))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
-        let file = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));
+        let path = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));
+        let path = path.map(|it| it.to_string_lossy().into_owned());
         let _directory = enter_empty_directory()?;
         let stateright = start_stateright(&check)?;
         let addr = server.addr();
@@ -108,9 +117,10 @@ impl Explore {
         if self.open {
             open_page(addr);
         }
-        let served = match file {
-            Some(file) => self.serve_file(&file.to_string_lossy(), server, stateright, watch),
-            None => server.serve_with(&stateright, &watch.quit),
+        let model = Reloadable::with_checker(stateright, self.checker(path.clone(), file));
+        let served = match path {
+            Some(path) => self.serve_file(&path, server, &model, watch),
+            None => server.serve_reloadable(&model, &watch.quit),
         };
         served.map(|()| 0).map_err(CliError::internal)
     }
@@ -120,10 +130,10 @@ impl Explore {
         &self,
         file: &str,
         server: Server,
-        stateright: Stateright,
+        model: &Reloadable,
         watch: Watch,
     ) -> io::Result<()> {
-        let (addr, model) = (server.addr(), Reloadable::new(stateright));
+        let addr = server.addr();
         let (served, quit) = (model.clone(), Arc::clone(&watch.quit));
         let serving = thread::Builder::new().spawn(move || {
             let result = catch_unwind(AssertUnwindSafe(|| server.serve_reloadable(&served, &quit)));
@@ -133,7 +143,8 @@ impl Explore {
         for revision in watch {
             revision.announce();
             model.begin_check();
-            let check = self.check(file, &revision, || Ok(()));
+            let check =
+                one_model("explore", file).and_then(|it| self.check(&it, &revision, || Ok(())));
             if revision.interrupt.load(Ordering::Relaxed) {
                 continue;
             }
@@ -143,7 +154,7 @@ impl Explore {
                     print_links(&stateright, addr);
                 }
                 Err(error) => {
-                    model.show_error(&strip_str(error.message().as_str()).to_string());
+                    model.show_error(&plain_text(&error));
                     emit_stderr(error.message());
                     emit_stderr("The previous version is still served.");
                 }
@@ -155,34 +166,74 @@ impl Explore {
     /// `prepare` runs if the model is valid, before the search.
     fn check(
         &self,
-        model: &str,
+        file: &ModelFile,
         revision: &Revision,
         prepare: impl FnOnce() -> Result<(), CliError>,
     ) -> Result<CheckResult, CliError> {
-        let file = one_model("explore", model)?;
         let options = Options {
             mode: Mode::FixedClients,
             variant: self.model_args.variant.clone(),
             set: self.model_args.overrides()?,
             property: self.property.clone(),
+            accept: self.accept.clone(),
             compare: self.compare.clone(),
             ..Options::default()
         };
-        let start = |plans: &[Arc<CheckPlan>]| {
+        check_one(file, &options, |plan| {
             prepare()?;
             self.search.reject_hosts("explore")?;
             let session = self.search.session(Instant::now(), Some(revision))?;
-            self.search.check_plan(&plans[0])?;
-            warn_about_limits(&plans[0].model);
+            self.search.check_plan(plan)?;
+            warn_about_limits(&plan.model);
             Ok(session)
-        };
-        let (mut reports, _) = fencepost_pipeline::check(&[&file], &options, start, |_, _| Ok(()))?;
-        let check = reports.checks.remove(0);
-        match check.model_error() {
-            Some(error) => Err(CliError::InvalidInput(error.render(false))),
-            None => Ok(check),
-        }
+        })
     }
+
+    /// Checks the variants and fixes that pages open. A model that has a `path` is read again.
+    fn checker(&self, path: Option<String>, file: ModelFile) -> Checker {
+        let (search, property) = (self.search.clone(), self.property.clone());
+        let serve = move |request: &CheckRequest| {
+            let saved = path
+                .as_ref()
+                .map(|it| one_model("explore", it))
+                .transpose()?;
+            let options = Options {
+                mode: Mode::FixedClients,
+                variant: request.selection.variant.clone(),
+                set: request.selection.overrides.clone(),
+                property: property.clone(),
+                accept: request.selection.accept.clone(),
+                ..Options::default()
+            };
+            let check = check_one(saved.as_ref().unwrap_or(&file), &options, |plan| {
+                search.check_plan(plan)?;
+                search.session_for(request)
+            })?;
+            match check.was_interrupted() {
+                true => Err(CliError::invalid("the check was stopped")),
+                false => start_stateright(&check),
+            }
+        };
+        Arc::new(move |request| serve(request).map_err(|it| plain_text(&it)))
+    }
+}
+
+fn check_one(
+    file: &ModelFile,
+    options: &Options,
+    start: impl FnOnce(&CheckPlan) -> Result<Session, CliError>,
+) -> Result<CheckResult, CliError> {
+    let (mut reports, _) =
+        fencepost_pipeline::check(&[file], options, |plans| start(&plans[0]), |_, _| Ok(()))?;
+    let check = reports.checks.remove(0);
+    match check.model_error() {
+        Some(error) => Err(CliError::InvalidInput(error.render(false))),
+        None => Ok(check),
+    }
+}
+
+fn plain_text(error: &CliError) -> String {
+    strip_str(error.message().as_str()).to_string()
 }
 
 fn start_stateright(check: &CheckResult) -> Result<Stateright, CliError> {

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use fencepost_check::released::search::Engine;
 use fencepost_check::{Backend, CheckPlan, Session};
+use fencepost_explore::CheckRequest;
 use fencepost_language::document::{duration, read};
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
@@ -23,7 +24,7 @@ use super::progress::Progress;
 use super::watch::Revision;
 use super::{CliError, ctrl_c};
 
-#[derive(Args)]
+#[derive(Args, Clone)]
 #[command(next_help_heading = "Search options")]
 pub(super) struct SearchArgs {
     /// Search engine; timed models need the default
@@ -90,14 +91,28 @@ impl SearchArgs {
             None => self.limits(&ctrl_c::register(None)),
         };
         limits.spent.since = Some(begin);
+        Ok(Session {
+            show_progress: |limits| Box::new(Progress::show(limits)),
+            ..Session::new(self.backend(cluster, &limits)?, &limits)
+        })
+    }
+
+    /// For a check that a page of `explore` has asked for. The page shows its progress.
+    pub(super) fn session_for(&self, request: &CheckRequest) -> Result<Session, CliError> {
+        let mut limits = self.limits(&request.interrupt);
+        limits.watch = Some(Arc::clone(&request.progress));
+        Ok(Session::new(self.backend(None, &limits)?, &limits))
+    }
+
+    fn backend(&self, cluster: Option<Cluster>, limits: &Limits) -> Result<Backend, CliError> {
         let threads = self.threads();
         let fast = Fast {
             threads,
             reductions: self.reductions(),
         };
-        let backend = match (cluster, self.engine) {
+        Ok(match (cluster, self.engine) {
             (Some(cluster), _) => {
-                let session = cluster.meet(threads, &limits, &|notice| emit_stderr(notice));
+                let session = cluster.meet(threads, limits, &|notice| emit_stderr(notice));
                 Backend::Cluster(fast, session.map_err(cluster_error)?)
             }
             (None, EngineKind::Fast) => Backend::Fast(fast),
@@ -105,10 +120,6 @@ impl SearchArgs {
             (None, EngineKind::Stateright) => {
                 Backend::Interpreted(Box::new(StaterightBfs { threads }))
             }
-        };
-        Ok(Session {
-            show_progress: |limits| Box::new(Progress::show(limits)),
-            ..Session::new(backend, &limits)
         })
     }
 

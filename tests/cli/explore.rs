@@ -33,7 +33,13 @@ fn one_request_returns_a_whole_path() {
     let server = Server::start("study-guide");
     let response = request(server.addr, "GET", "/way/0/1");
     assert!(response.starts_with("HTTP/1.1 200"), "{response}");
-    assert_eq!(response.matches("<title>Timeline").count(), 2, "{response}");
+    let view = super::stateright::get(server.addr, "/way/0/1");
+    for field in ["drawing", "figure"] {
+        assert!(
+            view[field].as_str().unwrap().contains("<title>Timeline"),
+            "{response}"
+        );
+    }
     for wrong in ["/way/99", "/way/x", "/ways", "/way/"] {
         let response = request(server.addr, "GET", wrong);
         assert!(response.starts_with("HTTP/1.1 404"), "{wrong}: {response}");

@@ -26,6 +26,7 @@ mod encodings;
 mod ended_threads;
 mod explain;
 mod explore;
+mod explore_variants;
 mod fix;
 mod format_5;
 mod format_6;

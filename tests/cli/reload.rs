@@ -28,7 +28,7 @@ fn get(server: &Server, path: &str) -> String {
 }
 
 #[track_caller]
-fn wait_until(condition: impl Fn() -> bool) {
+pub(super) fn wait_until(condition: impl Fn() -> bool) {
     let begin = Instant::now();
     while !condition() {
         assert!(begin.elapsed() < WATCHDOG, "the condition never held");

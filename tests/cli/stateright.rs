@@ -35,7 +35,7 @@ pub(crate) fn path_of(link: &str) -> &str {
 }
 
 /// Presses "Run to completion" and returns the final status.
-fn run_to_completion(addr: SocketAddr) -> Value {
+pub(super) fn run_to_completion(addr: SocketAddr) -> Value {
     let response = request(addr, "POST", "/.runtocompletion");
     assert!(response.starts_with("HTTP/1.1 200"), "{response}");
     final_status(addr)
@@ -216,7 +216,7 @@ fn the_entry_page_has_the_verdicts_and_a_small_search_starts_by_itself() {
     let (server, link) = browse("--fencing off --set lock.ttl=4");
     let page = entry_page(server.addr);
     let counterexample = format!("<a href=\"#/steps/{}\">", path_of(&link));
-    for wanted in ["<h2>study-guide", "FAILED", "(checked)", &counterexample] {
+    for wanted in ["<h1>study-guide", "FAILED", "(checked)", &counterexample] {
         assert!(page.contains(wanted), "{wanted} in {page}");
     }
     assert!(discovery(&final_status(server.addr), "stale-overwrite").is_some());
@@ -227,7 +227,7 @@ fn the_entry_page_has_the_verdicts_and_a_small_search_starts_by_itself() {
 fn no_search_starts_after_a_check_that_was_cut_off() {
     let server = explore_text(&lock_with("", ""), &["--max-states", "1"]);
     let page = entry_page(server.addr);
-    assert!(page.contains("UNKNOWN") && page.contains("until you press"));
+    assert!(page.contains("UNKNOWN"));
     assert_eq!(get(server.addr, "/.status")["unique_state_count"], 1);
 }
 

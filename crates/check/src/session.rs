@@ -84,11 +84,11 @@ struct SharedThreads {
 
 impl SharedThreads {
     fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, SearchError> {
-        let limits = Limits {
-            watch: Some(Arc::default()),
-            ..limits.clone()
-        };
-        self.queries.fetch_add(1, Ordering::Relaxed);
+        let mut limits = limits.clone();
+        // Only one query at a time reports to the caller's handle.
+        if self.queries.fetch_add(1, Ordering::Relaxed) > 0 || limits.watch.is_none() {
+            limits.watch = Some(Arc::default());
+        }
         let answer = answer(self, query, &limits, self.show_progress);
         self.queries.fetch_sub(1, Ordering::Relaxed);
         answer

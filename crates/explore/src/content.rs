@@ -9,12 +9,13 @@ use std::sync::Arc;
 
 use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
 use fencepost_loader::Source;
 use fencepost_report::address::fragment;
 use fencepost_report::explanation::explain_row;
-use fencepost_report::html::overview;
+use fencepost_report::html::{header, notes, verdicts};
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
@@ -25,6 +26,7 @@ use fencepost_trace::escape::json_in_html;
 use fencepost_trace::rounding::Rounding;
 use serde::Serialize;
 
+use crate::menu::Menu;
 use crate::position::{Action, Observed, Position};
 
 /// The most states of a check whose model counts as small.
@@ -34,11 +36,16 @@ const SMALL: usize = 20_000;
 #[derive(Debug, Serialize)]
 pub(super) struct Content {
     /// The model, variant and overrides; empty if they are not known.
-    name: String,
+    pub name: String,
     world: String,
-    /// The closing block and the verdicts, as HTML.
+    /// The result with its cause and fix, as HTML.
     #[serde(skip)]
-    pub overview: String,
+    pub header: String,
+    /// The table of verdicts, as HTML.
+    #[serde(skip)]
+    pub verdicts: String,
+    #[serde(skip)]
+    pub menu: Menu,
     /// Whether stateright's search is likely to end soon, and to agree with the check.
     #[serde(skip)]
     pub is_small: bool,
@@ -68,6 +75,11 @@ pub(super) struct Content {
 pub(super) struct Entry {
     pub property: &'static str,
     pub verdict: &'static str,
+    /// The verdict as tables show it.
+    label: &'static str,
+    /// Whether a violation is no failure.
+    pub is_note: bool,
+    pub is_vacuous: bool,
     meaning: String,
     violation: String,
     pub address: Option<String>,
@@ -105,7 +117,9 @@ impl Content {
         let mut content = Content {
             name: String::new(),
             world,
-            overview: String::new(),
+            header: String::new(),
+            verdicts: String::new(),
+            menu: Menu::default(),
             is_small: false,
             origin: String::new(),
             sources: Arc::new([]),
@@ -189,12 +203,15 @@ impl Content {
         content
             .findings
             .order_by(|entry| check.rows().position(|it| it.name() == entry.property));
+        content.notes = notes(check);
         for (rank, row) in check.rows_by_weight().enumerate() {
             let mut entries = content.findings.iter_mut();
             if let Some(entry) = entries.find(|it| it.property == row.name()) {
                 let trace = entry.trace.as_ref().filter(|_| entry.path.is_some());
                 entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
                 entry.rank = rank;
+                entry.is_note = content.notes.contains(&row.id);
+                entry.is_vacuous = row.vacuity().is_some();
             }
         }
         let address = |row: &PropertyResult| content.entry(row.name())?.address.clone();
@@ -208,14 +225,15 @@ impl Content {
         let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
             name: check.plan().configuration_name(),
-            overview: overview::of_check(check, &address, compare),
+            header: header::of_check(check, compare),
+            verdicts: verdicts::of_check(check, &address),
+            menu: Menu::of(check),
             is_small: model.program.timing.is_none()
                 && check.cut_off().is_none()
                 && check.rows().all(is_decided)
                 && check.statistics().states <= SMALL,
             origin: check.plan().origin.clone(),
             sources: Arc::clone(&model.sources),
-            notes: fencepost_report::html::notes(check),
             ..content
         })
     }
@@ -227,6 +245,23 @@ impl Content {
 
     pub(super) fn entry(&self, property: &str) -> Option<&Entry> {
         self.findings.iter().find(|it| it.property == property)
+    }
+
+    pub(super) fn info(&self, property: &str) -> PropertyInfo<'_> {
+        PropertyInfo::new(&self.product.world.program, property.into())
+    }
+
+    pub(super) fn is_note(&self, property: PropertyInfo) -> bool {
+        self.notes.contains(&property.id) || property.has_examples() && !property.is_goal()
+    }
+
+    /// The weightiest violation that is no note.
+    pub(super) fn first_failure(&self) -> Option<&Entry> {
+        let failures = self
+            .findings
+            .iter()
+            .filter(|it| it.verdict == "violated" && !it.is_note);
+        failures.min_by_key(|it| it.rank)
     }
 
     /// The code and data of an action's last step; empty if it has no steps.
@@ -347,6 +382,13 @@ impl Entry {
         Entry {
             property: info.name(),
             verdict: info.word(finding.verdict.word()),
+            label: label(
+                info.id,
+                &searched.world.program,
+                info.word(finding.verdict.word()),
+            ),
+            is_note: false,
+            is_vacuous: false,
             meaning,
             violation: info.meaning(true),
             address: path.as_ref().map(fragment),

@@ -8,11 +8,12 @@ use fencepost_check::harm_first;
 use fencepost_document::collections::OrderBy;
 use fencepost_report::html::figure::Steps;
 use fencepost_report::html::panels::Panels;
+use fencepost_report::html::parts::prose;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{CheckId, PropertyId};
 use fencepost_trace::Trace;
+use fencepost_trace::escape::markup;
 use fencepost_trace::explanation::Explanation;
-use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::View;
 use serde::Serialize;
 
@@ -20,13 +21,12 @@ use crate::content::Content;
 use crate::position::{Action, Position};
 
 /// Two drawings of this width stay legible beside stateright's lists.
-const WIDTH: f64 = 600.0;
+const WIDTH: f64 = 540.0;
 
 pub(super) struct Explained<'a> {
     content: &'a Content,
     /// A replay in the search of the first violation, which has the variables that its property reads.
     pub trace: Arc<Trace>,
-    pub diagram: Diagram,
     /// The weightiest first.
     pub violations: Vec<Violation>,
     /// Where the loop starts, as a number of actions.
@@ -67,7 +67,7 @@ impl Content {
         let violated = self.violated(at.node.violated, &at.observed).into_iter();
         let mut others = Vec::from_iter(violated.filter(|it| !it.has_examples()).map(|it| it.id));
         others.retain(|id| known.iter().all(|it| it.property != id.name()));
-        others.order_by(|id| harm_first(*id));
+        others.order_by(|id| (self.notes.contains(id), harm_first(*id)));
         for id in others {
             let (replay, violation) = self.violation(id, path)?;
             trace.get_or_insert(replay);
@@ -82,7 +82,6 @@ impl Content {
         };
         Some(Explained {
             content: self,
-            diagram: Diagram::with_width(&trace, violations.first().map(|it| it.check), "", WIDTH),
             trace,
             violations,
             loop_from: known.first().and_then(|it| it.loop_from()),
@@ -113,6 +112,47 @@ impl Content {
 }
 
 impl Explained<'_> {
+    /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.
+    pub(super) fn header(&self) -> String {
+        let name = markup(&self.content.name);
+        let Some((first, others)) = self.violations.split_first() else {
+            return format!("<header class=\"answer\"><h1>{name}</h1></header>");
+        };
+        let kind = |it: &Violation| match self.content.info(it.property) {
+            it if it.is_goal() => ("holds", "Reached"),
+            it if self.content.is_note(it) => ("", "Note"),
+            _ => ("fails", "Violated"),
+        };
+        let title = |it: &Violation| {
+            let meaning = self.content.info(it.property).meaning(true);
+            format!("<b>{}</b>: {}", it.property, prose(&meaning))
+        };
+        let others = String::from_iter(others.iter().map(|it| {
+            format!(
+                "<dt>{}</dt><dd><details><summary>{}</summary>{}</details></dd>",
+                kind(it).1,
+                title(it),
+                prose(&it.cause)
+            )
+        }));
+        let (class, label) = kind(first);
+        format!(
+            "<header class=\"answer\"><h1>{name}</h1><dl class=\"cause closing {class}\">\
+             <dt>{label}</dt><dd>{}</dd><dt>Cause</dt><dd>{}</dd>{others}</dl></header>",
+            title(first),
+            prose(&first.cause)
+        )
+    }
+
+    /// The step numbers of each action: "3", "4–9".
+    pub(super) fn numbers(&self) -> Vec<String> {
+        let number = |steps: &Range<usize>| match steps.len() {
+            1 => steps.end.to_string(),
+            _ => format!("{}–{}", steps.start + 1, steps.end),
+        };
+        self.ranges.iter().map(number).collect()
+    }
+
     /// `link` gives the address of the state after so many actions.
     pub(super) fn panels<'a>(&'a self, link: &'a dyn Fn(usize) -> String) -> Panels<'a> {
         let first = self.violations.first();

@@ -7,14 +7,18 @@
 //! forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
 //! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
 //! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
+//! `menu` links to the fix and the variants, `mount` gives each its URLs, and `configurations` checks them on request.
 
 mod actions;
+mod configurations;
 mod content;
 mod error;
 mod explained;
 mod host;
 mod http;
 mod labels;
+mod menu;
+mod mount;
 mod navigation;
 mod page;
 mod path_view;
@@ -25,9 +29,11 @@ mod routes;
 mod serve;
 mod stateright;
 
+pub use configurations::{CheckRequest, Checker};
 pub use error::ServeError;
 pub use host::Address;
+pub use menu::Selection;
 pub use released::{Finding, Listing};
-pub use reload::Reloadable;
+pub use reload::{Reloadable, ReloadableExt};
 pub use serve::Server;
 pub use stateright::Stateright;

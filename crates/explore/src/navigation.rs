@@ -23,6 +23,10 @@ pub(super) struct Response {
     /// The drawing with a link on each row, and the code, as HTML.
     figure: String,
     code: String,
+    /// What the path violates and why, as HTML.
+    header: String,
+    /// The step numbers of each action.
+    numbers: Vec<String>,
     violations: Vec<Violation>,
     /// Where the same schedule differs with a fix.
     difference: Option<String>,
@@ -64,16 +68,20 @@ impl Content {
         let repeats = explained.loop_from.map(|from| format!("&loop={from}"));
         let link = |taken| format!("{address}?at={taken}{}", repeats.as_deref().unwrap_or(""));
         let panels = explained.panels(&link);
+        let figure = panels.figure();
+        let diagram = figure.diagram();
         Some(Response {
-            account: PathView::of(self, &path, &positions, panels.trace, &explained.diagram),
+            account: PathView::of(self, &path, &positions, panels.trace, diagram),
             moves: moves.collect(),
-            figure: panels.figure().html(),
+            figure: figure.html(),
             code: panels.code(),
+            header: explained.header(),
+            numbers: explained.numbers(),
             difference: (explained.comparison)
                 .map(|it| format!("Replay: {} {}", it.sentence, it.verdict)),
+            drawing: diagram.svg.clone(),
+            lanes: diagram.header.clone(),
             violations: explained.violations,
-            drawing: explained.diagram.svg,
-            lanes: explained.diagram.header,
         })
     }
 }

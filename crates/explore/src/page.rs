@@ -1,14 +1,18 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
+use fencepost_check::verdict_words::LEGEND;
+use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
 
 use crate::content::Content;
-use crate::http;
+use crate::mount::Mount;
+use crate::{http, stateright};
 
 const INDEX: &str = include_str!("page/index.htm");
-const STYLE: [&str; 3] = [
+const STYLE: [&str; 4] = [
     panels::BASE_STYLE,
     panels::STYLE,
+    include_str!("page/shared.css"),
     include_str!("page/app.css"),
 ];
 /// The parts share one global scope.
@@ -20,24 +24,46 @@ const SCRIPT: [&str; 5] = [
     include_str!("page/app.js"),
 ];
 const PANEL_SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("stateright/page.mjs")];
-const PANEL_ROUTE: &str = "/panel.mjs";
 const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
-const RELOAD_ROUTE: &str = "/reload.mjs";
-const LISTING: &str = "{{listing}}";
-/// The attribute that hides the link to stateright's Explorer when it is not running.
-const HIDDEN: &str = "{{hidden}}";
 
 /// Route prefix of path queries; action indices follow.
 pub(super) const PATH_ROUTE: &str = "/way";
 
-pub(super) fn index(listing: &Content, has_stateright: bool) -> serde_json::Result<String> {
-    let index = INDEX.replace(HIDDEN, if has_stateright { "" } else { "hidden" });
-    let time = match listing.product.world.program.timing {
+pub(super) fn index(
+    content: &Content,
+    menu: &str,
+    has_stateright: bool,
+) -> serde_json::Result<String> {
+    let time = match content.product.world.program.timing {
         Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
         None => "A tick is the time a running client needs for one step of its program.",
     };
-    let index = index.replace("{{time}}", time);
-    Ok(index.replace(LISTING, &listing.json()?))
+    let parts = [
+        ("hidden", if has_stateright { "" } else { "hidden" }),
+        ("menu", menu),
+        ("header", &content.header),
+        ("legend", LEGEND),
+        ("time", time),
+        ("listing", &content.json()?),
+    ];
+    Ok(fill(INDEX, &parts))
+}
+
+/// Stands in for a `page` of a configuration until that is checked.
+pub(super) fn waiting(mount: &Mount, page: &str) -> String {
+    let parts = [("page", page), ("mount", &mount.to_string())];
+    fill(include_str!("page/waiting.htm"), &parts)
+}
+
+/// The links of the menu that stay in the configuration.
+pub(super) fn own_links(content: &Content) -> String {
+    let link = content.first_failure().and_then(|it| {
+        let (address, name) = (it.address.as_ref()?, it.property);
+        Some(format!(
+            "<a class=\"bug\" href=\"{address}\">Show the counterexample: <code>{name}</code></a> "
+        ))
+    });
+    link.unwrap_or_default() + "<a class=\"all\" href=\"#/steps/0\">All verdicts</a> "
 }
 
 /// The content type and text of a style sheet or script.
@@ -45,25 +71,35 @@ pub(super) fn file(path: &str) -> Option<(&'static str, String)> {
     Some(match path {
         "/app.css" => (http::CSS, STYLE.concat()),
         "/app.js" => (http::JAVASCRIPT, SCRIPT.concat()),
-        PANEL_ROUTE => (http::JAVASCRIPT, PANEL_SCRIPT.concat()),
-        RELOAD_ROUTE => (http::JAVASCRIPT, RELOAD_SCRIPT.to_owned()),
+        "/panel.css" => (http::CSS, stateright::STYLE.concat()),
+        "/panel.mjs" => (http::JAVASCRIPT, PANEL_SCRIPT.concat()),
+        "/reload.mjs" => (http::JAVASCRIPT, RELOAD_SCRIPT.to_owned()),
+        "/check.mjs" => (http::JAVASCRIPT, include_str!("page/check.mjs").to_owned()),
+        "/waiting.mjs" => (
+            http::JAVASCRIPT,
+            include_str!("page/waiting.mjs").to_owned(),
+        ),
         _ => return None,
     })
 }
 
-/// Makes stateright's page keep the drawing of the whole path, and mark the selected step in it.
-pub(super) fn with_panel_script(html: &str) -> String {
-    with_script(html, PANEL_ROUTE)
+/// Adds the menu and the panel to stateright's page, and defers its script until ours has run.
+pub(super) fn with_panel(html: &str, menu: &str) -> String {
+    let panel = fill(include_str!("stateright/panel.htm"), &[("menu", menu)]);
+    let html = html.replacen("<script src=\"app.js\"></script>", &panel, 1);
+    in_head(&html, "<link rel=\"stylesheet\" href=\"/panel.css\">")
 }
 
 /// Makes a page, ours or stateright's, reload once the model is no longer this version.
-pub(super) fn with_reload_script(html: &str, version: &str) -> String {
-    with_script(html, &format!("{RELOAD_ROUTE}?version={version}"))
+pub(super) fn with_reload_script(html: &str, mount: &Mount, version: &str) -> String {
+    in_head(
+        html,
+        &format!("<script type=\"module\" src=\"{mount}/reload.mjs?version={version}\"></script>"),
+    )
 }
 
-fn with_script(html: &str, address: &str) -> String {
-    let script = format!("<script type=\"module\" src=\"{address}\"></script>");
-    html.replacen("</head>", &format!("{script}\n</head>"), 1)
+fn in_head(html: &str, element: &str) -> String {
+    html.replacen("</head>", &format!("{element}\n</head>"), 1)
 }
 
 #[cfg(test)]
@@ -73,9 +109,9 @@ mod tests {
     #[test]
     fn the_listing_is_part_of_the_index() {
         let listing = crate::content::tests::content("one server");
-        let index = index(&listing, true).unwrap();
+        let index = index(&listing, "", true).unwrap();
         assert!(index.contains("\"world\":\"one server\""));
-        assert!(!index.contains(LISTING));
+        assert!(!index.contains("{{"));
     }
 
     #[test]

@@ -86,7 +86,7 @@ impl Server {
         let routes = Routes {
             content: Arc::new(content),
             stateright: None,
-            reload: None,
+            version: None,
         };
         self.run(move || routes.clone(), stop)
             .map_err(serde::ser::Error::custom)

@@ -3,36 +3,58 @@
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::Stateright;
+use crate::configurations::{Checker, Configurations};
+use crate::content::Content;
 
 /// The model that [`Server::serve_reloadable`](super::Server::serve_reloadable) shows. Clones share it.
 #[derive(Clone, Debug)]
-pub struct Reloadable(Arc<Mutex<(Stateright, Arc<Status>)>>);
+pub struct Reloadable(Arc<Mutex<Version>>);
 
-/// What open pages poll. `page/reload.mjs` depends on the field names.
-#[derive(Clone, Debug, Serialize)]
-pub(super) struct Status {
+#[derive(Clone, Debug)]
+pub(super) struct Version {
+    pub configurations: Arc<Configurations>,
     /// Random, so that it also differs after a restart of the command.
-    pub version: String,
+    pub id: String,
     checking: bool,
     error: Option<String>,
-    /// The name and URL fragment of each counterexample.
-    counterexamples: Vec<(&'static str, String)>,
 }
 
-impl Status {
-    fn of(stateright: &Stateright) -> Arc<Status> {
-        let findings = stateright.content.findings.iter();
-        Arc::new(Status {
-            version: format!("{:016x}", RandomState::new().hash_one(())),
+impl Version {
+    fn new(stateright: Stateright, checker: Option<Checker>) -> Version {
+        Version {
+            configurations: Configurations::new(stateright, checker),
+            id: format!("{:016x}", RandomState::new().hash_one(())),
             checking: false,
             error: None,
-            counterexamples: findings
-                .filter_map(|it| Some((it.property, it.address.clone()?)))
-                .collect(),
+        }
+    }
+
+    /// What the open pages of a configuration poll. `page/reload.mjs` describes the fields.
+    pub(super) fn status(&self, content: &Content) -> Value {
+        let findings = content.findings.iter();
+        let counterexamples = findings.filter_map(|it| Some((it.property, it.address.as_ref()?)));
+        json!({
+            "version": self.id,
+            "checking": self.checking,
+            "error": self.error,
+            "configuration": content.name,
+            "counterexamples": Vec::from_iter(counterexamples),
         })
+    }
+}
+
+/// As an inherent method, this would be public in `fencepost` too.
+#[easy_ext::ext(ReloadableExt)]
+pub impl Reloadable {
+    /// Starts with this configuration, and lets pages open its fix and the model's variants.
+    fn with_checker(stateright: Stateright, checker: Checker) -> Reloadable {
+        Reloadable(Arc::new(Mutex::new(Version::new(
+            stateright,
+            Some(checker),
+        ))))
     }
 }
 
@@ -40,8 +62,7 @@ impl Reloadable {
     /// Starts with this model.
     #[must_use]
     pub fn new(stateright: Stateright) -> Reloadable {
-        let status = Status::of(&stateright);
-        Reloadable(Arc::new(Mutex::new((stateright, status))))
+        Reloadable(Arc::new(Mutex::new(Version::new(stateright, None))))
     }
 
     /// Tells open pages that a new version is being checked.
@@ -58,22 +79,21 @@ impl Reloadable {
     ///
     /// stateright can only be stopped by unwinding its threads, which calls the panic hook once.
     pub fn replace(&self, stateright: Stateright) {
-        let status = Status::of(&stateright);
-        let (previous, _) = std::mem::replace(&mut *self.lock(), (stateright, status));
-        previous.stop();
+        let next = Version::new(stateright, self.lock().configurations.checker.clone());
+        let previous = std::mem::replace(&mut *self.lock(), next);
+        previous.configurations.first.stop();
     }
 
-    pub(super) fn current(&self) -> (Stateright, Arc<Status>) {
+    pub(super) fn current(&self) -> Version {
         self.lock().clone()
     }
 
     fn set_status(&self, checking: bool, error: Option<String>) {
         let mut current = self.lock();
-        let status = Arc::make_mut(&mut current.1);
-        (status.checking, status.error) = (checking, error);
+        (current.checking, current.error) = (checking, error);
     }
 
-    fn lock(&self) -> MutexGuard<'_, (Stateright, Arc<Status>)> {
+    fn lock(&self) -> MutexGuard<'_, Version> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

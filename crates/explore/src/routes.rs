@@ -1,4 +1,4 @@
-//! Checks each request's `Host` and `Origin`, then routes it to the timeline or to stateright.
+//! Checks each request's `Host` and `Origin`, finds its configuration, and routes it to the timeline or to stateright.
 
 use std::sync::Arc;
 
@@ -10,12 +10,17 @@ use serde::Serialize;
 use crate::content::Content;
 use crate::host::AllowedHosts;
 use crate::http::{self, Request, Response};
+use crate::mount::Mount;
 use crate::page;
-use crate::reload::{Reloadable, Status};
-use crate::stateright::Stateright;
+use crate::reload::{Reloadable, Version};
+use crate::stateright::{self, Stateright};
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
+const CHECK: &str = "/.check";
+const CANCEL: &str = "/.cancel";
 const RELOAD_STATUS: &str = "/.reload";
+const PANEL: &str = "/.panel";
+const PAGES: [&str; 2] = ["/", STATERIGHT_UI];
 
 /// Everything the front server serves for one version of a model.
 #[derive(Clone)]
@@ -23,7 +28,7 @@ pub(super) struct Routes {
     pub content: Arc<Content>,
     pub stateright: Option<Stateright>,
     /// `None` if the model cannot be replaced.
-    pub reload: Option<Arc<Status>>,
+    pub version: Option<Version>,
 }
 
 impl Routes {
@@ -31,14 +36,18 @@ impl Routes {
         Routes {
             content: Arc::clone(&stateright.content),
             stateright: Some(stateright),
-            reload: None,
+            version: None,
         }
     }
 
     pub(super) fn reloadable(model: &Reloadable) -> Routes {
-        let (stateright, status) = model.current();
+        let version = model.current();
+        Routes::in_version(version.configurations.first.clone(), version)
+    }
+
+    fn in_version(stateright: Stateright, version: Version) -> Routes {
         Routes {
-            reload: Some(status),
+            version: Some(version),
             ..Routes::with_stateright(stateright)
         }
     }
@@ -47,32 +56,68 @@ impl Routes {
         if let Err((status, reason)) = admit(hosts, &request) {
             return http::message(status, reason);
         }
-        let path = request.uri().path();
-        let method = match (request.method(), path == RUN_TO_COMPLETION) {
+        let (mount, path) = Mount::split(request.uri().path());
+        // Only a POST starts work, because a GET from another site need not have an `Origin`.
+        let method = match (
+            request.method(),
+            [RUN_TO_COMPLETION, CHECK, CANCEL].contains(&path),
+        ) {
             (&Method::GET | &Method::HEAD, false) => Method::GET,
             (&Method::POST, true) => Method::POST,
             (_, false) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use GET or HEAD"),
             (_, true) => return http::message(StatusCode::METHOD_NOT_ALLOWED, "use POST"),
         };
+        if PAGES.iter().any(|it| it.strip_suffix('/') == Some(path)) {
+            return http::redirect(&format!("{mount}{path}/"));
+        }
+        if let Some((content_type, body)) = page::file(path) {
+            return http::ok(content_type, body);
+        }
+        let routes = match (&self.version, path) {
+            (None, _) if mount == Mount::default() => self.clone(),
+            (None, _) => return found(None),
+            (Some(version), CHECK) => return found(json(&version.configurations.check(&mount))),
+            (Some(version), CANCEL) => {
+                version.configurations.cancel(&mount);
+                return http::ok(http::TEXT, String::new());
+            }
+            (Some(version), _) => match version.configurations.get(&mount) {
+                Some(stateright) => Routes::in_version(stateright, version.clone()),
+                None => return unchecked(&mount, path),
+            },
+        };
+        let is_brief = request.uri().query() == Some("brief");
+        routes.dispatch(method, &mount, path, is_brief).await
+    }
+
+    /// Answers for its own configuration, which is at `mount`.
+    async fn dispatch(
+        &self,
+        method: Method,
+        mount: &Mount,
+        path: &str,
+        is_brief: bool,
+    ) -> Response {
         if let Some(target) = self.counterexample(path) {
-            return http::redirect(&target);
+            return http::redirect(&format!("{mount}{target}"));
         }
         let response = match (&self.stateright, stateright_route(path)) {
             (Some(stateright), Some((path, content_type))) => {
-                stateright.forward(method, path, content_type).await
+                stateright
+                    .forward(method, path, is_brief, content_type)
+                    .await
             }
             // The timeline reads the same fragments, so printed links work without stateright too.
             (None, Some(("/", _))) => http::redirect("/"),
-            _ if path == STATERIGHT_UI.trim_end_matches('/') => http::redirect(STATERIGHT_UI),
-            _ => self.timeline(path),
+            _ => found(self.own(mount, path)),
         };
         let response = match path {
-            STATERIGHT_UI => response.map(|html| page::with_panel_script(&html)),
+            STATERIGHT_UI => response.map(|html| page::with_panel(&html, &self.menu(mount, path))),
             _ => response,
         };
-        match (path, &self.reload) {
-            ("/" | STATERIGHT_UI, Some(status)) => {
-                response.map(|html| page::with_reload_script(&html, &status.version))
+        match &self.version {
+            Some(version) if PAGES.contains(&path) => {
+                response.map(|html| page::with_reload_script(&html, mount, &version.id))
             }
             _ => response,
         }
@@ -82,28 +127,58 @@ impl Routes {
     fn counterexample(&self, path: &str) -> Option<String> {
         let (page, name) = path
             .split_once(PATH_OF)
-            .filter(|it| ["/", STATERIGHT_UI].contains(&it.0))?;
+            .filter(|it| PAGES.contains(&it.0))?;
         let finding = self.content.entry(name)?;
         Some(format!("{page}{}", finding.address.as_ref()?))
     }
 
-    fn timeline(&self, path: &str) -> Response {
-        let body = match (path, &self.reload) {
-            ("/", _) => page::index(&self.content, self.stateright.is_some())
-                .ok()
-                .map(|it| (http::HTML, it)),
-            (RELOAD_STATUS, Some(status)) => json(&**status),
-            _ => page::file(path).or_else(|| self.path_view(path)),
-        };
-        match body {
-            Some((content_type, body)) => http::ok(content_type, body),
-            None => http::message(StatusCode::NOT_FOUND, "not found"),
+    /// The content type and body of a route that stateright has no part in.
+    fn own(&self, mount: &Mount, path: &str) -> Option<(&'static str, String)> {
+        match (path, path.strip_prefix(PANEL)) {
+            ("/", _) => {
+                let index = page::index(
+                    &self.content,
+                    &self.menu(mount, path),
+                    self.stateright.is_some(),
+                );
+                Some((http::HTML, index.ok()?))
+            }
+            (RELOAD_STATUS, _) => json(&self.version.as_ref()?.status(&self.content)),
+            (_, Some(path)) => json(&stateright::panel(&self.content, path)?),
+            _ => json(
+                &self
+                    .content
+                    .view(&choices(path.strip_prefix(page::PATH_ROUTE)?)?)?,
+            ),
         }
     }
 
-    fn path_view(&self, path: &str) -> Option<(&'static str, String)> {
-        let choices = choices(path.strip_prefix(page::PATH_ROUTE)?)?;
-        json(&self.content.view(&choices)?)
+    fn menu(&self, mount: &Mount, page: &str) -> String {
+        let all = self.version.as_ref().map(|it| &it.configurations);
+        let all = all.filter(|it| it.checker.is_some());
+        let others = all.map(|it| self.content.menu.html(mount, page, &it.first.content.menu));
+        page::own_links(&self.content) + &others.unwrap_or_default()
+    }
+}
+
+/// In place of a page, serves one that has the configuration checked.
+fn unchecked(mount: &Mount, path: &str) -> Response {
+    let page = path.split_once(PATH_OF).map_or(path, |it| it.0);
+    match PAGES.contains(&page) {
+        true => http::ok(http::HTML, page::waiting(mount, page)),
+        false => http::message(
+            StatusCode::SERVICE_UNAVAILABLE,
+            &format!(
+                "This configuration has not been checked. Load its page, or POST {mount}{CHECK}."
+            ),
+        ),
+    }
+}
+
+fn found(body: Option<(&'static str, String)>) -> Response {
+    match body {
+        Some((content_type, body)) => http::ok(content_type, body),
+        None => http::message(StatusCode::NOT_FOUND, "not found"),
     }
 }
 

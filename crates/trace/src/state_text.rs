@@ -3,7 +3,7 @@
 use std::fmt;
 
 use fencepost_language::program::{Machine, ServerId, ServiceId, ThreadId};
-use fencepost_semantics::property::PropertyInfo;
+use fencepost_semantics::property::{PropertyId, PropertyInfo};
 use serde::Serialize;
 
 use super::narrate::grouped;
@@ -11,13 +11,17 @@ use super::timeline::cell::{self, padded};
 use crate::details::StepDetails;
 use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
+const VIOLATES: &str = "the last event violates";
+const REACHES: &str = "the last event reaches";
+const NOTE: &str = "a note on the last event:";
+
 /// A state: its services, clients and messages in flight. As text, `*` marks what has changed.
 #[derive(Clone, Debug, Serialize)]
 pub struct StateDescription {
     sections: Vec<Section>,
-    /// What the last event violates or reaches.
+    /// What the last event violates or reaches, with the words for that.
     #[serde(skip)]
-    verdicts: Vec<String>,
+    verdicts: Vec<(PropertyId, &'static str)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -83,19 +87,26 @@ impl StateDescription {
             let title = format!("{none}messages in flight");
             sections.push(Section { title, rows });
         }
-        let verdicts = [
-            violations_line(trace, now, "the last event violates", |it| {
-                !it.has_examples()
-            }),
-            violations_line(trace, now, "the last event reaches", |it| it.is_goal()),
-            violations_line(trace, now, "a note on the last event:", |it| {
-                it.has_examples() && !it.is_goal()
-            }),
-        ];
+        let verdict = |check| match PropertyInfo::of(program, check) {
+            it if it.is_goal() => (it.id, REACHES),
+            it if it.has_examples() => (it.id, NOTE),
+            it => (it.id, VIOLATES),
+        };
         StateDescription {
             sections,
-            verdicts: verdicts.into_iter().flatten().collect(),
+            verdicts: now.node.violated.checks().iter().map(verdict).collect(),
         }
+    }
+
+    /// Calls the violations of these properties notes.
+    #[must_use]
+    pub fn with_notes(mut self, notes: &[PropertyId]) -> StateDescription {
+        for (id, words) in &mut self.verdicts {
+            if *words == VIOLATES && notes.contains(id) {
+                *words = NOTE;
+            }
+        }
+        self
     }
 
     /// Puts the step that led to the state before it, unless there is nothing to say of that step.
@@ -149,7 +160,14 @@ impl fmt::Display for StateDescription {
         if rows.flat_map(|it| &it.cells).any(|it| it.changed) {
             writeln!(f, "* changed by the last action")?;
         }
-        self.verdicts.iter().try_for_each(|it| writeln!(f, "{it}"))
+        for words in [VIOLATES, REACHES, NOTE] {
+            let verdicts = self.verdicts.iter().filter(|it| it.1 == words);
+            let names = Vec::from_iter(verdicts.map(|it| it.0.name()));
+            if !names.is_empty() {
+                writeln!(f, "{words} {}", names.join(", "))?;
+            }
+        }
+        Ok(())
     }
 }
 
@@ -160,31 +178,12 @@ pub fn describe_node(trace: &Trace, now: &Frame) -> String {
     StateDescription::new(trace, now, now).to_string()
 }
 
-/// The violated properties that match `kind`, prefixed by `words`.
-fn violations_line(
-    trace: &Trace,
-    now: &Frame,
-    words: &str,
-    kind: impl Fn(&PropertyInfo) -> bool,
-) -> Option<String> {
-    let names: Vec<_> = now
-        .node
-        .violated
-        .checks()
-        .iter()
-        .map(|it| PropertyInfo::of(trace.program(), it))
-        .filter(kind)
-        .map(PropertyInfo::name)
-        .collect();
-    (!names.is_empty()).then(|| format!("{words} {}", names.join(", ")))
-}
-
 fn server_rows(trace: &Trace, before: &Frame, now: &Frame, service: ServiceId) -> Vec<Row> {
     let program = trace.program();
     let cells = |frame: &Frame, server: ServerId| -> Vec<String> {
         let is_up = frame.node.state.is_up(Machine::Server(service, server));
         let own = variables::of_server(trace, frame, service, server).into_iter();
-        own.map(|(name, value)| format!("{name} {value}"))
+        own.map(|(name, value)| format!("{name} = {value}"))
             .chain((!is_up).then(|| "is down".to_string()))
             .collect()
     };

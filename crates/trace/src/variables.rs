@@ -371,7 +371,7 @@ fn named(
         .filter(|(at, (variable, value))| holds(value) && !variable.name.is_empty() && is_kept(*at))
         .map(|(_, (variable, value))| {
             let value = describe(trace, now, &variable.ty, value, 0);
-            format!("{} {value}", plain(&variable.name))
+            format!("{} = {value}", plain(&variable.name))
         })
         .collect()
 }
@@ -411,7 +411,7 @@ pub(super) fn all(trace: &Trace, now: &Frame) -> Vec<(String, String)> {
 }
 
 fn split(owner: &str, text: &str) -> Option<(String, String)> {
-    let (name, value) = text.split_once(' ')?;
+    let (name, value) = text.split_once(" = ")?;
     Some((format!("{owner}.{name}"), value.to_string()))
 }
 

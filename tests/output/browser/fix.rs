@@ -1,7 +1,7 @@
 //! From the entry page of stateright's Explorer to a counterexample, its fix and its code, with the mouse alone.
 
 use super::chrome::Chrome;
-use crate::server::{Server, command};
+use crate::server::{Server, browse, command};
 
 const SELECTED: &str = "document.querySelector('.is-selected-state').textContent";
 
@@ -15,15 +15,23 @@ fn open_counterexample(arguments: &[&str], property: &str) -> (Server, Chrome) {
         &format!("http://{}/stateright/", server.addr),
         "document.querySelector('.entry')",
     );
-    assert!(text(&chrome, ".entry h2").starts_with(arguments[0]));
+    assert!(text(&chrome, ".entry h1").starts_with(arguments[0]));
     chrome.picture(&format!("entry-{}", arguments[0]));
-    chrome.click_on(&format!(
-        "[...document.querySelectorAll('.entry tr')]\
+    click(
+        &chrome,
+        &format!(
+            "[...document.querySelectorAll('.entry tr')]\
          .find(row => row.cells[0].textContent === '{property}').querySelector('a')"
-    ));
+        ),
+    );
     chrome.wait_for("document.querySelector('.own [data-current]')");
-    assert!(text(&chrome, ".cause").starts_with(&format!("{property}: violated")));
+    assert!(text(&chrome, ".cause.fails dd").starts_with(property));
     (server, chrome)
+}
+
+fn click(chrome: &Chrome, element: &str) {
+    chrome.text(&format!("{element}.scrollIntoView({{ block: 'center' }})"));
+    chrome.click_on(element);
 }
 
 fn select(selector: &str) -> String {
@@ -34,14 +42,13 @@ fn text(chrome: &Chrome, selector: &str) -> String {
     chrome.text(&format!("{}.innerText", select(selector)))
 }
 
-/// Both drawings, the difference and the next actions are on the first screen. Returns the sentence and the verdict.
+/// The cause, both strips and the next actions are on the first screen. Returns the sentence and the verdict.
 fn difference(chrome: &Chrome, name: &str) -> String {
     chrome.picture(&format!("fix-{name}"));
     for part in [
-        ".own .lanes",
-        ".compared .lanes",
-        ".own .pointer",
-        ".difference",
+        ".cause",
+        ".own .strip",
+        ".compared .strip",
         ".main-flex-left > ul:last-child",
     ] {
         assert!(chrome.is_on_screen(&select(part)), "{part}");
@@ -62,11 +69,11 @@ fn difference(chrome: &Chrome, name: &str) -> String {
 fn the_default_model_shows_the_refused_write() {
     let arguments = ["study-guide", "--fencing", "off"];
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
-    chrome.wait_for("document.body.innerText.includes('Safety holds: Always grant-overlap')");
-    assert!(chrome.is_on_screen(&select(".compared .pointer")));
+    chrome.wait_for("document.body.innerText.includes('Safety holds: Always no-grant-overlap')");
+    assert!(chrome.holds(&select(".compared .pointer")));
     // Fencing leaves two holders, and the second drawing must not hide that.
-    let fixed = chrome.text(&format!("{}.textContent", select(".compared svg")));
-    assert!(fixed.contains("violates belief-overlap") && !fixed.contains("violates stale"));
+    let fixed = chrome.text(&format!("{}.textContent", select(".compared .diagram")));
+    assert!(fixed.contains("note: belief-overlap") && !fixed.contains("violates stale"));
     let difference = difference(&chrome, "default");
     assert!(
         difference.contains("token 1") && difference.contains("refused"),
@@ -75,21 +82,42 @@ fn the_default_model_shows_the_refused_write() {
 
     // The first mark is A's request for the lock. The whole path stays drawn, so a later row leads forward again.
     let first = "[...document.querySelectorAll('.marked b')].find(it => it.innerText === '1')";
-    chrome.text(&format!("{first}.scrollIntoView({{ block: 'center' }})"));
-    chrome.click_on(first);
+    click(&chrome, first);
     chrome.wait_for(&format!("{SELECTED}.includes('A acquires')"));
     chrome.wait_for(&select(".own [data-current][data-step=\"1\"]"));
-    chrome.click_on(&select(".own [data-step=\"5\"]"));
+    click(&chrome, &select(".own [data-step=\"5\"]"));
     chrome.wait_for(&format!("{SELECTED} === '[tick 2] A pauses'"));
     assert!(chrome.is_on_screen(&select(".code")), "the tab stays");
 
+    chrome.text("document.querySelector('.own .save').scrollIntoView()");
     let saved = chrome.download(&select(".own .save"), "stale-overwrite.svg");
     assert!(
         saved.starts_with("<svg xmlns=") && saved.contains("violates stale-overwrite"),
         "{saved}"
     );
-    chrome.click_on(&select(".links a"));
+    click(&chrome, &select(".menu .all"));
     chrome.wait_for(&select(".entry"));
+}
+
+/// With `SCREENSHOTS=docs/reference`, this renews the picture of the README and the manual.
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn the_manuals_screenshot_has_the_bug_and_its_fix() {
+    let ((_server, link), chrome) = (browse("--fencing off"), Chrome::start());
+    chrome.resize(1440, 1180);
+    chrome.visit(
+        &link,
+        "document.querySelector('.cause') && app.status().progress === 'Done'",
+    );
+    for part in [
+        ".cause",
+        ".own .pointer",
+        ".compared .pointer",
+        ".difference",
+    ] {
+        assert!(chrome.is_on_screen(&select(part)), "{part}");
+    }
+    chrome.picture("explorer");
 }
 
 #[test]
@@ -106,10 +134,11 @@ fn a_variant_of_redlock_shows_what_its_fix_prevents() {
 fn a_timed_model_shows_its_fix_and_the_timer_that_decides() {
     let arguments = ["etcd-mutex", "--variant", "defaults"];
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
-    let drawing = chrome.text(&format!("{}.textContent", select(".own svg")));
+    let drawing = chrome.text(&format!("{}.textContent", select(".own .diagram")));
     assert!(drawing.contains("62"), "{drawing}");
     assert!(difference(&chrome, "timed").contains("refused"));
-    assert!(text(&chrome, ".main-flex-left").contains("Searching"));
+    chrome.wait_for("document.body.innerText.includes('found: Always no-stale-overwrite')");
+    assert!(!text(&chrome, ".main-flex-left").contains("Searching"));
 }
 
 #[test]
@@ -117,7 +146,7 @@ fn a_timed_model_shows_its_fix_and_the_timer_that_decides() {
 fn a_liveness_loop_opens_from_the_entry_page() {
     let (_server, chrome) = open_counterexample(&["no-expiry"], "stuck-lock");
     chrome.picture("fix-loop");
-    let drawing = chrome.text(&format!("{}.textContent", select(".own svg")));
+    let drawing = chrome.text(&format!("{}.textContent", select(".own .diagram")));
     assert!(drawing.contains("repeats"), "{drawing}");
     assert!(text(&chrome, ".font-small").contains("forever"));
 }

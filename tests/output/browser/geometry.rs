@@ -110,7 +110,7 @@ fn the_study_guide_shows_its_pause_and_the_line_of_each_step() {
             let current = "#code .marked:has([data-current]) p";
             assert_contains(&texts(chrome, current), "write value");
             assert_contains(&texts(chrome, current), ".write(token)");
-            assert_contains(&texts(chrome, "#state .changed"), "value 'A'");
+            assert_contains(&texts(chrome, "#state .changed"), "value = 'A'");
             chrome.press("Home");
             chrome.wait_for("!document.querySelector('[data-current], #state .changed')");
             chrome.press("j");
@@ -146,7 +146,10 @@ fn each_request_of_redlock_ends_on_the_server_that_receives_it() {
             assert!(chrome.holds(&format!("document.querySelector('[data-mark=\"{mark}\"]')")));
         }
         if page == "timeline" {
-            assert_eq!(texts(chrome, "#name"), "redlock, variant forgetful-restart");
+            assert_eq!(
+                texts(chrome, "#explanation h1"),
+                "redlock, variant forgetful-restart"
+            );
             chrome.click("#steps li:nth-child(2) a");
             chrome
                 .wait_for("document.querySelector('#here-title').innerText.startsWith('Step 1 ')");

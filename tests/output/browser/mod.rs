@@ -10,6 +10,7 @@ mod geometry;
 mod reload;
 mod report;
 mod stateright;
+mod variants;
 
 use fencepost::explore;
 use fencepost_loader::Fencing;
@@ -58,12 +59,12 @@ fn a_counterexample_opens_at_its_violating_step() {
     );
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .violates').length"),
-        "2",
-        "a belief overlap precedes the overwrite"
+        "1",
+        "the belief overlap before the overwrite is a note"
     );
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .note').length"),
-        "1"
+        "2"
     );
 
     // The description of the final state and of the whole path.
@@ -74,7 +75,7 @@ fn a_counterexample_opens_at_its_violating_step() {
         "{summary}"
     );
     assert!(chrome.holds("document.querySelector('#state').textContent.length > 40"));
-    assert!(!chrome.holds("document.querySelector('#explanation').hidden"));
+    assert!(chrome.is_on_screen("document.querySelector('.cause')"));
     let page = chrome.text("document.body.innerText").to_lowercase();
     assert!(!page.contains("safety holds"), "{page}");
     chrome.picture("counterexample");
@@ -124,17 +125,17 @@ fn the_start_page_lists_verdicts_and_links_to_paths() {
     let rows = chrome.text("document.querySelector('#findings').innerText");
     for property in outcome.asked.iter() {
         assert!(rows.contains(property.id(&model.program).name()), "{rows}");
-        assert!(
-            rows.contains(outcome.verdict(property, &[]).word()),
-            "{rows}"
-        );
     }
+    for verdict in ["never", "always", "violated", "note"] {
+        assert!(rows.contains(&format!("\t{verdict}")), "{rows}");
+    }
+    assert!(chrome.is_on_screen("document.querySelector('#result .closing')"));
     chrome.picture("start");
 
     chrome.click("#choices a");
     chrome.wait_for("location.hash === '#/steps/0/0'");
     chrome.wait_for("document.querySelectorAll('#steps li').length === 2");
-    chrome.click("#findings a");
+    chrome.click("#findings .violated + a");
     chrome.wait_for("document.querySelector('tr[data-shown]')");
     assert!(chrome.holds("document.querySelector('#steps .violates')"));
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
@@ -155,7 +156,7 @@ fn the_loop_of_a_lasso_is_marked() {
         chrome
             .holds("document.querySelector('tr[data-shown] th').innerText.includes('stuck-lock')")
     );
-    assert!(!chrome.holds("document.querySelector('#explanation').hidden"));
+    assert!(chrome.is_on_screen("document.querySelector('.cause')"));
     assert!(
         chrome
             .holds("document.querySelector('#judgement').innerText.includes('The same state as')")

@@ -20,7 +20,7 @@ fn a_printed_link_steps_to_the_violation() {
     let chrome = Chrome::start();
     chrome.visit(&link, DRAWING);
     assert_eq!(chrome.text("document.title"), "Stateright Explorer");
-    assert!(chrome.holds(&format!("{DRAWING}.getBoundingClientRect().top < 250")));
+    assert!(chrome.holds(&format!("{DRAWING}.getBoundingClientRect().top < 400")));
     chrome.picture("stateright-counterexample");
 
     // Start over, and take each action of the link from "Next Action Choices".
@@ -36,7 +36,7 @@ fn a_printed_link_steps_to_the_violation() {
     assert!(chrome.text(SELECTED).contains("[violates stale-overwrite]"));
 
     chrome.wait_for(
-        "document.body.innerText.includes('Counterexample found: Always stale-overwrite')",
+        "document.body.innerText.includes('Counterexample found: Always no-stale-overwrite')",
     );
     chrome.picture("stateright-completed");
 }
@@ -84,7 +84,7 @@ fn markup_in_a_model_stays_text() {
     chrome.visit(&link, DRAWING);
     assert_eq!(chrome.text("typeof hacked"), "undefined");
     assert!(!chrome.holds("document.querySelector('main img, main script, [onmouseover]')"));
-    for part in [".path-list", "svg", ".cause", ".font-small"] {
+    for part in [".path-list", ".diagram", ".cause", ".font-small"] {
         let text = chrome.text(&format!("document.querySelector('{part}').textContent"));
         assert!(text.contains("</script><script>"), "{part}: {text}");
     }

@@ -14,6 +14,7 @@ async function open() {
   if (!route) {
     return wrongAddress("It is not of the form #/steps/0/… with a number for each step.");
   }
+  byId("loading").textContent = "Loading the path";
   try {
     const [whole, here] = await Promise.all([ask(route.choices), ask(route.choices.slice(0, route.at))]);
     if (turn !== opened) {
@@ -30,6 +31,10 @@ async function open() {
     if (turn === opened) {
       showMessage(`The server does not answer as it should (${error.message}). Is fencepost still running?`);
     }
+  } finally {
+    if (turn === opened) {
+      byId("loading").replaceChildren();
+    }
   }
 }
 
@@ -42,11 +47,12 @@ function returns(route, account) {
 function show(route, whole, here) {
   const { account } = whole;
   const focused = focusedList();
+  const isStepping = [route.choices, route.choices.slice(0, -1)].some((it) => it.join() === shown?.choices.join());
   shown = route;
   showMessage();
   document.body.classList.remove("lost");
   document.body.classList.toggle("walking", route.choices.length > 0);
-  showPath(route, account);
+  showPath(route, whole);
   showMoves(route, here.moves);
   showState(route, account);
   showJudgement(route, account, listing.findings);
@@ -55,6 +61,11 @@ function show(route, whole, here) {
   showPanels({ figure: whole.figure, code: (whole.violations.length ? whole : here).code }, route.at);
   reveal(byId("verdicts"), document.querySelector("[data-shown]"));
   reveal(byId("steps"), byId("steps").querySelector("[aria-current]"));
+  if (isStepping) {
+    followStep(byId("drawing"));
+  } else {
+    scrollTo(0, 0);
+  }
   focused?.querySelector("[aria-current] a, #choices a")?.focus({ preventScroll: true });
 }
 
@@ -69,7 +80,7 @@ function wrongAddress(...why) {
   document.title = "Wrong address · Fencepost";
   document.body.classList.add("lost");
   document.body.classList.remove("walking");
-  showFindings({ violations: [] }, null);
+  showFindings({ header: "" }, null);
   showMessage(element("strong", {}, "This address leads nowhere. "), ...why, " Go ",
     element("a", { href: "#/steps/0" }, "to the beginning"), ".");
 }
@@ -103,7 +114,7 @@ const keys = {
 
 /** Whether the key belongs to a box that scrolls. */
 function scrolls(event) {
-  return event.key.length > 1 && event.target.closest("#state, #code, #drawing, #explanation, #choices") !== null;
+  return event.key.length > 1 && event.target.closest("#state, #code, #choices") !== null;
 }
 
 document.addEventListener("keydown", (event) => {

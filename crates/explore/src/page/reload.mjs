@@ -1,11 +1,14 @@
 // Added to the timeline and to stateright's page: reloads the page when the server has a new version of the model,
 // and shows why a save has not been loaded.
 
+import { check } from "./check.mjs";
+
 /**
  * @typedef {object} Status
  * @property {string} version
  * @property {boolean} checking
  * @property {string | null} error
+ * @property {string} configuration Its name.
  * @property {[string, string][]} counterexamples The name and URL fragment of each.
  */
 
@@ -17,19 +20,19 @@ const banner = document.createElement("pre");
 banner.id = "reload";
 banner.role = "status";
 banner.hidden = true;
-banner.style.cssText = `position: sticky; top: 0; z-index: 2; flex: none; max-height: 40vh; overflow: auto; margin: 0;
+banner.style.cssText = `position: sticky; top: 0; z-index: 8; flex: none; max-height: 40vh; overflow: auto; margin: 0;
   padding: .6rem 1rem; border: 0; border-radius: 0; font: 13px/1.45 ui-monospace, monospace; color: #1b1f24`;
 document.body.prepend(banner);
 
 /**
- * The counterexamples of the version on this page.
- * @type {Status["counterexamples"]}
+ * The version on this page.
+ * @type {Status | undefined}
  */
-let counterexamples = [];
+let shown;
 
-/** @param {Status} status */
+/** @param {Pick<Status, "checking" | "error">} status */
 function showBanner({ checking, error }) {
-  const reason = checking ? "The saved model is being checked." : "The saved model has an error.";
+  const reason = checking ? "The saved model is being checked." : "The saved model cannot be shown.";
   const text = `${reason} This page shows the previous version.${error ? `\n\n${error}` : ""}`;
   // Replacing equal text would clear the user's selection.
   if (banner.textContent !== text) {
@@ -54,28 +57,38 @@ function pathOf(fragment) {
  */
 async function destination(status) {
   const path = pathOf(location.hash);
-  const properties = counterexamples.filter(([, fragment]) => pathOf(fragment) === path);
+  const properties = shown?.counterexamples.filter(([, fragment]) => pathOf(fragment) === path) ?? [];
   if (properties.length > 0) {
     const current = new Map(status.counterexamples);
     const [name, previous] = properties.find(([name]) => current.has(name)) ?? properties[0];
     return current.get(name) === previous ? location.hash : (current.get(name) ?? START);
   }
-  const exists = path.startsWith(START) && (await fetch(`/way${path.slice(START.length)}`)).ok;
+  // The fix may be another one now, or the command may have been started with another variant.
+  const isComparable = status.configuration === shown?.configuration && path.startsWith(START);
+  const exists = isComparable && (await fetch(new URL(`way${path.slice(START.length)}`, import.meta.url))).ok;
   return exists ? location.hash : START;
 }
 
 /** @returns {Promise<void>} */
 async function poll() {
   try {
-    /** @type {Status} */
-    const status = await (await fetch("/.reload")).json();
-    if (status.version !== pageVersion) {
-      history.replaceState(null, "", await destination(status));
-      location.reload();
-      return;
+    const response = await fetch(new URL(".reload", import.meta.url));
+    if (response.ok) {
+      /** @type {Status} */
+      const status = await response.json();
+      if (status.version !== pageVersion) {
+        history.replaceState(null, "", await destination(status));
+        location.reload();
+        return;
+      }
+      shown = status;
+      showBanner(status);
+    } else {
+      // In a new version, a variant or a fix is only checked on request.
+      const progress = await check();
+      const error = progress.stage === "failed" ? progress.error : null;
+      showBanner({ checking: !error, error });
     }
-    counterexamples = status.counterexamples;
-    showBanner(status);
   } catch {
     // The command has ended, and may be started again.
     banner.hidden = true;

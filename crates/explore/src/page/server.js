@@ -6,7 +6,7 @@ const remembered = new Map();
 
 /** What the server knows of a path: the promise of `{ account, moves, drawing }`, or of null. */
 function ask(choices) {
-  const path = ["/way", ...choices].join("/");
+  const path = ["way", ...choices].join("/");
   if (!remembered.has(path)) {
     const answer = fetchPath(path);
     answer.catch(() => remembered.delete(path));
@@ -20,6 +20,9 @@ function ask(choices) {
 
 async function fetchPath(path) {
   const response = await fetch(path);
+  if (response.status >= 500) {
+    throw new Error(await response.text());
+  }
   return response.status === 404 ? null : response.json();
 }
 

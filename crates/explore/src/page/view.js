@@ -17,37 +17,51 @@ function element(name, attributes, ...children) {
 /** "1 step", "2 steps". */
 const counted = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
+/**
+ * Shows what a text has in backquotes as code.
+ * @param {string} text
+ * @returns {(string | HTMLElement)[]}
+ */
+const prose = (text) => text.split(/`([^`]*)`/).map((part, index) => (index % 2 ? element("code", {}, part) : part));
+
+/**
+ * Whether a violation of this property is more than a note.
+ * @param {string} name
+ * @returns {boolean}
+ */
+const isFailure = (name) => !listing.findings.some((finding) => finding.property === name && finding.is_note);
+
 function showListing(listing) {
-  byId("name").textContent = listing.name;
   byId("world").textContent = listing.world;
   byId("findings").replaceChildren(...listing.findings.map(findingRow));
 }
 
 function findingRow(finding) {
-  const kind = finding.verdict.split(" ")[0];
+  const isNote = finding.is_note && /^(violated|reached|unreachable)/.test(finding.verdict);
+  const kind = isNote || finding.is_vacuous ? "note" : finding.verdict.split(" ")[0];
+  const word = isNote ? "note" : finding.label + (finding.is_vacuous ? " (vacuous)" : "");
   const link = finding.address
     ? element("a", { href: finding.address }, counted(finding.steps, "step"))
     : null;
   return element("tr", { "data-address": finding.address },
-    element("th", { scope: "row" }, finding.property, element("small", {}, finding.meaning)),
-    element("td", {}, element("strong", { class: `verdict ${kind}` }, finding.verdict), link));
+    element("th", { scope: "row" }, finding.property, element("small", {}, ...prose(finding.meaning))),
+    element("td", {}, element("strong", { class: `verdict ${kind}` }, word), link));
 }
 
 /** Marks the findings whose counterexample this is, and says why the path is one. */
-function showFindings({ violations, difference }, address) {
+function showFindings({ header, difference }, address) {
   for (const row of byId("findings").children) {
     row.toggleAttribute("data-shown", row.dataset.address === address);
   }
-  byId("explanation").hidden = violations.length === 0;
-  const reasons = violations.map(({ property, cause }) => element("div", {}, element("h3", {}, property), element("p", {}, cause)));
-  if (difference) {
-    reasons[0].append(element("p", {}, `${difference} `, element("a", { href: byId("stateright").href }, "Show both drawings")));
+  if (byId("explanation").shown !== header) {
+    byId("explanation").innerHTML = byId("explanation").shown = header;
   }
-  byId("reasons").replaceChildren(...reasons);
+  const both = element("a", { href: byId("stateright").href }, "Show both drawings");
+  byId("replay").replaceChildren(...(difference ? [...prose(difference), " ", both] : []));
 }
 
-function showPath(route, account) {
-  const entries = account.steps.map((step, index) => pathEntry(route, account, step, index));
+function showPath(route, { account, numbers }) {
+  const entries = account.steps.map((step, index) => pathEntry(route, account, step, index, numbers[index]));
   byId("steps").replaceChildren(startEntry(route), ...entries);
   byId("stateright").hash = `${["/steps/0", ...route.choices].join("/")}?offset=${route.choices.length - route.at}`;
   const note = account.steps.length
@@ -82,19 +96,19 @@ function startEntry(route) {
     element("a", { href: writeAddress(route.choices, 0, route.loop) }, "the beginning"));
 }
 
-function pathEntry(route, account, step, index) {
+function pathEntry(route, account, step, index, number) {
   const taken = index + 1;
   const { time } = account.states[taken];
   const before = account.states[index].time;
   const repeats = route.loop !== null && index >= route.loop;
   const kinds = [
-    step.violates.length ? "violates" : "",
+    step.violates.some(isFailure) ? "violates" : "",
     repeats ? "repeats" : "",
     time > before ? "ticks" : "",
   ];
-  return element("li", { class: kinds.join(" "), "data-number": account.states[taken].steps, "aria-current": route.at === taken ? "step" : null },
-    element("span", { class: "time" }, `t=${account.states[index].when}`),
-    element("a", { href: writeAddress(route.choices, taken, route.loop) }, step.what),
+  return element("li", { class: kinds.join(" "), "data-number": number, "aria-current": route.at === taken ? "step" : null },
+    element("span", { class: "time" }, `t=${account.states[taken].when}`),
+    element("a", { href: writeAddress(route.choices, taken, route.loop) }, ...prose(step.what)),
     ...marks(step),
     repeats && index === route.loop ? element("em", { class: "mark" }, "loop begins") : null);
 }
@@ -108,7 +122,9 @@ function marks(step) {
   ];
 }
 
-const violationMark = (name) => element("strong", { class: "mark violation" }, `violates ${name}`);
+const violationMark = (name) => isFailure(name)
+  ? element("strong", { class: "mark violation" }, `violates ${name}`)
+  : element("em", { class: "mark note" }, `note: ${name}`);
 const noteMark = (name, step) =>
   element("em", { class: "mark note" }, `${step.reaches.includes(name) ? "reaches" : "note:"} ${name}`);
 
@@ -122,7 +138,7 @@ function moveEntry(route, move) {
   const choices = follows ? route.choices : [...route.choices.slice(0, route.at), move.choice];
   const address = writeAddress(choices, route.at + 1, follows ? route.loop : null);
   return element("li", {},
-    element("a", { href: address }, move.what),
+    element("a", { href: address }, ...prose(move.what)),
     ...marks(move),
     follows ? element("em", { class: "mark" }, "on this path") : null);
 }
@@ -133,11 +149,11 @@ function showState(route, account) {
     ? "The beginning"
     : `S${stepsBetween(account, route.at - 1, route.at).slice(1)} of ${account.states.at(-1).steps}: ${account.steps[route.at - 1].what}`;
   byId("here-title").textContent = `${title} (t=${state.when.replaceAll(" ", "\u00a0")})`;
-  document.title = [title, byId("name").textContent, "Fencepost"].filter(Boolean).join(" · ");
+  document.title = [title, listing.name, "Fencepost"].filter(Boolean).join(" · ");
   byId("state").replaceChildren(...state.sections.flatMap((section) => [
     element("h3", {}, section.title),
     ...section.rows.map((row) => element("p", {}, element("b", {}, row.name),
-      ...row.cells.flatMap((cell) => [" ", element("span", { class: cell.changed && "changed" }, cell.text)]))),
+      ...row.cells.flatMap((cell) => [" ", element("span", { class: cell.changed && "changed" }, ...prose(cell.text))]))),
   ]));
   byId("back").disabled = route.at === 0;
   byId("forth").disabled = route.at === account.steps.length;
@@ -149,15 +165,15 @@ function showJudgement(route, account, findings) {
   const step = route.at === 0 ? null : account.steps[route.at - 1];
   const lines = step
     ? [
-      ...step.violates.map((name) => element("span", {}, violationMark(name), ` ${meaning(name)}`)),
-      ...step.notes.map((name) => element("span", {}, noteMark(name, step), ` ${meaning(name)}`)),
+      ...step.violates.map((name) => element("span", {}, violationMark(name), " ", ...prose(meaning(name)))),
+      ...step.notes.map((name) => element("span", {}, noteMark(name, step), " ", ...prose(meaning(name)))),
     ]
     : [];
   if (route.loop !== null) {
     const address = writeAddress(route.choices, route.choices.length, route.loop);
     const loop = stepsBetween(account, route.loop, account.steps.length);
     lines.unshift(...findings.filter((finding) => finding.address === address).map((finding) =>
-      element("span", {}, `Repeating ${loop} for ever `, violationMark(finding.property), ` ${finding.violation}`)));
+      element("span", {}, `Repeating ${loop} for ever `, violationMark(finding.property), " ", ...prose(finding.violation))));
   }
   lines.push(...earlierViolations(route, account), ...sameState(route, account));
   byId("judgement").replaceChildren(...lines);
@@ -165,7 +181,7 @@ function showJudgement(route, account, findings) {
 
 function earlierViolations(route, account) {
   return account.steps.slice(0, Math.max(0, route.at - 1)).flatMap((step, index) =>
-    step.violates.map((name) => element("span", {}, "Earlier, ",
+    step.violates.filter(isFailure).map((name) => element("span", {}, "Earlier, ",
       element("a", { href: writeAddress(route.choices, index + 1, route.loop) }, `step ${account.states[index + 1].steps}`),
       ` violates ${name}.`)));
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use fencepost_search::memory::{self, MemoryGuard};
 use fencepost_semantics::property::PropertyId;
-use stateright::{Model, Path};
+use stateright::Model;
 
 use super::allowance::Allowance;
 use super::failure::Failure;
@@ -152,10 +152,6 @@ impl Model for Fencepost {
             self.failure
                 .guard(|| view::text(&state.successor(action.index))),
         )
-    }
-
-    fn as_svg(&self, path: Path<Arc<State>, Action>) -> Option<String> {
-        Some(self.failure.guard(|| view::panel(path.last_state())))
     }
 }
 

@@ -14,6 +14,7 @@ use stateright::Model as _;
 use super::allowance::Allowance;
 use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
+use super::responses;
 use crate::content::Content;
 use crate::http::{self, Response};
 
@@ -107,6 +108,7 @@ impl Stateright {
         &self,
         method: Method,
         path: &str,
+        is_brief: bool,
         content_type: &'static str,
     ) -> Response {
         if method == Method::POST {
@@ -114,7 +116,10 @@ impl Stateright {
         }
         let fetched = http::fetch(self.addr, method, path).await;
         match self.health().map_err(Into::into).and(fetched) {
-            Ok((StatusCode::OK, body)) => http::ok(content_type, body),
+            Ok((StatusCode::OK, body)) => {
+                let completed = responses::complete(&self.content, path, is_brief, &body);
+                http::ok(content_type, completed.unwrap_or(body))
+            }
             Ok((status, body)) => http::message(status, &body),
             Err(error) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
         }

@@ -161,7 +161,9 @@ impl State {
             false => end,
         };
         let state = StateDescription::new(&trace, trace.before(start), trace.before(end));
-        let state = state.after(&self.content.details(&trace, start..end));
+        let state = state
+            .with_notes(&self.content.notes)
+            .after(&self.content.details(&trace, start..end));
         match &self.error {
             Some(error) => format!("{state}error: {error}\n"),
             None => state.to_string(),

@@ -1,22 +1,17 @@
 //! What stateright's page shows for a state. It inserts the result of [`panel`] as HTML, and the rest as text.
 
-use std::fmt::Write as _;
-
 use fencepost_report::address::fragment;
 use fencepost_report::html::panels;
-use fencepost_report::html::parts::prose;
 use fencepost_search::Counterexample;
-use fencepost_semantics::choice::Choice;
+use serde::Serialize;
 
 use super::state::State;
-use crate::explained::Violation;
 
-/// stateright's page has no other place for a style sheet than the panel.
-const STYLE: [&str; 2] = [panels::STYLE, include_str!("view.css")];
-
-/// To open a link, the page requests a panel for every successor of every prefix. A timed path with more steps is
-/// therefore only drawn if it ends with a violation.
-const MAX_DRAWN_STEPS: usize = 100;
+pub(crate) const STYLE: [&str; 3] = [
+    panels::STYLE,
+    include_str!("../page/shared.css"),
+    include_str!("view.css"),
+];
 
 /// An action of this state, and the properties it violates.
 pub(super) fn label(from: &State, index: usize, state: &State) -> String {
@@ -30,6 +25,7 @@ pub(super) fn label(from: &State, index: usize, state: &State) -> String {
         .fold(action.to_owned(), |label, property| match property {
             it if it.is_goal() => format!("{label} [reaches {}]", it.id),
             it if it.has_examples() => label,
+            it if state.content.is_note(it) => format!("{label} [note: {}]", it.id),
             it => format!("{label} [violates {}]", it.id),
         })
 }
@@ -39,7 +35,8 @@ pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
     let mut text = String::new();
     for finding in state.content.ending_at(&choices) {
-        text += &format!("{}: {}\n", finding.property, finding.verdict);
+        let note = if finding.is_note { " (a note)" } else { "" };
+        text += &format!("{}: {}{note}\n", finding.property, finding.verdict);
         match finding.loop_from().map(|from| choices.len() - from) {
             None | Some(0) => {}
             Some(1) => text += "The last action repeats forever.\n",
@@ -53,76 +50,51 @@ pub(super) fn text(state: &State) -> String {
     text
 }
 
+/// `page.mjs` depends on the field names.
+#[derive(Serialize)]
+pub(crate) struct Panel {
+    html: String,
+    numbers: Vec<String>,
+    timeline: String,
+}
+
+impl Panel {
+    /// For a client without the page's style sheet and menu.
+    pub(super) fn with_style(&self) -> String {
+        format!(
+            "<style>{}</style><div class=\"fencepost\"><a href=\"../{}\">Open this path in the timeline</a>{}</div>",
+            STYLE.concat(),
+            self.timeline,
+            self.html
+        )
+    }
+}
+
 /// The verdicts in the initial state, and otherwise the path to this state.
-pub(super) fn panel(state: &State) -> String {
-    let choices = state.choices();
-    let body = match choices.is_empty() {
-        true => entry(state),
-        false => path(state, choices),
-    };
-    format!(
-        "<style>{}</style><div class=\"fencepost\">{body}</div>",
-        STYLE.concat()
-    )
-}
-
-fn entry(state: &State) -> String {
-    let search = match state.content.is_small {
-        true => "It has started by itself; if it stands still, press <b>Run to completion</b>",
-        false => {
-            "It says \"Searching\" until you press <b>Run to completion</b>, which can take long"
-        }
-    };
-    format!(
-        "<div class=\"entry\">{}<p>These verdicts are those of Fencepost's check, which has ended. Open a counterexample with \
-         <i>show</i>, or build a path under <b>Next Action Choices</b>.</p>\
-         <p><b>Properties</b> belongs to stateright's own search, which you do not need for that. {search}.</p></div>",
-        state.content.overview
-    )
-}
-
-fn path(state: &State, choices: Vec<Choice>) -> String {
-    let (content, actions) = (&state.content, state.path());
-    let steps: usize = actions.iter().map(|it| it.events.len()).sum();
-    let is_drawn = content.product.world.program.timing.is_none()
-        || steps <= MAX_DRAWN_STEPS
-        || content.ending_at(&choices).next().is_some()
-        || state.violated().iter().any(|it| !it.has_examples());
-    let explained = is_drawn.then(|| content.explain(&choices, &actions, state.position()));
-    let explained = explained.flatten();
+pub(super) fn panel(state: &State) -> Panel {
+    let content = &state.content;
     let mut path = Counterexample {
-        choices,
+        choices: state.choices(),
         loop_from: None,
     };
     let (address, length) = (fragment(&path), path.choices.len());
-    path.loop_from = explained.as_ref().and_then(|it| it.loop_from);
-    let mut html = format!(
-        "<p class=\"links\"><a href=\"#/steps/0\">All verdicts</a> \
-         <a class=\"timeline\" href=\"/{}\">Open this path in the timeline</a></p>",
-        fragment(&path)
-    );
-    match explained {
-        Some(explained) => {
-            html += &causes(&explained.violations);
-            let link = |taken| format!("{address}?offset={}", length - taken);
-            html + &explained.panels(&link).html()
-        }
-        None => html + "<p>This path is too long to draw here. The timeline draws it.</p>",
+    let explained =
+        (length > 0).then(|| content.explain(&path.choices, &state.path(), state.position()));
+    let Some(explained) = explained.flatten() else {
+        return Panel {
+            html: format!(
+                "<div class=\"entry\">{}{}</div>",
+                content.header, content.verdicts
+            ),
+            numbers: Vec::new(),
+            timeline: address,
+        };
+    };
+    path.loop_from = explained.loop_from;
+    let link = |taken| format!("{address}?offset={}", length - taken);
+    Panel {
+        html: explained.header() + &explained.panels(&link).html(),
+        numbers: explained.numbers(),
+        timeline: fragment(&path),
     }
-}
-
-/// Only the first cause is unfolded.
-fn causes(violations: &[Violation]) -> String {
-    let mut html = String::new();
-    for it in violations {
-        let open = if html.is_empty() { " open" } else { "" };
-        let _ = write!(
-            html,
-            "<details class=\"cause\"{open}><summary>{}: <span class=\"verdict {verdict}\">{verdict}</span></summary> {}</details>",
-            it.property,
-            prose(&it.cause),
-            verdict = it.verdict,
-        );
-    }
-    html
 }

@@ -1,6 +1,5 @@
 //! The table of several configurations.
 
-use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
@@ -11,15 +10,6 @@ use crate::file_names::Stems;
 use crate::formats::text;
 use crate::outcome::{Outcome, tone_of_result, worst_row};
 use crate::variant_table;
-
-/// The Explorer's entry page. `link` gives the address of a property's counterexample, and `compare` its comparison.
-pub fn of_check(
-    check: &CheckResult,
-    link: &dyn Fn(&PropertyResult) -> Option<String>,
-    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
-) -> String {
-    header::of_check(check, compare) + &verdicts::of_check(check, link)
-}
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
 pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {

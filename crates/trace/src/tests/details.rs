@@ -44,7 +44,7 @@ fn a_state_leaves_out_a_variable_that_it_has_reset() {
                 state\n  count: 0..2\npick: count = 2\ntake: lock.take(count)\nrest: wait 5\n'''\n";
     let trace = violation(text, Property::GrantOverlap);
     let state = |position: usize| crate::describe_node(&trace, &trace.steps[position].after);
-    assert!(state(0).contains("count 2"), "{}", state(0));
+    assert!(state(0).contains("count = 2"), "{}", state(0));
     let last = state(trace.steps.len() - 1);
     assert!(!last.contains("count"), "{last}");
 }

@@ -1,0 +1,118 @@
+//! The lists of properties in stateright's side bar.
+//!
+//! stateright would derive them from its own search, which knows no notes, bounds or cycles and may never run. Here they
+//! follow the check.
+
+use fencepost_check::verdict_words::names_failure;
+use fencepost_semantics::property::PropertyInfo;
+use serde::Serialize;
+
+use super::state::State;
+use crate::content::{Content, Entry};
+
+/// A property in `/.status`: its expectation, its name, and the path that stateright has found.
+pub(super) type Searched = (String, String, Option<String>);
+
+/// The fields that stateright's templates read: "✓ Safety holds: Always no-grant-overlap".
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Row {
+    icon: &'static str,
+    summary: String,
+    expectation: &'static str,
+    name: String,
+    discovery_path: Option<String>,
+}
+
+/// The verdicts. A path that only stateright has found takes precedence.
+pub(super) fn verdicts(content: &Content, searched: &[Searched]) -> Vec<Row> {
+    let checked = content.findings.iter().map(|entry| {
+        let info = content.info(entry.property);
+        let own = entry
+            .address
+            .as_deref()
+            .and_then(|it| it.strip_prefix("#/steps/"));
+        let other = || {
+            searched
+                .iter()
+                .find(|it| it.1 == entry.property)?
+                .2
+                .as_deref()
+        };
+        match own.or_else(other) {
+            None if entry.trace.is_none() => without_path(content, info, entry),
+            path => with_path(content, info, path),
+        }
+    });
+    let unchecked = searched
+        .iter()
+        .filter(|it| it.2.is_some() && content.entry(&it.1).is_none());
+    let unchecked = unchecked.map(|it| with_path(content, content.info(&it.1), it.2.as_deref()));
+    // The template of this list has no place for the icon.
+    let with_icon = |row: Row| Row {
+        summary: format!("{} {}", row.icon, row.summary),
+        ..row
+    };
+    checked.chain(unchecked).map(with_icon).collect()
+}
+
+/// What the step to this state violates or reaches.
+pub(super) fn of_step(state: &State) -> Vec<Row> {
+    let violated = state.violated().into_iter();
+    violated
+        .map(|it| with_path(&state.content, it, None))
+        .collect()
+}
+
+fn with_path(content: &Content, info: PropertyInfo, path: Option<&str>) -> Row {
+    let (icon, summary, claim) = match info {
+        it if it.is_goal() => ("✓", "Example found", sometimes(it)),
+        it if !content.is_note(it) => ("⚠️", "Counterexample found", always(content, it)),
+        it if names_failure(it.id, &content.product.world.program) => ("ℹ️", "Note", sometimes(it)),
+        it => ("ℹ️", "Note", ("Not always", it.name().to_owned())),
+    };
+    row(icon, summary, claim, path)
+}
+
+fn without_path(content: &Content, info: PropertyInfo, entry: &Entry) -> Row {
+    let (icon, summary) = match entry.verdict {
+        "unknown" => ("?", "Unknown"),
+        _ if info.is_goal() && content.is_note(info) => ("ℹ️", "Example not found"),
+        _ if info.is_goal() => ("⚠️", "Example not found"),
+        _ if entry.is_vacuous => ("ℹ️", "Holds vacuously"),
+        "proved" if entry.check.is_liveness() => ("✓", "Liveness holds"),
+        "proved" => ("✓", "Safety holds"),
+        "proved within bounds" => ("✓", "Holds within bounds"),
+        other => ("?", other),
+    };
+    match info.is_goal() {
+        true => row(icon, summary, sometimes(info), None),
+        false => row(icon, summary, always(content, info), None),
+    }
+}
+
+/// An expectation and a name.
+type Claim = (&'static str, String);
+
+fn row(icon: &'static str, summary: &str, (expectation, name): Claim, path: Option<&str>) -> Row {
+    Row {
+        icon,
+        summary: format!("{summary}: "),
+        expectation,
+        name,
+        discovery_path: path.map(str::to_owned),
+    }
+}
+
+fn always(content: &Content, info: PropertyInfo) -> Claim {
+    let negation = if names_failure(info.id, &content.product.world.program) {
+        "no-"
+    } else {
+        ""
+    };
+    ("Always", format!("{negation}{}", info.id))
+}
+
+fn sometimes(info: PropertyInfo) -> Claim {
+    ("Sometimes", info.name().to_owned())
+}
