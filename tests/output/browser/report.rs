@@ -154,7 +154,7 @@ fn keys_buttons_and_clicks_select_steps() {
     // What the step changed is marked, in words that do not need colour.
     let changed =
         chrome.text("[...document.querySelectorAll('.shown .changed')].map(td => td.textContent)");
-    assert_eq!(changed, "held by A until 10,1,next: read,1,token 1");
+    assert_eq!(changed, "held by A until 10,1,next: read,1,token = 1");
     assert!(chrome.holds("document.querySelector('.shown .marked [data-current]')"));
     assert!(
         chrome.holds("location.hash.endsWith('-stale-overwrite/1')"),

@@ -105,13 +105,7 @@ impl Diagram {
     /// The [`Drawing::diagram`] of the usual width, without notes.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, id: &str) -> Diagram {
-        Diagram::with_width(trace, violated, id, WIDTH)
-    }
-
-    /// Like [`Diagram::of`], with its text wrapped to fit this width in pixels, as far as the lanes allow.
-    #[must_use]
-    pub fn with_width(trace: &Trace, violated: Option<CheckId>, id: &str, width: f64) -> Diagram {
-        Drawing::new(trace, violated, &[]).diagram(id, width)
+        Drawing::new(trace, violated, &[]).diagram(id, WIDTH)
     }
 
     /// The y range of the rows of these steps; `None` if there are no steps. Folded steps share a
