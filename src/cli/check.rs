@@ -18,7 +18,7 @@ use fencepost_trace::escape::printable;
 use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
-use super::output::{emit, emit_stderr, painted};
+use super::output::{emit_report, emit_stderr, painted};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -163,10 +163,15 @@ impl Check {
                 return Ok(());
             }
             let gap = std::mem::replace(&mut gap, "\n");
-            emit(painted(|style| match stage {
-                Stage::Verdicts => gap.to_owned() + &text::verdicts(model, style, self.verbose),
-                Stage::Advice => text::advice(model, style, self.verbose),
-            }))
+            emit_report(|| {
+                painted(|style| match stage {
+                    Stage::Verdicts => {
+                        gap.to_owned()
+                            + &text::verdicts(model, files.len() == 1, style, self.verbose)
+                    }
+                    Stage::Advice => text::advice(model, style, self.verbose),
+                })
+            })
         };
         let result = fencepost_pipeline::check(&files, &options, start, show);
         if is_outdated() {

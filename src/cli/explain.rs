@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use super::output::emit;
+use super::output::{emit_report, for_stdout};
 use super::result::{CliError, CliResult};
 use crate::explain;
 
@@ -21,9 +21,10 @@ pub(super) struct Explain {
 impl Explain {
     pub(super) fn run(&self) -> CliResult {
         let text = match self.name.as_slice() {
-            [] => explain::list(),
-            words => explain::describe(&words.join(" ")).map_err(CliError::InvalidInput)?,
+            [] => for_stdout(explain::list),
+            words => for_stdout(|| explain::describe(&words.join(" ")))
+                .map_err(CliError::InvalidInput)?,
         };
-        emit(&text).map(|()| 0)
+        emit_report(|| text.as_str().into()).map(|()| 0)
     }
 }

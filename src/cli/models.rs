@@ -14,7 +14,7 @@ use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
-use super::output::emit;
+use super::output::{emit, emit_report, for_stdout};
 use super::{CliError, CliResult};
 
 /// List the built-in models, or show one of them
@@ -81,26 +81,26 @@ impl Models {
             return emit(&self.expanded_or_slots(name)?).map(|()| 0);
         }
         let format = self.format.or(self.verbose.then_some(Format::Human));
-        let text = match (self.name.as_deref(), format) {
+        match (self.name.as_deref(), format) {
             (None, None | Some(Format::Human)) if !self.verbose => {
                 let list = match self.all || !stdout().is_terminal() {
                     true => report::list,
                     false => report::systems,
                 };
-                Sanitised::plain(&list(&catalogue::models()))
+                emit_report(|| Sanitised::plain(&list(&catalogue::models())))
             }
-            (Some(name), None) => Sanitised::plain(match fencepost_loader::library_code(name) {
+            (Some(name), None) => emit(match fencepost_loader::library_code(name) {
                 Some(code) => code,
                 None => catalogue::text(name).map_err(spec_error)?,
             }),
-            (None, format) => render(&catalogue::models(), format.unwrap_or(Format::Human))?,
+            (None, format) => describe(&catalogue::models(), format.unwrap_or(Format::Human)),
             (Some(name), Some(format)) => {
                 catalogue::text(name).map_err(spec_error)?;
                 let models: Vec<_> = catalogue::get(name).into_iter().collect();
-                render(&models, format)?
+                describe(&models, format)
             }
-        };
-        emit(text).map(|()| 0)
+        }
+        .map(|()| 0)
     }
 
     fn expanded_or_slots(&self, name: &str) -> Result<String, CliError> {
@@ -140,6 +140,15 @@ fn write_pages(directory: &Path) -> Result<(), CliError> {
     }
     let written = format!("Wrote {} pages to {}\n", pages.len(), directory.display());
     emit(Sanitised::plain(&written))
+}
+
+fn describe(models: &[ModelFile], format: Format) -> Result<(), CliError> {
+    match format {
+        Format::Human => {
+            for_stdout(|| render(models, format)).and_then(|text| emit_report(|| text))
+        }
+        _ => emit(render(models, format)?),
+    }
 }
 
 fn render(models: &[ModelFile], format: Format) -> Result<Sanitised, CliError> {

@@ -1,4 +1,4 @@
-//! Writes to standard output and standard error, handling colour, broken pipes and panics.
+//! Writes to standard output and standard error, handling colour, width, broken pipes and panics.
 //!
 //! All text passes through [`Sanitised`]; a clippy rule forbids opening these streams elsewhere.
 
@@ -11,8 +11,9 @@ use std::sync::Mutex;
 use anstream::{AutoStream, ColorChoice};
 use fencepost_check::Conclusion;
 use fencepost_language::document::encoding::Encoding;
-use fencepost_report::ReportOptions;
 use fencepost_report::sanitise::Sanitised;
+use fencepost_report::{ReportOptions, WIDTH, terminal};
+use terminal_size::terminal_size_of;
 
 use super::invocation::report_options;
 use super::result::{CliError, INVALID_INPUT};
@@ -32,6 +33,25 @@ pub(super) fn stderr_is_terminal() -> bool {
 
 pub(super) fn painted(render: impl Fn(&ReportOptions) -> String) -> Sanitised {
     Sanitised::painted(wants_color(), |color| render(&report_options(color)))
+}
+
+/// `None` for a pipe or a file.
+fn columns() -> Option<usize> {
+    terminal_size_of(std::io::stdout()).map(|(width, _)| width.0.into())
+}
+
+/// Lays out text for standard output. [`emit_report`] does this too.
+pub(super) fn for_stdout<T>(render: impl FnOnce() -> T) -> T {
+    terminal::with_width(columns().unwrap_or(WIDTH), render)
+}
+
+/// As [`emit`], for a text report, which must fit the terminal.
+pub(super) fn emit_report(render: impl FnOnce() -> Sanitised) -> Result<(), CliError> {
+    let text = for_stdout(render);
+    match columns() {
+        Some(columns) => emit(terminal::fitted(&text, columns)),
+        None => emit(text),
+    }
 }
 
 /// Writes to standard output. A broken pipe is ignored so that the exit code still reflects the verdict.
@@ -69,8 +89,15 @@ fn write(bytes: &[u8]) -> Result<(), CliError> {
 
 /// Write errors are ignored: there is nowhere left to report them.
 pub(super) fn emit_stderr(message: impl Into<Sanitised>) {
+    let mut message = message.into();
+    // The marks of a diagnostic must stay below the code that it quotes.
+    if let Some((width, _)) = terminal_size_of(std::io::stderr())
+        && !message.as_str().contains("-->")
+    {
+        message = terminal::fitted(&message, width.0.into());
+    }
     let mut err = anstream::stderr().lock();
-    let _ = writeln!(err, "{}", message.into().as_str().trim_end());
+    let _ = writeln!(err, "{}", message.as_str().trim_end());
 }
 
 /// Prints clap's help or usage error and returns the exit code.

@@ -15,7 +15,7 @@ use fencepost_report::sanitise::Sanitised;
 
 use super::errors::spec_errors;
 use super::invocation::invocation;
-use super::output::{emit, emit_stderr, painted, wants_color};
+use super::output::{emit, emit_report, emit_stderr, for_stdout, painted, wants_color};
 use super::{CliError, write};
 use crate::LoadError;
 
@@ -170,7 +170,7 @@ impl Outputs {
         let has = |format| self.0.iter().any(|it| it.format == format);
         match self.0[..] {
             _ if with_page || has(Format::Html) => WantedFixes::All,
-            _ if has(Format::Human) => WantedFixes::OfOneModel,
+            _ if has(Format::Human) || has(Format::Markdown) => WantedFixes::OfOneModel,
             [] => WantedFixes::None,
             _ => WantedFixes::OfConfiguration,
         }
@@ -277,7 +277,11 @@ impl Outputs {
         }
         write::replace(&files)?;
         let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
-        on_stdout.try_for_each(|output| report(output.format, false)?.map_or(Ok(()), emit))
+        on_stdout.try_for_each(|output| match output.format {
+            Format::Human => for_stdout(|| report(Format::Human, false))?
+                .map_or(Ok(()), |text| emit_report(|| text)),
+            format => report(format, false)?.map_or(Ok(()), emit),
+        })
     }
 }
 

@@ -9,13 +9,13 @@ use fencepost_search::memory::resident;
 use fencepost_search::{Limits, ProgressHandle};
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
-use super::output::stderr_is_terminal;
+use super::output::{emit_stderr, stderr_is_terminal};
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
 const HINT_AFTER: Duration = Duration::from_secs(3);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 
-const DEBUG_BUILD: &str = "note: this is a debug build. A release build searches about 20 times as fast: cargo run --release -- …";
+const DEBUG_BUILD: &str = "note: this is a debug build. A release build searches about 20 times as fast:\n  cargo run --release -- …";
 
 static HINT: Once = Once::new();
 
@@ -52,7 +52,9 @@ impl Drop for Progress {
 
 fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
-    let bar = ProgressBar::no_length().with_style(style("{spinner} {msg}"));
+    let bar = ProgressBar::no_length().with_style(style(
+        "{spinner} {wide_msg}\n  Ctrl-C reports partial results",
+    ));
     let mut turn = None;
     while !is_over.load(Ordering::Relaxed) {
         std::thread::park_timeout(REFRESH_INTERVAL);
@@ -61,7 +63,7 @@ fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
         }
         if turn.is_some() {
             if cfg!(debug_assertions) && begin.elapsed() >= HINT_AFTER {
-                HINT.call_once(|| bar.println(DEBUG_BUILD));
+                HINT.call_once(|| bar.suspend(|| emit_stderr(DEBUG_BUILD)));
             }
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();
@@ -78,21 +80,23 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
             .max(1);
     let memory = resident().map(|bytes| format!(", {} MiB", HumanCount(bytes as u64 >> 20)));
     let count = |number: &AtomicUsize| HumanCount(number.load(Ordering::Relaxed) as u64);
+    // Not every engine searches level by level.
+    let depth = Some(count(&watch.depth)).filter(|it| it.0 > 0);
+    // A narrow terminal cuts off the end.
     format!(
-        "{} states, {}/s, depth {}, {} queued{}, {} s; Ctrl-C reports partial results",
+        "{} s: {} states{}, {}/s{}, {} queued",
+        elapsed.as_secs(),
         HumanCount(states),
-        HumanCount(rate),
-        count(&watch.depth),
-        count(&watch.waiting),
         memory.unwrap_or_default(),
-        elapsed.as_secs()
+        HumanCount(rate),
+        depth.map(|it| format!(", depth {it}")).unwrap_or_default(),
+        count(&watch.waiting),
     )
 }
 
 /// The bar of a sweep. It is redrawn on a timer, because one cell can take long.
 pub(super) fn of_cells(cells: usize) -> ProgressBar {
-    let template =
-        "{bar:30} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps finished cells)";
+    let template = "{bar:10} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps them)";
     let bar = ProgressBar::new(cells as u64).with_style(style(template));
     bar.enable_steady_tick(REFRESH_INTERVAL);
     bar

@@ -15,7 +15,7 @@ use fencepost_trace::escape::printable;
 
 use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
-use super::output::{emit, painted};
+use super::output::{emit_report, painted};
 use super::watch::is_on_disk;
 use super::{CliError, write};
 use crate::LoadError;
@@ -53,7 +53,7 @@ pub(super) fn save(
     }
     if checks.iter().any(CheckResult::was_interrupted) {
         let block = Block::new(Conclusion::Unknown, "Interrupted. Nothing was saved.");
-        emit(painted(|it| block.text(it.color, true)))?;
+        emit_report(|| painted(|it| block.text(it.color, true)))?;
         return Ok(Conclusion::Unknown);
     }
     let (mut updates, mut text) = (Vec::new(), String::new());
@@ -82,10 +82,12 @@ pub(super) fn save(
     write::replace(&Vec::from_iter(files))?;
     let count = updates.iter().map(|(_, it)| it.changes.len()).sum();
     let block = block(checks, count, updates.len());
-    emit(painted(|options| {
-        let warnings = warning::about_code(&Vec::from_iter(checks), options);
-        format!("{text}{warnings}{}", block.text(options.color, true))
-    }))?;
+    emit_report(|| {
+        painted(|options| {
+            let warnings = warning::about_code(&Vec::from_iter(checks), options);
+            format!("{text}{warnings}{}", block.text(options.color, true))
+        })
+    })?;
     Ok(block.conclusion)
 }
 

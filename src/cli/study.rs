@@ -7,7 +7,7 @@ use fencepost_report::sanitise::Sanitised;
 use fencepost_search::Limit;
 
 use super::invocation::report_options;
-use super::output::{emit, painted, wants_color};
+use super::output::{emit, emit_report, for_stdout, painted, wants_color};
 use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
@@ -45,19 +45,19 @@ impl Study {
                 emit("\n\n")?;
             }
             let progress = Progress::show(&limits);
-            let body = section.compute(&options, &searches);
+            let body = for_stdout(|| section.compute(&options, &searches));
             drop(progress);
             if let Err(defect @ StudyError::Defect(_)) = &body {
                 return Err(CliError::Internal(defect.to_string()));
             }
-            emit(painted(|options| section.heading(options)))?;
+            emit_report(|| painted(|options| section.heading(options)))?;
             match body {
                 Ok(body) => {
-                    emit(Sanitised::ours(&body.text))?;
+                    emit_report(|| Sanitised::ours(&body.text))?;
                     summary.add(section, body);
                 }
                 Err(error) => {
-                    emit(&format!("{error}.\n"))?;
+                    emit_report(|| Sanitised::plain(&format!("{error}.\n")))?;
                     code = Conclusion::Unknown.exit_code();
                     if stops_all_sections(&error) {
                         break;
@@ -67,7 +67,7 @@ impl Study {
         }
         if self.section.is_none() {
             emit("\n\n")?;
-            emit(painted(|options| summary.render(options)))?;
+            emit_report(|| painted(|options| summary.render(options)))?;
         }
         Ok(code)
     }

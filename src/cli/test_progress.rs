@@ -27,7 +27,7 @@ pub(super) struct Progress {
 
 impl Progress {
     pub(super) fn new(could_fork: bool) -> Progress {
-        let template = "{bar:20} {msg} (Ctrl-C reports the findings so far)";
+        let template = "{wide_msg}\n{bar:20} Ctrl-C reports the findings so far";
         let now = Instant::now();
         Progress {
             bar: ProgressBar::new(1).with_style(style(template)),

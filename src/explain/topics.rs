@@ -27,7 +27,13 @@ pub(crate) struct Topic {
 impl Topic {
     /// Empty if the topic lacks the field.
     pub(crate) fn field(&self, key: &str) -> &str {
-        self.fields.get(key).map_or("", String::as_str)
+        match self.fields.get(key) {
+            Some(text) => text,
+            None if key == "repair" => {
+                fencepost_report::repair::usual(self.field("names")).unwrap_or("")
+            }
+            None => "",
+        }
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {

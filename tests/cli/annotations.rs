@@ -70,7 +70,7 @@ fn a_marked_leader_passes_without_a_warning() {
     let (code, text) = check(&format!("format = 4\n{marked}"));
     assert_eq!(code, 0, "{text}");
     assert!(
-        text.contains("stuck-lock proved") && !text.contains("warning"),
+        text.contains("stuck-lock never") && !text.contains("warning"),
         "{text}"
     );
 }

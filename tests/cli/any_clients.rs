@@ -111,7 +111,7 @@ fn a_bug_that_needs_six_clients_is_unknown_with_the_largest_proved_number() {
     let line = format!("{CROWDED} --set crowd=6 --clients any --property grant-overlap");
     let (code, text) = run(&format!("check {line}"));
     assert!(
-        code == 3 && text.contains("proved for up to 5 clients"),
+        code == 3 && text.contains("no violation with up to 5 clients"),
         "{text}"
     );
     let found = property(&first_run(&line), "grant-overlap");
@@ -136,7 +136,7 @@ fn a_proof_is_not_vacuous_if_more_clients_reach_its_subject() {
 fn unlike_clients_are_unknown_at_their_line() {
     let (code, text) = run("check --set client.A.rounds=1 --clients any --property grant-overlap");
     assert_eq!(code, 3, "{text}");
-    assert!(text.contains("proved for 2 clients; the proof for any number does not cover clients that are not identical ("), "{text}");
+    assert!(text.contains("no violation with 2 clients; the proof for any number does not cover clients that are not identical ("), "{text}");
 }
 
 #[test]

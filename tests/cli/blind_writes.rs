@@ -27,7 +27,7 @@ fn a_holder_that_writes_without_a_grant_fails_in_every_engine() {
     shows(
         &check_text(&fixed, &["--deny-warnings"]),
         0,
-        &["belief-overlap proved"],
+        &["belief-overlap never"],
     );
 }
 
@@ -43,7 +43,7 @@ fn neither_an_unrelated_refusal_nor_a_check_of_other_data_excuses_it() {
     let counting = text
         .replace("full:   yes/no", "total:  data")
         .replace("refuse if full", "read total\n  write total");
-    assert_check(&counting, 1, &[FAILED, NO_GRANT, "lost-update proved"]);
+    assert_check(&counting, 1, &[FAILED, NO_GRANT, "lost-update never"]);
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
 #[test]
 fn the_order_of_a_holders_own_writes_is_checked_or_named_as_unchecked() {
     let text = model("cli/models/late-put");
-    let claim = "Ruled out: stale writes under an older grant. Not checked: the order of a holder's own blind writes.";
+    let claim = "tale writes under an older grant cannot happen. Not checked: the order of a holder's own blind writes.";
     assert_check(&text, 0, &[claim]);
     let asserting = text.replace(
         "  seen = token",

@@ -8,6 +8,12 @@ use crate::process::{command, fencepost, stderr, stdout};
 
 /// The verdict words in the table that a check prints.
 fn verdict(output: &str, property: &str) -> String {
+    let unknown = output
+        .split_once("\n  unknown: ")
+        .and_then(|it| it.1.split_once("not asked"));
+    if unknown.is_some_and(|it| it.0.contains(property)) {
+        return "unknown".to_owned();
+    }
     let line = output
         .lines()
         .find(|line| line.starts_with(&format!("  {property}  ")));
@@ -35,7 +41,7 @@ fn without_fencing_the_resource_is_corrupted_although_no_leases_overlap() {
     let output = fencepost(&["check", "--fencing", "off"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(1));
-    assert_eq!(verdict(&text, "grant-overlap"), "proved");
+    assert_eq!(verdict(&text, "grant-overlap"), "never");
     assert_eq!(verdict(&text, "stale-overwrite"), "violated");
     assert_eq!(verdict(&text, "lost-update"), "violated");
     assert!(text.contains("counterexample to stale-overwrite: 1 pause, 20 steps"));
@@ -48,8 +54,8 @@ fn with_fencing_the_check_succeeds_and_reports_the_lost_update() {
     let output = fencepost(&["check", "--fencing", "on"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0));
-    assert_eq!(verdict(&text, "stale-overwrite"), "proved");
-    assert_eq!(verdict(&text, "false-rejection"), "proved");
+    assert_eq!(verdict(&text, "stale-overwrite"), "never");
+    assert_eq!(verdict(&text, "false-rejection"), "never");
     assert_eq!(verdict(&text, "lost-update"), "violated");
     assert!(text.contains("hold for executions of any length"));
     assert!(
@@ -73,7 +79,12 @@ fn with_fenced_reads_every_property_is_proved() {
         "stuck-lock",
     ];
     for property in properties {
-        assert_eq!(verdict(&stdout(&output), property), "proved");
+        let word = if property == "token-order" {
+            "always"
+        } else {
+            "never"
+        };
+        assert_eq!(verdict(&stdout(&output), property), word);
     }
 }
 

@@ -234,7 +234,7 @@ fn the_markdown_report_has_the_verdicts_the_cause_and_a_diagram() {
     let line = "check a.toml --property belief-overlap --format markdown";
     let page = stdout(&run_in(&directory, line));
     for part in [
-        "\n| \\<b\\>\\|\\`\\[a\\](b) | NOT AS EXPECTED | violated: belief-overlap |\n",
+        "\n| \\<b\\>\\|\\`\\[a\\](b) | violates belief-overlap without faults | NOT AS EXPECTED | violated: belief-overlap |\n",
         "\nCause: ",
         "\n```mermaid\nsequenceDiagram\n",
     ] {

@@ -32,23 +32,23 @@ fn a_failure_ends_with_its_cause_and_a_fix_that_works() {
     shows(
         &run("check --fencing reads"),
         0,
-        &["Ruled out: lost updates, stale writes."],
+        &["Lost updates and stale writes cannot happen."],
     );
 }
 
 #[test]
 fn data_is_safe_only_if_all_of_its_properties_are_proved() {
     for (options, row) in [
-        ("", "fenced safe belief-overlap unfenced LOST UPDATES"),
+        ("", "fenced safe with pauses; tolerated: belief-overlap"),
         (
             "--property stale-overwrite",
-            "fenced partly checked unfenced STALE WRITES",
+            "fenced no violation (checked only stale-overwrite) with pauses",
         ),
         (
             "--property double-grant,grant-overlap",
-            "fenced not checked unfenced not checked",
+            "fenced no violation (checked only grant-overlap, double-grant)",
         ),
-        ("--max-states 5", "fenced unknown"),
+        ("--max-states 5", "fenced undecided"),
     ] {
         let text = check(&template::text("t"), options);
         assert!(words(&text).join(" ").contains(row), "{text}");
@@ -57,7 +57,7 @@ fn data_is_safe_only_if_all_of_its_properties_are_proved() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn all_variants_of_redlock_fit_45_rows() {
+fn all_variants_of_redlock_fit_80_rows() {
     let text = shows(
         &run("check redlock"),
         0,
@@ -66,7 +66,7 @@ fn all_variants_of_redlock_fit_45_rows() {
             "at most 1 restart of redis",
         ],
     );
-    assert!(text.lines().count() <= 45, "{text}");
+    assert!(text.lines().count() <= 80, "{text}");
 }
 
 #[test]
@@ -80,7 +80,9 @@ fn an_accepted_violation_passes_and_is_still_named() {
     shows(
         &accept("--variant unfenced --accept lost-update,stale-overwrite"),
         0,
-        &["STILL POSSIBLE: stale writes, lost updates."],
+        &[
+            "Writes can still be stale. Updates can still be lost. This passes because of `--accept stale-overwrite`.",
+        ],
     );
     shows(
         &accept("--variant unfenced --accept lost-updat"),

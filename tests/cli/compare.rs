@@ -126,7 +126,7 @@ fn the_sentence_names_the_outcome_that_a_fix_changes() {
         // The fix has one step less before the pause.
         (
             "study-guide --variant ask",
-            "A's write at tick 13 is refused (token 1 < bar 2).",
+            "A's write at tick 13 is refused: its token is 1, and the store has seen 2.",
         ),
     ] {
         let sentence = replay_of(&format!("check {configuration}"));
@@ -186,7 +186,7 @@ fn a_refusal_in_the_replay_is_no_proof() {
     assert!(!sentence.contains("proves"), "{sentence}");
     let stopped = replay_of("check --variant unfenced --compare fenced-reads --max-states 3500");
     assert!(
-        stopped.contains("is refused (token 1 < bar 2). A search could not decide stale-overwrite"),
+        stopped.contains("is refused: its token is 1, and the store has seen 2. A search could not decide stale-overwrite"),
         "{stopped}"
     );
 }
@@ -305,7 +305,7 @@ fn json_has_the_fix_and_both_positions() {
     );
     assert_eq!(
         comparison["verdict"],
-        "A search proves stale-overwrite with `--fencing reads`."
+        "A search proves that no write is stale with `--fencing reads`."
     );
     // The fix does not prove it.
     assert!(
@@ -333,7 +333,7 @@ fn an_html_report_changes_no_other_report() {
     let directory = directory_with(&[("one.toml", &one), ("other.toml", &other)]);
     let options = "--format human --format html --out r.html --format json --out r.json";
     let output = run_in(&directory, &format!("check one.toml other.toml {options}"));
-    assert_eq!(field(&shows(&output, 0, &["AS EXPECTED"]), "Fix"), None);
+    assert!(!shows(&output, 0, &["AS EXPECTED"]).contains("Fix"));
     let json = std::fs::read_to_string(directory.path().join("r.json")).unwrap();
     assert!(!json.contains("\"fix\"") && !json.contains("\"comparison\""));
 }

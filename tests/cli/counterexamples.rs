@@ -69,7 +69,7 @@ fn assert_rows(table: &str, expected: &[&str]) {
 const BUGS: [(&str, &str, &str, &[&str]); 39] = [
     ("child-outlives-its-lock", "as-reported", "lost-update", &["tells A: lost", "delayed = 1 tick left", "child: writes 'A'"]),
     ("commit-record-cleaned-up-too-early", "as-reported", "lost-update", &["calls complete (version = 1)", "life[1] = 1 tick left"]),
-    ("elected-by-a-faster-clock", "half-as-fast-again", "double-grant", &["clock runs at 3/2", "finds its timer unchanged expired; acquires via put"]),
+    ("elected-by-a-faster-clock", "half-as-fast-again", "double-grant", &["clock runs at 3/2", "checks `unchanged`: expired; acquires via put"]),
     ("every-instance-its-own-name", "as-reported", "lost-update", &["acquires via begin (name = 1)", "acquires via begin (name = 2)"]),
     ("extend-sets-the-key-again", "as-reported", "lost-update", &["acquires via extend"]),
     ("failover-forgets-a-lock", "as-reported", "double-grant", &["server 1 crashes", "primary = server 2", "copy[server 2] = nobody"]),

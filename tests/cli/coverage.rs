@@ -222,21 +222,24 @@ fn a_proof_without_accepted_writes_is_marked_vacuous() {
 #[test]
 fn an_expected_proof_without_accepted_writes_is_marked_vacuous() {
     let model = with_expectations();
-    assert!(check(&model, &[]).contains("shut     not checked"));
+    assert!(check(&model, &[]).contains("vacuous: stale-overwrite"));
     let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
         text.contains(
-            "    proved: grant-overlap, double-grant, belief-without-end, stuck-lock, leaked-lock\n"
+            "    proved impossible: grant-overlap, double-grant, belief-without-end, stuck-lock, leaked-lock\n"
         ),
         "{text}"
     );
     let vacuous =
-        format!("    proved, but {VACUOUS}: stale-overwrite, lost-update,\n      unlocked-write\n");
-    assert!(text.contains(&vacuous), "{text}");
+        format!("proved impossible, but {VACUOUS}: stale-overwrite, lost-update, unlocked-write");
+    assert!(
+        crate::process::words(&text).join(" ").contains(&vacuous),
+        "{text}"
+    );
     let xml = check(&model, &["--format", "junit"]);
     for property in WRITE_PROPERTIES {
-        let sentence = format!("{property} is proved, but {VACUOUS}");
+        let sentence = format!("{property} is proved impossible, but {VACUOUS}");
         assert_eq!(xml.matches(&sentence).count(), 1, "{xml}");
     }
     assert_eq!(xml.matches("is vacuous").count(), 3, "{xml}");

@@ -12,8 +12,8 @@ use fencepost_test_support::manual;
 
 use crate::process::{check_text, field, run, run_in, shows, stdout, with_file, words};
 
-const FENCED: &str = "Turn on fenced: `--set fenced=true` (checked). It proves stale-overwrite and lost-update, \
-                      and nothing gets worse.";
+const FENCED: &str = "Turn on fenced: `--set fenced=true` (checked). With it, no write is stale and no update is lost. \
+                      Nothing gets worse.";
 
 /// A job of 100 s. Its only variant has a lease that is long enough for a shorter job.
 const LONG_JOB: &str = r#"
@@ -59,16 +59,21 @@ fn check(model: &str, options: &str) -> String {
     stdout(&check_text(model, &words(options)))
 }
 
+/// Without one, the report must say so.
+fn checked_fix(report: &str) -> Option<String> {
+    Some(field(report, "Fix").expect(report)).filter(|it| !it.starts_with("None found: "))
+}
+
 fn fix(model: &str, options: &str) -> Option<String> {
     let text = check(model, options);
     assert!(field(&text, "FAILED").is_some(), "{text}");
-    field(&text, "Fix")
+    checked_fix(&text)
 }
 
 fn fix_of(command: &str) -> Option<String> {
     let text = stdout(&run(command));
     assert!(field(&text, "FAILED").is_some(), "{text}");
-    field(&text, "Fix")
+    checked_fix(&text)
 }
 
 /// The template without fencing and with a further parameter. Its only variant sets these keys.
@@ -90,7 +95,7 @@ fn a_fix_keeps_the_clients_faults_and_settings_of_the_user() {
     assert_eq!(with("--clients 3 --set ttl=3").unwrap(), FENCED);
     assert_eq!(
         with("--set adversary.worker.crash=1").unwrap(),
-        FENCED.replace(", and", " within the same bounds, and")
+        FENCED.replace("lost.", "lost, within the same bounds.")
     );
 }
 
@@ -221,7 +226,7 @@ fn a_candidate_beyond_the_limits_is_only_a_command_to_try() {
         text.rsplit("\n\n").next().unwrap().to_owned()
     });
     assert_eq!(one, four);
-    assert_eq!(field(&one, "Fix"), None);
+    assert!(one.contains("None found: the search for one reached its limit."));
     assert!(one.contains("Next    fencepost check --fencing reads\n"));
 }
 

@@ -185,7 +185,7 @@ fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
             "{text}"
         );
         assert!(
-            text.contains(&format!("proved for {counts} clients; ")),
+            text.contains(&format!("no violation with {counts} clients; ")),
             "{text}"
         );
     }
@@ -349,7 +349,7 @@ fn handlers_that_relay_a_notice_once_are_proved_for_any_number() {
 fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
     let model = model("cli/models/any-ring-of-three");
     let clients = |count| ["--property", "double-grant", "--clients", count];
-    assert_check(&model, &clients("2"), 0, "double-grant proved");
+    assert_check(&model, &clients("2"), 0, "double-grant never");
     assert_check(&model, &clients("3"), 2, "no time can pass");
     assert_check(&model, &clients("any"), 3, "may repeat for ever");
 }
@@ -358,7 +358,7 @@ fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
 fn a_rule_that_empties_a_queue_lets_time_pass_for_any_number() {
     let model = model("cli/models/any-emptied-queue");
     let options = ["--clients", "any", "--property", "grant-overlap"];
-    assert_check(&model, &options, 0, "grant-overlap proved");
+    assert_check(&model, &options, 0, "grant-overlap never");
     let endless = model.replace("remove first of line from line", "joined = 3");
     assert_check(&endless, &options, 3, "may repeat for ever");
 }

@@ -61,7 +61,7 @@ fn a_renewer_is_proved_with_background_as_an_assumption() {
         let text = in_format(format, &renewer);
         assert_check(&text, code, &[fix]);
         let phrases = [
-            "belief-overlap proved",
+            "belief-overlap never",
             "the background thread `job` does no work",
         ];
         assert_check(&text.replace("thread job, stopped", fix), 0, &phrases);
@@ -119,7 +119,7 @@ fn work_counts_for_any_number_of_clients() {
     shows(
         &check_text(&fixed, &options),
         0,
-        &["any number", "belief-overlap proved"],
+        &["any number", "belief-overlap never"],
     );
 }
 
@@ -130,7 +130,7 @@ fn a_value_that_is_read_back_for_a_replica_gets_advice_that_works() {
     assert_check(
         &text.replace("dump:   x = db.get at 1\n", ""),
         0,
-        &["lost-update proved"],
+        &["lost-update never"],
     );
 }
 
@@ -160,7 +160,7 @@ fn an_unfinished_job_prevents_a_proof_in_an_older_file() {
 #[test]
 fn a_thread_that_begins_by_asking_inherits_no_work() {
     let text = model("soundness/work-not-in-the-release-of-a-second-lock");
-    assert_check(&text, 0, &["belief-overlap proved"]);
+    assert_check(&text, 0, &["belief-overlap never"]);
     let working = text.replace("  ask: ", "  pay: effect pay for me\n  ask: ");
     assert_check(&working, 1, &["belief-overlap violated"]);
 }

@@ -95,13 +95,17 @@ fn a_flag_or_a_variant_can_be_the_remedy() {
     let model = MODEL
         .replace("  wait work", "  if slow\n    wait any\n  wait work")
         .replace("{ ttl", "{ slow = true, ttl");
-    assert_says(&model, OVERLAP, "To prevent that, use slow=false (proved)");
+    assert_says(
+        &model,
+        OVERLAP,
+        "To prevent that, use slow=false (proved safe)",
+    );
     let model = MODEL.replace("wait work", "wait any\n  wait work")
         + "[[variant]]\nname = 'no-expiry'\nset = { 'lock.expiry' = 'never' }";
     assert_says(
         &model,
         OVERLAP,
-        "To prevent that, use --variant no-expiry (proved)",
+        "To prevent that, use --variant no-expiry (proved safe)",
     );
 }
 
@@ -215,6 +219,6 @@ fn a_variant_supplies_a_flag_that_is_no_real_setting() {
     assert_says(
         include_str!("models/flag-without-a-setting.toml"),
         "MODEL pause --tolerate 30s --resolution 2s",
-        "forever=true (proved) takes a change of code",
+        "forever=true (proved safe) takes a change of code",
     );
 }

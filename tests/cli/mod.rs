@@ -3,6 +3,7 @@
 mod actions;
 mod algorithms;
 mod annotations;
+mod answers;
 mod any_clients;
 mod applications;
 mod audit;
@@ -56,6 +57,8 @@ mod shrinking;
 mod stateright;
 mod study_guide;
 mod sweep;
+#[cfg(target_os = "linux")]
+mod terminal;
 mod text_report;
 mod timed;
 mod timed_search;

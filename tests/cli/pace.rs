@@ -60,7 +60,7 @@ fn with_time_it_fails_and_only_warns_in_an_older_file() {
         &[
             "counterexample to stale-overwrite",
             "put `format = 7`",
-            "STILL POSSIBLE: stale writes",
+            "Writes can still be stale",
         ],
     );
     let report = stdout(&output);

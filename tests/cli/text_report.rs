@@ -10,7 +10,7 @@ fn the_manual_quotes_the_table_exactly() {
     let (_, quoted) = manual::page("docs/reference/checking.md")
         .split_once("```text\n")
         .unwrap();
-    let printed = stdout(&fencepost(&["check", "no-expiry"]));
+    let printed = stdout(&fencepost(&["check"]));
     assert!(
         printed.starts_with(quoted.split_once("```").unwrap().0),
         "{printed}"

@@ -326,7 +326,7 @@ fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
             shows(
                 &run(&format!("check {options} --property lost-update")),
                 0,
-                &["Ruled out: lost updates"],
+                &["Lost updates cannot happen"],
             );
         }
     }

@@ -15,7 +15,7 @@ fn a_reader_beside_a_writer_fails() {
     assert_check(
         &text.replace("rlock from 1", "rlock from 2"),
         0,
-        &["belief-overlap proved"],
+        &["belief-overlap never"],
     );
 }
 
@@ -63,7 +63,7 @@ fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
     shows(
         &check_text(&only_releases, &["--deny-warnings"]),
         0,
-        &["belief-overlap proved"],
+        &["belief-overlap never"],
     );
 }
 
@@ -85,7 +85,7 @@ fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
     ];
     assert_check(&in_format(5, &text), 0, &phrases);
     let fixed = model("soundness/work-without-end-fixed");
-    assert_check(&in_format(5, &fixed), 0, &["belief-without-end proved"]);
+    assert_check(&in_format(5, &fixed), 0, &["belief-without-end never"]);
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn a_background_thread_may_name_the_grant_that_it_releases() {
     shows(
         &check_text(&text, &["--deny-warnings"]),
         0,
-        &["belief-overlap proved"],
+        &["belief-overlap never"],
     );
 }
 
@@ -174,7 +174,7 @@ fn the_annotation_that_a_warning_suggests_for_a_second_lock_decides_the_check() 
     shows(
         &check_text(&fixed, &["--deny-warnings"]),
         0,
-        &["belief-overlap proved"],
+        &["belief-overlap never"],
     );
 }
 
@@ -190,7 +190,11 @@ fn the_scope_says_where_work_is_assumed_to_end() {
     let assumption = "a handler's request that manages the lock does no other work";
     assert_check(&handler, 0, &[assumption]);
     let timed = model("soundness/work-job-outlasts-timer-fixed");
-    assert_check(&timed, 0, &["work ends with the timer of its `hold while`"]);
+    assert_check(
+        &timed,
+        0,
+        &["a client counts as holder only until its timer ends"],
+    );
     let semaphore = model("soundness/work-plain-job-fixed");
     let service = &semaphore[semaphore.find("state").unwrap()..semaphore.find("[client").unwrap()];
     let permits = "state\n  holders: shared grant at most 2\noperation acquire\n  refuse if length of holders is 2\n  \
@@ -257,6 +261,6 @@ fn a_job_need_not_state_a_lock_that_it_inherits_or_never_meets() {
         first("stop flusher"),
         first("due = yes\n         wait until flusher is stopped"),
     ] {
-        assert_check(&text, 0, &["belief-overlap proved"]);
+        assert_check(&text, 0, &["belief-overlap never"]);
     }
 }

@@ -119,7 +119,7 @@ fn starvation_is_checked_only_if_requested_or_expected() {
     assert_output(
         &check_text(&expecting, &variant),
         1,
-        &["FAILED (violated: starvation)", "stuck-lock proved"],
+        &["FAILED (violated: starvation)", "stuck-lock never"],
     );
     assert_output(
         &check_text(&model, &named),
@@ -381,6 +381,6 @@ fn released_entry_points_do_not_ignore_a_violation() {
     assert_output(
         &check_text(&model, &[]),
         1,
-        &["t: FAILED (violated: unused) grant-overlap proved"],
+        &["t: FAILED (violated: unused) grant-overlap never"],
     );
 }

@@ -155,5 +155,10 @@ pub(crate) fn field(report: &str, label: &str) -> Option<String> {
     let mut lines = block.lines();
     let first = lines.find_map(|it| it.strip_prefix(label))?;
     let rest = lines.take_while(|it| it.starts_with(' '));
-    Some(Vec::from_iter([first].into_iter().chain(rest).map(str::trim)).join(" "))
+    Some(
+        Vec::from_iter([first].into_iter().chain(rest).map(str::trim))
+            .join(" ")
+            .trim_start()
+            .to_owned(),
+    )
 }

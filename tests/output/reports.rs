@@ -491,7 +491,7 @@ fn a_runtime_error_in_one_model_does_not_stop_the_others() {
         text.contains("the next step of worker: this step fails"),
         "{text}"
     );
-    assert!(text.contains(": as expected in 1 of 1 variant"), "{text}");
+    assert!(text.contains("are as expected in 1 of 1 variant"), "{text}");
     assert!(
         text.contains("One variant ends with a model error."),
         "{text}"

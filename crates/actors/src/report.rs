@@ -177,7 +177,7 @@ fn decide<'a>(findings: &'a Findings, index: usize, property: &Property) -> Deci
         }
         (_, Some((reason, path))) => (Verdict::Unknown, Some(reason), path.as_ref()),
         _ if !findings.is_complete => (Verdict::Unknown, Some("a panic stopped the search"), None),
-        (Some((Evidence::Held, _)), None) => (Verdict::Proved, None, None),
+        (Some((Evidence::Held, _)), None) => (Verdict::Proved, Some("never violated"), None),
         (None, None) => (Verdict::Vacuous, vacuity, None),
     }
 }

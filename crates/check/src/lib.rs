@@ -56,7 +56,7 @@ pub use runtime_error::{RuntimeError, describe_path};
 pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};
 pub use status::{Conclusion, Status, Waiver};
-pub use try_faults::try_faults;
+pub use try_faults::{can_try_faults, try_faults};
 pub use warnings::Warning;
 
 /// The internal methods of released types. As inherent methods, they would be public in `fencepost` too.

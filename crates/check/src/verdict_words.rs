@@ -3,11 +3,14 @@
 //! Most built-in properties are named after the failure that they exclude, so "lost-update proved" would read as if the
 //! bug had been proved.
 
+use fencepost_language::document::wording::joined;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
 /// Explains [`label`] below a table.
 pub const LEGEND: &str = "\"never\" and \"always\" are proved for every schedule of this model";
+
+const IMPOSSIBLE: &str = " cannot happen";
 
 /// Whether the property is named after what must not happen. Nothing is assumed about a user's own name.
 pub fn names_failure(id: PropertyId, program: &Program) -> bool {
@@ -44,8 +47,22 @@ pub fn claim(id: PropertyId, program: &Program) -> String {
         Some(Property::LostUpdate) => "no update is lost".to_owned(),
         Some(Property::StaleRead) => "no read is stale".to_owned(),
         Some(Property::DuplicateEffect) => "no effect happens twice".to_owned(),
-        _ if names_failure(id, program) => format!("{id} cannot happen"),
+        _ if names_failure(id, program) => format!("{id}{IMPOSSIBLE}"),
         _ if id == PropertyId::Assertions => "all assertions hold".to_owned(),
         _ => format!("{id} holds"),
     }
+}
+
+/// The [`claim`] of several proofs: "grant-overlap and double-grant cannot happen, and work-done holds".
+pub fn claims(properties: &[PropertyId], program: &Program) -> String {
+    let (mut impossible, mut others) = (Vec::new(), Vec::new());
+    for claim in properties.iter().map(|it| claim(*it, program)) {
+        match claim.strip_suffix(IMPOSSIBLE) {
+            Some(name) => impossible.push(name.to_owned()),
+            None => others.push(claim),
+        }
+    }
+    let impossible = (!impossible.is_empty()).then(|| joined(impossible, "and") + IMPOSSIBLE);
+    let others = (!others.is_empty()).then(|| joined(others, "and"));
+    Vec::from_iter(impossible.into_iter().chain(others)).join(", and ")
 }

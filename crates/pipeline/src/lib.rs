@@ -6,6 +6,7 @@ mod reports;
 
 use std::sync::Arc;
 
+use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckPlan, CheckResult, Options, RequestError, SearchError, Session, advise, check_compared,
     try_faults,
@@ -55,12 +56,19 @@ pub fn check<E>(
         if session.is_worker() {
             continue;
         }
+        let is_only_model = model.len() == plans.all.len();
+        // A report on variants begins with their fix, for which the search is short.
+        let has_variants = model[0].checks_expectations();
+        if has_variants {
+            advise(&mut checks, options.fixes, is_only_model, &mut session);
+        }
         // With `try_faults`, later models wait for the advice on the first.
         if !options.try_faults || models.is_empty() {
             show(Stage::Verdicts, &checks).map_err(Error::Caller)?;
         }
-        let is_only_model = model.len() == plans.all.len();
-        advise(&mut checks, options.fixes, is_only_model, &mut session);
+        if !has_variants {
+            advise(&mut checks, options.fixes, is_only_model, &mut session);
+        }
         if let Some(variant) = plans.compared.take() {
             check_compared(&mut checks[0], variant, &mut session).map_err(Error::Search)?;
         }

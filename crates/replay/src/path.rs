@@ -32,8 +32,9 @@ pub(crate) fn counterexample(plan: CheckPlan) -> Result<Trace> {
     let row = check.rows().next();
     if let Some(proved) = row.filter(|it| it.verdict.is_proof()) {
         return Err(Error::setup(format!(
-            "`{}` is proved, so there is no counterexample; choose another --variant",
-            proved.id
+            "`{}` is {}, so there is no counterexample; choose another --variant",
+            proved.id,
+            proved.predicate()
         )));
     }
     let unknown = || Error::setup("the search reached no verdict; `fencepost check` says why");

@@ -10,7 +10,7 @@ use indexmap::IndexMap;
 
 use crate::colour::Tone;
 use crate::fix;
-use crate::outcome::{Outcome, Severity, trigger, worst_row};
+use crate::outcome::{Severity, VariantOutcome, trigger, worst_row};
 use crate::variant_table::name;
 
 /// Its texts are not escaped.
@@ -28,6 +28,11 @@ impl Answer {
     /// `variants` are of one model, and not empty. The headline has the system as it ships, or else the first variant,
     /// and then any variant that is worse.
     pub fn of(variants: &[&CheckResult]) -> Answer {
+        Answer::new(variants, true)
+    }
+
+    /// With several models, only an HTML report has asked for fixes, and that must change no other report.
+    pub(crate) fn new(variants: &[&CheckResult], with_fix: bool) -> Answer {
         let mut variants = variants.to_vec();
         variants.sort_by_key(|it| {
             it.plan()
@@ -39,9 +44,15 @@ impl Answer {
         let first = variants[0];
         variants.retain(|it| Severity::of(it) == severity);
         let worst = variants[0];
-        let clause = |it| format!("{} (variant {})", Outcome::of(it).text, qualified_name(it));
+        let clause = |it| {
+            format!(
+                "{} (variant {})",
+                VariantOutcome::of(it).text,
+                qualified_name(it)
+            )
+        };
         Answer {
-            tone: Outcome::of(worst).tone,
+            tone: VariantOutcome::of(worst).tone,
             headline: match Severity::of(first) == severity {
                 true => clause(worst),
                 false => format!("{}; {}", clause(first), clause(worst)),
@@ -49,7 +60,7 @@ impl Answer {
             variant: worst.plan().variant.clone(),
             details: other_triggers(&variants)
                 .into_iter()
-                .chain(repair(&variants))
+                .chain(repair(&variants).into_iter().filter(|_| with_fix))
                 .collect(),
         }
     }
@@ -67,7 +78,7 @@ fn qualified_name(variant: &CheckResult) -> String {
     }
 }
 
-/// "It also breaks with 1 clock jump (clock-jump).", with one variant for each further set of faults.
+/// "Other variants break with 1 clock jump (clock-jump).", with one variant for each further set of faults.
 fn other_triggers(broken: &[&CheckResult]) -> Option<String> {
     let mut triggers = IndexMap::new();
     for variant in broken {
@@ -79,14 +90,14 @@ fn other_triggers(broken: &[&CheckResult]) -> Option<String> {
     let others = Vec::from_iter(
         others.map(|(faults, it)| format!("{} ({})", faults.trim_start(), qualified_name(it))),
     );
-    (!others.is_empty()).then(|| format!("It also breaks {}.", joined(others, "and")))
+    (!others.is_empty()).then(|| format!("Other variants break {}.", joined(others, "and")))
 }
 
 /// The fix of the first variant. If it has none, that of the next one that has.
 fn repair(broken: &[&CheckResult]) -> Vec<String> {
     let first = broken[0];
-    let is_missing = first.advice().fix.is_none() && !first.advice().violated.is_empty();
-    let missing = is_missing.then(|| format!("This run found no fix for {}.", name(first)));
+    let missing =
+        fix::is_missing(first).then(|| format!("This run found no fix for {}.", name(first)));
     let fixed = broken
         .iter()
         .find_map(|it| Some(format!("Fix for {}: {}", name(it), fix::in_brief(it)?)));

@@ -6,12 +6,13 @@ use fencepost_trace::escape::printable;
 use crate::colour::{Paint, Tone};
 use crate::formats::annotation::{Annotation, Severity};
 use crate::formats::test_suite::{Outcome, Problem};
-use crate::options::{WIDTH, wrapped};
+use crate::options::wrapped;
+use crate::terminal::{WIDTH, with_width};
 
 /// The label of a result that neither passes nor fails.
 pub const MEASURED: &str = "MARGIN";
 
-const MAX_ROWS: usize = 14;
+const MAX_ROWS: usize = 18;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
 
@@ -27,14 +28,14 @@ pub struct Block {
     pub label: &'static str,
     pub result: String,
     pub cause: Vec<String>,
-    /// Only a checked remedy, or a defect's usual repair.
+    /// A checked remedy, a defect's usual repair, or why there is none.
     pub fix: Vec<String>,
     /// What the counterexample's schedule does with the fix, or in another variant.
     pub replay: Vec<String>,
     pub warnings: Vec<String>,
     /// What the result covers, the most important first.
     pub scope: Vec<String>,
-    /// Commands, which are never wrapped or cut.
+    /// Commands, which are never cut.
     pub next: Vec<String>,
 }
 
@@ -59,23 +60,28 @@ impl Block {
         }
     }
 
-    /// Unless `verbose`, the longest fields are cut until the block has 14 rows.
+    /// Unless `verbose`, the longest fields are cut until the block has 18 rows in a pipe. A narrow terminal
+    /// gets the same words in more rows.
     pub fn text(&self, color: bool, verbose: bool) -> String {
         let paint = Paint { color };
         let mut fields = [
-            rows_after(&format!("{:7} ", self.label), &self.result),
-            rows(&self.cause),
-            rows(&self.fix),
-            rows(&self.replay),
-            rows(&self.warnings),
-            rows(&self.scope),
-        ];
+            std::slice::from_ref(&self.result),
+            &self.cause,
+            &self.fix,
+            &self.replay,
+            &self.warnings,
+            &self.scope,
+        ]
+        .map(<[String]>::to_vec);
         let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
         if !verbose {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
             let taken = next.iter().map(height).sum();
-            shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
+            with_width(WIDTH, || {
+                shorten(&mut fields, MAX_ROWS.saturating_sub(taken))
+            });
         }
+        let fields = fields.map(|it| rows(&it));
         let mut text = String::new();
         let labels = [
             self.label, "Cause", "Fix", "Replay", "Warning", "Scope", "Next",
@@ -88,7 +94,10 @@ impl Block {
                 true => paint.by_result(self.tone, label),
                 false => paint.strong(label),
             };
-            text += &INDENT[label.len().min(INDENT.len() - 1)..];
+            match label.len() < INDENT.len() {
+                true => text += &INDENT[label.len()..],
+                false => text += &format!("\n{INDENT}"),
+            }
             text += &(rows.join(&format!("\n{INDENT}")) + "\n");
         }
         text
@@ -153,24 +162,34 @@ fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
 
 /// Wrapped to fit beside the labels.
 fn rows(items: &[String]) -> Vec<String> {
-    Vec::from_iter(items.iter().flat_map(|it| rows_after(INDENT, it)))
-}
-
-fn rows_after(label: &str, item: &str) -> Vec<String> {
-    let text = wrapped(&printable(item), &" ".repeat(label.len()), INDENT);
-    let lines = text.lines().map(str::trim_start);
+    let texts = Vec::from_iter(
+        items
+            .iter()
+            .map(|it| wrapped(&printable(it), INDENT, INDENT)),
+    );
+    let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
     Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
 }
 
 /// Each field keeps at least its first row, and says that it was cut.
 fn shorten(fields: &mut [Vec<String>], room: usize) {
-    while fields.iter().map(Vec::len).sum::<usize>() > room {
-        let longest = fields.iter_mut().max_by_key(|it| it.len());
-        let Some(rows) = longest.filter(|it| it.len() > 2) else {
-            return;
-        };
-        rows.truncate(rows.len() - 2);
-        rows.push(OMISSION.to_owned());
+    let mut heights = Vec::from_iter(fields.iter().map(|it| rows(it).len()));
+    while heights.iter().sum::<usize>() > room
+        && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
+    {
+        *highest -= 1;
+    }
+    for (items, height) in fields.iter_mut().zip(heights) {
+        if rows(items).len() > height {
+            let mut left = height - 1;
+            for item in items.iter_mut() {
+                let mut kept = rows(std::slice::from_ref(item));
+                kept.truncate(left);
+                left -= kept.len();
+                *item = kept.join(" ");
+            }
+            items.push(OMISSION.to_owned());
+        }
     }
 }
 

@@ -57,12 +57,12 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
             "the abstraction for any number reaches a violation or a bound, which may be spurious or need more clients".to_owned()
         }
         AbstractionFailure::Limit(limit) => format!("{limit} stopped the proof for any number"),
-        AbstractionFailure::Partial(from) => format!("it is also proved for {from} and more"),
+        AbstractionFailure::Partial(from) => format!("none with {from} and more either"),
     };
     let stopped = stopped.as_ref();
     let stopped = stopped.map(|(count, why)| format!("; with {}, {why}", counted(count, "client")));
     Some(printable(&format!(
-        "proved for {proved}; {abstraction}{}",
+        "no violation with {proved}; {abstraction}{}",
         stopped.unwrap_or_default()
     )))
 }

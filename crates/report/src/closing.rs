@@ -4,12 +4,13 @@ use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Stop, Verdict};
-use indexmap::IndexMap;
+use indexmap::IndexSet;
 
 use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
 use crate::{
-    assumptions, explanation, finding, fix, harm, outcome, pace, semantic_rules, verdict, warning,
+    assumptions, explanation, finding, fix, harm, outcome, pace, pass, semantic_rules, verdict,
+    warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -59,6 +60,7 @@ fn without_commands(
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, medium);
     fix::add_to(&mut block, check, None);
+    block.fix.extend(fix::missing(check));
     match finding::first_drawn(check) {
         Some(row) => {
             block.cause.extend(explanation::cause(row));
@@ -113,8 +115,8 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         let details = check.cut_off().map_or(" --verbose", |_| "");
         commands.push(invocation.recheck(&row.plan, row.id) + details);
     }
-    if check.passes_without_faults() && check.fault_table().is_none() {
-        commands.push(invocation.try_faults(check.plan()));
+    if check.conclusion() == Conclusion::Holds {
+        commands.extend(pass::commands(check, invocation));
     }
     commands.extend(fix::commands(check, None, invocation));
     let shown = finding::first_drawn(check).map(|it| it.id);
@@ -126,7 +128,7 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         let other = others.find(|it| it.verdict.counterexample().is_some());
         commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
     }
-    commands
+    Vec::from_iter(IndexSet::<_>::from_iter(commands))
 }
 
 /// Whether the block states the bounds. That of a failure claims no proof, so they stay beside the verdicts.
@@ -188,36 +190,11 @@ fn result(check: &CheckResult) -> String {
     if check.fails_by_warnings() {
         return warning::denied(std::slice::from_ref(check));
     }
-    if check.conclusion() != Conclusion::Holds {
-        return verdict::deciding(check);
+    match (check.conclusion(), verdict::stopped(check)) {
+        (Conclusion::Holds, _) => pass::result(check),
+        (Conclusion::Unknown, Some(stopped)) => format!("The search {stopped}."),
+        _ => verdict::deciding(check),
     }
-    let undecided = check
-        .rows()
-        .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
-    let tolerated = check
-        .rows_by_weight()
-        .filter(|it| it.status == Status::Finding);
-    let possible: IndexMap<_, _> = tolerated
-        .map(|it| (it.id, it.name()))
-        .chain(harm::found(check))
-        .collect();
-    let lists = [
-        ("STILL POSSIBLE", possible.into_values().collect()),
-        ("Ruled out", harm::ruled_out(check)),
-        ("Not checked", harm::unchecked(check)),
-        (
-            "No evidence for",
-            undecided.map(PropertyResult::name).collect(),
-        ),
-    ];
-    let mut text = match check.rows().any(pace::is_waived_violation) {
-        true => "No required property fails in lockstep.".to_owned(),
-        false => "No required property fails.".to_owned(),
-    };
-    for (label, items) in lists.iter().filter(|(_, items)| !items.is_empty()) {
-        text += &format!(" {label}: {}.", items.join(", "));
-    }
-    text
 }
 
 /// The scope of the search and hence of its verdicts, without a full stop.

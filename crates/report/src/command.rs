@@ -68,10 +68,11 @@ impl Invocation {
         let [model, key] = [&plan.argument, key].map(for_a_shell);
         let options = options(plan.variant.as_deref(), &plan.overrides);
         let properties = Vec::from_iter(properties.iter().map(|it| it.name())).join(",");
-        format!(
-            "{} margin {model} {key} {options}--property {properties}",
-            self.program
-        )
+        let command = format!("{} margin {model} {key} {options}", self.program);
+        match properties.is_empty() {
+            true => command.trim_end().to_owned(),
+            false => format!("{command}--property {properties}"),
+        }
     }
 
     pub(super) fn command(

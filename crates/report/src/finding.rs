@@ -9,7 +9,8 @@ use fencepost_trace::{Trace, timeline};
 use crate::case::{Replayed, view};
 use crate::command::InvocationExt;
 use crate::explanation::{around, excerpt, notes};
-use crate::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::options::{ReportOptions, ruled, wrapped};
+use crate::terminal::width;
 use crate::{address, advice};
 
 /// The timeline and its notes, for a CI report.
@@ -147,7 +148,7 @@ fn counterexample(
 ) -> String {
     let (row, verbose) = (case.row, detail == Detail::Verbose);
     let style = timeline::Style {
-        width: WIDTH,
+        width: width(),
         color: options.color,
         legend: is_first && verbose,
     };

@@ -1,14 +1,16 @@
 //! Words the advice of a check: its checked fix, or else the commands that may lead to one.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
+use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix, verdict_words};
 use fencepost_language::document::wording::joined;
 use fencepost_loader::{Change, Fencing};
 use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::blind_writes::Unfenced;
 
 use crate::block::Block;
 use crate::command::Invocation;
 use crate::property_table::brief_violation;
+use crate::{outcome, repair};
 
 /// Adds the advice about all violations of the check, or about one.
 pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
@@ -27,6 +29,45 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
             candidate.arguments()
         ));
     }
+}
+
+/// Whether a search for a fix has found none.
+pub(super) fn is_missing(check: &CheckResult) -> bool {
+    check.advice().fix.is_none() && !check.advice().violated.is_empty()
+}
+
+/// For a defect without a checked fix: why there is none, and the usual repair.
+pub(super) fn missing(check: &CheckResult) -> Vec<String> {
+    let (advice, plan) = (check.advice(), check.plan());
+    if !is_missing(check) {
+        return Vec::new();
+    }
+    let mut variants = plan.file().into_iter().flat_map(|it| &it.variants);
+    let reason = if advice.unchecked.is_some() {
+        "the search for one reached its limit"
+    } else if variants.any(|it| Some(&it.name) != plan.variant.as_ref()) {
+        "the search tries only the settings of the model's most similar variants"
+    } else {
+        "the model has no other variant whose settings could be tried"
+    };
+    let none = format!("None found: {reason}.");
+    [none].into_iter().chain(usual_repair(check)).collect()
+}
+
+/// For the worst violation that the advice is about, unless the model defines that property itself.
+pub(super) fn usual_repair(check: &CheckResult) -> Option<String> {
+    let violated = &check.advice().violated;
+    let worst = outcome::worst_row(check)
+        .map(|it| it.id)
+        .filter(|it| violated.contains(it));
+    let id = worst.or(violated.first().copied())?;
+    let is_own =
+        id == PropertyId::Assertions || id.declaration(&check.plan().model.program).is_some();
+    let repair = match check.properties()[&id].unfenced() {
+        Some(Unfenced::WithoutGrant) => "Act as holder only after the lock has been granted.",
+        _ => repair::usual(id.name()).filter(|_| !is_own)?,
+    };
+    Some(format!("The usual repair for {id} (not checked): {repair}"))
 }
 
 /// The commands that may lead to a fix of all violations of the check, or of one.
@@ -94,7 +135,7 @@ fn rule_in_words(rule: Fencing) -> &'static str {
     }
 }
 
-/// "`--fencing reads` (checked). It proves lost-update. Nothing gets worse." With `explained`, the check that it fixes,
+/// "`--fencing reads` (checked). With it, no update is lost. Nothing gets worse." With `explained`, the check that it fixes,
 /// it also explains violations and bounds.
 ///
 /// The price comes first, because a long field is cut at its end.
@@ -108,22 +149,23 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     if !effect.worse.is_empty() {
         text += &format!(" The price: {}.", price(fix, explained.is_some()));
     }
-    text += &format!(" It proves {}", names(&effect.proved));
+    let claims = verdict_words::claims(&effect.proved, &candidate.plan.model.program);
+    text += &format!(" With it, {claims}");
     match explained {
         _ if effect.bounds.is_empty() => {}
-        Some(check) if effect.bounds == check.bounds() => text += " within the same bounds",
-        Some(_) => text += &format!(" within bounds ({})", effect.bounds.join("; ")),
-        None => text += " within bounds",
+        Some(check) if effect.bounds == check.bounds() => text += ", within the same bounds",
+        Some(_) => text += &format!(", within bounds ({})", effect.bounds.join("; ")),
+        None => text += ", within bounds",
     }
     text += match effect.worse.is_empty() {
-        true => ", and nothing gets worse.",
+        true => ". Nothing gets worse.",
         false => ".",
     };
     for (label, properties) in [
         ("Not fixed", &effect.remaining),
         ("No longer checked", &effect.lapsed),
     ] {
-        if explained.is_some() && !properties.is_empty() {
+        if !properties.is_empty() {
             text += &format!(" {label}: {}.", names(properties));
         }
     }
@@ -143,7 +185,7 @@ fn price(fix: &CheckedFix, explains: bool) -> String {
                 violated.push(format!("{id} ({})", brief_violation(id, program)));
             }
             Assessment::Violated => violated.push(id.to_string()),
-            Assessment::Vacuous => losses.push(format!("the proof of {id} becomes vacuous")),
+            Assessment::Vacuous => losses.push(format!("the check of {id} becomes vacuous")),
             Assessment::Inapplicable => losses.push(format!("{id} no longer applies")),
             _ => losses.push(format!("{id} becomes unknown")),
         }

@@ -57,31 +57,9 @@ pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
         Unfenced::WithoutGrant => "the store accepts a blind write without a grant",
     };
     Some(format!(
-        "The proof of stale-overwrite does not show that two holders are harmless: {reason}. If they are, use \
+        "That no write is stale does not show that two holders are harmless: {reason}. If they are, use \
          --accept belief-overlap."
     ))
-}
-
-/// "LOST UPDATES", or "safe" if every harm that applies to the model has a proof.
-pub(super) fn in_words(check: &CheckResult) -> String {
-    if let Some((_, words)) = found(check).next() {
-        return words.to_uppercase();
-    }
-    let applicable = HARMS
-        .iter()
-        .filter(|(it, _)| check.plan().model.why_inapplicable((*it).into()).is_none());
-    let words = if rows(check).any(|(row, _)| !row.verdict.is_proof()) {
-        "unknown"
-    } else if ruled_out(check).is_empty() {
-        "not checked"
-    } else if rows(check).count() < applicable.count() || !unchecked(check).is_empty() {
-        "partly checked"
-    } else if check.bounds().is_empty() {
-        "safe"
-    } else {
-        "safe (bounded)"
-    };
-    words.to_owned()
 }
 
 /// Whether every harm that applies to the model has a proof, and not all of these are vacuous.

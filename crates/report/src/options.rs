@@ -1,9 +1,7 @@
-//! Options and layout helpers for text reports: width, wrapping and headings.
+//! Options and layout helpers for text reports: wrapping and headings.
 
+use crate::terminal::width;
 use crate::{Invocation, Paint};
-
-/// The width of text reports, in columns.
-pub const WIDTH: usize = 100;
 
 /// Options for text reports.
 #[derive(Clone, Debug)]
@@ -32,12 +30,12 @@ impl ReportOptions {
 pub fn ruled(title: &str) -> String {
     let heading = wrapped(title, "── ", "   ");
     let last = heading.lines().last().unwrap_or_default();
-    let rule = "─".repeat(WIDTH.saturating_sub(last.chars().count() + 1));
+    let rule = "─".repeat(width().saturating_sub(last.chars().count() + 1));
     format!("{heading} {rule}").trim_end().to_owned()
 }
 
 pub fn wrapped(text: &str, first: &str, rest: &str) -> String {
-    let options = textwrap::Options::new(WIDTH)
+    let options = textwrap::Options::new(width())
         .initial_indent(first)
         .subsequent_indent(rest)
         .word_splitter(textwrap::WordSplitter::NoHyphenation);

@@ -43,7 +43,7 @@ pub fn tone_of_result(check: &CheckResult) -> Tone {
 }
 
 /// A row in a table of variants. Its texts are not escaped.
-pub struct Outcome<'a> {
+pub struct VariantOutcome<'a> {
     pub tone: Tone,
     /// "LOST UPDATES with 1 pause", "safe without faults", "violates stuck-lock with 1 crash".
     pub text: String,
@@ -53,8 +53,8 @@ pub struct Outcome<'a> {
     pub summary: Option<&'a str>,
 }
 
-impl Outcome<'_> {
-    pub fn of(check: &CheckResult) -> Outcome<'_> {
+impl VariantOutcome<'_> {
+    pub fn of(check: &CheckResult) -> VariantOutcome<'_> {
         let (plan, severity) = (check.plan(), Severity::of(check));
         let worst = worst_row(check);
         let text = match (harm::found(check).next(), worst) {
@@ -72,8 +72,9 @@ impl Outcome<'_> {
         }
         let is_confirmed = plan.checks_expectations()
             && plan.overrides.is_empty()
+            && !plan.asked_by_name
             && check.conclusion() == fencepost_check::Conclusion::Holds;
-        Outcome {
+        VariantOutcome {
             tone: match severity {
                 Severity::Sound => Tone::Good,
                 Severity::Undecided => Tone::Caution,

@@ -97,7 +97,7 @@ pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String 
         "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = 7` \
          at the top to enforce it, or give the clients `pace = \"lockstep\"` if each step really takes a whole tick",
         row.name(),
-        row.word(),
+        row.predicate(),
         row.plan.model.format.number
     )
 }

@@ -1,14 +1,14 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
+use fencepost_check::{CheckResult, PropertyResult, Status, Waiver, verdict_words};
 use fencepost_language::program::Program;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
-use crate::{Paint, WIDTH, annotations, clients, wrapped};
+use crate::{Paint, WIDTH, annotations, clients, verdict, wrapped};
 
 const NOT_ASKED: &str = "not asked";
 
@@ -28,7 +28,7 @@ const WIDE: Columns = Columns {
 /// Unless it is `verbose`, a built-in property takes one line.
 pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
     // The verdicts of goals can be longer, and then take a line of their own.
-    let words = check.rows().map(|row| row.word().len());
+    let words = check.rows().map(|row| row.label().len());
     let widest = words.fold(NOT_ASKED.len(), usize::max);
     let columns = Columns {
         meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
@@ -56,10 +56,13 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
                 meaning = meaning.replace(&hint, &format!("see {first}"));
             }
         }
-        columns.line(row.name(), row.word(), style, &meaning)
+        columns.line(row.name(), row.label(), style, &meaning)
     };
     let mut groups = IndexMap::<_, String>::new();
-    for row in check.rows() {
+    let (stopped, rows): (Vec<_>, Vec<_>) = check
+        .rows()
+        .partition(|it| !verbose && verdict::is_among_stopped(check, it));
+    for row in rows {
         *groups.entry(clients::scope(row)).or_default() += &line(row);
     }
     // "any number" comes before the digits.
@@ -72,13 +75,14 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         ),
         None => lines,
     });
-    let mut text = groups.collect::<String>() + &not_asked(check, columns, verbose);
-    // Most built-in properties are named after the failure that they exclude.
-    if check
-        .rows()
-        .any(|it| it.verdict.is_proof() && it.id.built_in().is_some())
-    {
-        text += "  (\"proved\" means that the failure cannot happen)\n";
+    let mut text = groups.collect::<String>();
+    if !stopped.is_empty() {
+        let names = Vec::from_iter(stopped.iter().map(|it| it.name())).join(", ");
+        text += &(paint.note(&wrapped(&names, "  unknown: ", "    ")) + "\n");
+    }
+    text += &not_asked(check, columns, verbose);
+    if check.rows().any(|it| it.label() != it.word()) {
+        text += &format!("  ({})\n", verdict_words::LEGEND);
     }
     text
 }
@@ -143,7 +147,7 @@ fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
     let line = format!("  {NOT_ASKED}: {}", names.join(", "));
     match names.len() {
         0 => text,
-        _ if line.len() <= WIDTH => format!("{text}{line}\n"),
+        _ if line.len() <= WIDTH => text + &wrapped(&line, "", "    ") + "\n",
         count => format!(
             "{text}  {NOT_ASKED}: {count} built-in properties that do not apply (--verbose lists them)\n"
         ),

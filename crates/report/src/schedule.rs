@@ -11,8 +11,9 @@ use fencepost_trace::{time, timeline};
 use crate::Invocation;
 use crate::advice::advice;
 use crate::explanation::explain;
-use crate::options::{ReportOptions, WIDTH, ruled, wrapped};
+use crate::options::{ReportOptions, ruled, wrapped};
 use crate::property_table::verdict_columns;
+use crate::terminal::width;
 
 /// The `check` command for the configuration in which the schedule ran.
 ///
@@ -148,7 +149,7 @@ fn drawing(
     options: &ReportOptions,
 ) -> String {
     let style = timeline::Style {
-        width: WIDTH,
+        width: width(),
         color: options.color,
         legend: true,
     };

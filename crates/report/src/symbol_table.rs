@@ -7,7 +7,7 @@ use fencepost_semantics::property::PropertyId;
 use textwrap::core::display_width;
 
 use crate::verdict::VERDICTS;
-use crate::{WIDTH, wrapped};
+use crate::{width, wrapped};
 
 /// A longer variant name gets a line of its own.
 const MAX_NAME_WIDTH: usize = 32;
@@ -20,7 +20,7 @@ pub(super) fn render(
 ) -> String {
     let margin = margin(names);
     let mut text = String::new();
-    for block in blocks(columns, WIDTH - margin) {
+    for block in blocks(columns, width() - margin) {
         for (index, id) in block.iter().enumerate() {
             let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
         }

@@ -2,11 +2,11 @@
 
 use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
-use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
 use crate::colour::Paint;
 use crate::options::wrapped;
+use crate::outcome::VariantOutcome;
 use crate::symbol_table::{margin, row_heading};
 use crate::variant_table::{grouped, name};
 use crate::verdict::names_by;
@@ -25,56 +25,24 @@ fn has_clients(variants: &[&CheckResult]) -> bool {
 
 fn table(variants: &[&CheckResult], paint: Paint) -> String {
     let names = variants.iter().map(|it| name(it));
-    let margin = margin(&Vec::from_iter(names.chain(["variant".to_owned()])));
-    if !has_clients(variants) {
-        let indent = " ".repeat(margin);
-        let row = |it: &&CheckResult| {
-            let verdicts = Some(other_verdicts(it)).filter(|it| !it.is_empty());
-            let verdicts = wrapped(verdicts.as_deref().unwrap_or("none"), &indent, &indent);
-            row_heading(&name(it), margin) + verdicts.trim_start() + "\n"
-        };
-        return row_heading("variant", margin)
-            + "violations\n"
-            + &String::from_iter(variants.iter().map(row));
-    }
-    let width = 2 + variants
-        .iter()
-        .map(|it| harm::in_words(it).len())
-        .fold(0, usize::max);
-    let indent = " ".repeat(margin + width);
-    let mut text = format!(
-        "{}{:width$}other violations\n",
-        row_heading("variant", margin),
-        "data"
-    );
+    let margin = margin(&Vec::from_iter(names));
+    let indent = " ".repeat(margin);
+    let further = format!("{indent}  ");
+    let mut text = String::new();
     for variant in variants {
-        let mut data = harm::in_words(variant);
-        let padding = " ".repeat(width - data.len());
-        if harm::found(variant).next().is_some() {
-            data = paint.bad(&data);
+        let outcome = VariantOutcome::of(variant);
+        let separator = if outcome.others.is_empty() { "" } else { "; " };
+        let verdicts = printable(&format!("{}{separator}{}", outcome.text, outcome.others));
+        let verdicts = wrapped(&verdicts, &indent, &further);
+        let verdicts = verdicts.trim_start();
+        let (first, others) = verdicts.split_at(verdicts.find(';').unwrap_or(verdicts.len()));
+        text += &row_heading(&name(variant), margin);
+        text += &format!("{}{others}\n", paint.by_result(outcome.tone, first));
+        if let Some(summary) = outcome.summary {
+            text += &(wrapped(&printable(&format!("({summary})")), &indent, &further) + "\n");
         }
-        let others = wrapped(&other_verdicts(variant), &indent, &indent);
-        let row = row_heading(&name(variant), margin) + &data + &padding + others.trim_start();
-        text += &format!("{}\n", row.trim_end());
     }
     text
-}
-
-/// The violations but the worst harm, and then the verdicts that are no evidence.
-fn other_verdicts(variant: &CheckResult) -> String {
-    let worst = harm::found(variant).next().map(|(id, _)| id);
-    let violated = variant
-        .rows_by_weight()
-        .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && Some(it.id) != worst);
-    let mut parts = vec![Vec::from_iter(violated.map(|it| it.id.name())).join(", ")];
-    parts.extend(variant.model_error().map(|_| "model error".to_owned()));
-    parts.extend(names_by(variant, |row| match row.verdict {
-        Verdict::Unknown(_) => Some(row.word()),
-        _ if row.verdict.is_proof() && row.info().is_goal() => Some(row.word()),
-        _ => row.vacuity().map(|_| "vacuous"),
-    }));
-    parts.retain(|it| !it.is_empty());
-    parts.join("; ")
 }
 
 fn conditions(variants: &[&CheckResult]) -> String {

@@ -64,7 +64,8 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
         symbols += &cell(variants[row], id, Paint { color: false });
         cell(variants[row], id, paint)
     });
-    text + &legend(&symbols, &[VACUOUS, NOT_ASKED, ERROR, UNEXPECTED]) + "\n\n"
+    text + &legend(&symbols, &[VACUOUS, NOT_ASKED, ERROR, UNEXPECTED])
+        + "\n  (\"proved\" means that the failure cannot happen)\n\n"
 }
 
 /// Two characters wide.

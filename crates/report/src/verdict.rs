@@ -25,7 +25,8 @@ pub fn sentence(row: &PropertyResult) -> String {
     }
     let name = row.name();
     let word = row.word();
-    let scoped = clients::scope(row).map_or(word.to_owned(), |it| format!("{word} for {it}"));
+    let scope = clients::scope(row).map(|it| format!(" for {it}"));
+    let scoped = row.predicate().to_owned() + &scope.unwrap_or_default();
     match row.status {
         Status::Unexpected(expected) => {
             format!(
@@ -64,7 +65,7 @@ pub fn sentence(row: &PropertyResult) -> String {
 pub(super) fn qualified(row: &PropertyResult) -> Option<String> {
     match row.verdict {
         Verdict::Unknown(_) => Some(format!("unknown because {}", annotations::obstacle(row)?)),
-        _ => Some(format!("{}, but {}", row.word(), row.vacuity()?)),
+        _ => Some(format!("{}, but {}", row.predicate(), row.vacuity()?)),
     }
 }
 
@@ -90,4 +91,24 @@ pub(super) fn deciding(check: &CheckResult) -> String {
     let rows = check.rows_by_weight();
     let deciding = rows.filter(|it| it.status.conclusion() == check.conclusion());
     Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
+}
+
+/// Whether the property is one of several that are unknown only because a limit stopped the search. A report lists these once.
+pub(super) fn is_among_stopped(check: &CheckResult, row: &PropertyResult) -> bool {
+    let is_stopped = |it: &PropertyResult| {
+        matches!(it.verdict, Verdict::Unknown(why) if why.is_limit())
+            && !it.status.is_failure()
+            && !it.is_warning()
+            && it.clients.is_none()
+    };
+    is_stopped(row) && check.rows().filter(|it| is_stopped(it)).count() > 2
+}
+
+/// "stopped before 12 properties had a verdict", for those of [`is_among_stopped`].
+pub(super) fn stopped(check: &CheckResult) -> Option<String> {
+    let count = check
+        .rows()
+        .filter(|it| is_among_stopped(check, it))
+        .count();
+    (count > 0).then(|| format!("stopped before {count} properties had a verdict"))
 }

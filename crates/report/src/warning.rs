@@ -21,7 +21,7 @@ pub(crate) impl<'a> Warning<'a> {
             Warning::Code(it) => it.message.clone(),
             Warning::Waived(row) => of_row(row).unwrap_or_default(),
             Warning::Vacuous(row) => format!(
-                "the proof of {0} is vacuous: {1}; if that is intended, expect {0} = \"{2}\" in {3}",
+                "the check of {0} is vacuous: {1}; if that is intended, expect {0} = \"{2}\" in {3}",
                 row.name(),
                 row.vacuity().unwrap_or_default(),
                 row.word_to_expect().unwrap_or_default(),
@@ -99,7 +99,7 @@ pub(super) fn denied(checks: &[CheckResult]) -> String {
 
 /// The warning for a waived verdict, without a full stop.
 pub fn of_row(row: &PropertyResult) -> Option<String> {
-    let (name, word, format) = (row.name(), row.word(), row.plan.model.format.number);
+    let (name, word, format) = (row.name(), row.predicate(), row.plan.model.format.number);
     if row.relies_on_reset() {
         return Some(format!(
             "{name} is {word} only because format {format} resets a thread's locals when it ends, and format 7 does not; \
@@ -108,8 +108,12 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
         ));
     }
     let waived = format!("{name} is {word}, which does not fail a file of format {format}");
-    let outdated =
-        |change| format!("{name} is {word}: {change}; change its line to {name} = \"{word}\"");
+    let outdated = |change| {
+        format!(
+            "{name} is {word}: {change}; change its line to {name} = \"{}\"",
+            row.word()
+        )
+    };
     Some(match row.waiver? {
         Waiver::LeakBesideStuckLock | Waiver::UndecidedNote | Waiver::UnclearWork => return None,
         Waiver::MissingAnnotation => match annotations::of_row(row) {

@@ -23,7 +23,7 @@ pub(super) fn of(model: &Model) -> impl Iterator<Item = String> {
         ),
         (
             has_timed_hold(program),
-            "work ends with the timer of its `hold while`",
+            "a client counts as holder only until its timer ends",
         ),
         (
             shares_permit(program),

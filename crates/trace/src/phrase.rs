@@ -1,9 +1,11 @@
 //! English phrase helpers shared by all renderers: names, lists and verbs. Names from
 //! the model are escaped for terminals.
 
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    Base, ClientId, CodeId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
+    ThreadId,
 };
 
 use super::escape::printable;
@@ -267,4 +269,21 @@ pub fn capital(text: &str) -> String {
 pub(super) fn operation(program: &Program, service: ServiceId, operation: u8) -> String {
     let service = &program.services[usize::from(service)];
     plain(&service.operations[usize::from(operation)].name).replace('-', " ")
+}
+
+/// The name of a variable that this code of a client uses, unless it belongs to a service.
+pub(crate) fn own_variable(
+    program: &Program,
+    client: ClientId,
+    code: CodeId,
+    base: Base,
+) -> Option<String> {
+    let node = program.clients[usize::from(client)].node;
+    let (variables, index) = match base {
+        Base::Local(index) => (&program.codes[usize::from(code)].locals[..], index),
+        Base::Client(index) => (program.variables_of(VariableOwner::Client(client)), index),
+        Base::Node(index) => (program.variables_of(VariableOwner::Node(node)), index),
+        Base::Server(_) | Base::Shared(_) => return None,
+    };
+    Some(plain(&variables[usize::from(index)].name))
 }

@@ -21,7 +21,7 @@ pub struct Request {
     pub is_replicated: bool,
     /// What the step does with it.
     pub stage: Stage,
-    /// Why it is refused, if that is known: "token 1 < bar 2".
+    /// Why it is refused, if that is known: "its token is 1, and the store has seen 2".
     pub reason: Option<String>,
 }
 
@@ -41,7 +41,7 @@ pub fn of_step(trace: &Trace, position: usize) -> Vec<Request> {
             stage => stage,
         },
         reason: (call.stage == Stage::Executed(Response::No))
-            .then(|| refusal::reason(trace, position, call.service))
+            .then(|| refusal::clause(trace, position, call.service))
             .flatten(),
     };
     let calls = calls::of_step(trace, position);

@@ -24,10 +24,20 @@ pub(crate) fn join_units(text: &str) -> String {
     text.char_indices().map(joined).collect()
 }
 
-/// As [`textwrap::fill`], but a time, the bounds of an interval and the sides of `=` stay together.
+/// As [`textwrap::fill`], but a time, a quoted option, the bounds of an interval and the sides of `=` stay together.
 #[must_use]
 pub fn fill(text: &str, options: Options<'_>) -> String {
     let text = join_units(text).replace(" = ", &format!("{NBSP}={NBSP}"));
+    let room = options
+        .width
+        .saturating_sub(options.subsequent_indent.len() + "``.".len());
+    let parts = text.split('`').map(|it| {
+        match it.starts_with("--") && it.len() <= room && text.contains(&format!("`{it}`")) {
+            true => it.replace(' ', &NBSP.to_string()),
+            false => it.to_owned(),
+        }
+    });
+    let text = Vec::from_iter(parts).join("`");
     let starts_interval = |word: &str| {
         let bound = word.strip_prefix('[').and_then(|it| it.strip_suffix(','));
         bound.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))

@@ -55,7 +55,7 @@ fn difference(chrome: &Chrome, name: &str) -> String {
     }
     let difference = text(chrome, ".difference");
     assert!(
-        difference.contains("proves stale-overwrite"),
+        difference.contains("proves that no write is stale"),
         "{difference}"
     );
     chrome.click_on(&select("label[for$=source]"));

@@ -178,7 +178,7 @@ fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String>
     let mut lines = Vec::new();
     let value = margin.plan.tunable.describe(cause.value).replace(' ', "");
     lines.push(match remedies.is_incomplete {
-        true => format!("A short search proved no remedy; --tolerate {value} searches further."),
+        true => format!("A short search found no remedy; --tolerate {value} searches further."),
         false => "No setting or pair of settings was found that prevents it.".to_owned(),
     });
     let undecided = remedies
@@ -203,7 +203,7 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
             .eq(margin.properties())
     {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name)).join(", ");
-        lines.push(format!("The proofs for --tolerate cover: {names}."));
+        lines.push(format!("--tolerate has checked: {names}."));
     }
     let forbidden = remedies.forbidden.iter();
     lines.extend(forbidden.map(|(setting, limit)| format!("{setting} would break {limit}.")));
@@ -223,7 +223,7 @@ fn any_pause(margin: &Margin) -> Option<String> {
     let (variant, property) = margin.plan.variant_for_any_pause()?;
     let summary = variant.summary.as_ref().map(|it| format!(": {it}"));
     Some(format!(
-        "For pauses of any length, see --variant {}, which expects a proof of {}{}.",
+        "For pauses of any length, see --variant {}, which is expected to rule out {}{}.",
         variant.name,
         property.name(),
         summary.unwrap_or_default()
@@ -251,7 +251,7 @@ fn outcome(check: &CheckResult) -> String {
                 .iter()
                 .flat_map(|it| it.found().all_bounds(&[]));
             let bounds: IndexSet<_> = bounds.collect();
-            bounds.iter().fold("proved".to_owned(), |text, it| {
+            bounds.iter().fold("proved safe".to_owned(), |text, it| {
                 format!("{text}; bound: {it}")
             })
         }

@@ -75,7 +75,7 @@ pub(super) fn lease_of(execution: &Execution, client: ClientId) -> String {
 
 pub(super) fn timeline_of(execution: &Execution, color: bool, legend: bool) -> String {
     let style = timeline::Style {
-        width: fencepost_report::WIDTH,
+        width: fencepost_report::width(),
         color,
         legend,
     };

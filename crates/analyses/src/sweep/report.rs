@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::Conclusion;
 use fencepost_language::document::wording::{counted, grouped};
-use fencepost_report::{Paint, WIDTH, wrapped};
+use fencepost_report::{Paint, width, wrapped};
 
 use super::{Comparison, Grid, sentences};
 
@@ -38,7 +38,11 @@ pub fn report(result: &SweepReport, color: bool) -> String {
     let grid = &result.grid;
     let paint = Paint { color };
     let title = wrapped(&format!("Sweep of {}", grid.title()), "", "  ");
-    let mut text = format!("{}\n{}", paint.strong(&title), grid.draw_text(WIDTH, color));
+    let mut text = format!(
+        "{}\n{}",
+        paint.strong(&title),
+        grid.draw_text(width(), color)
+    );
     let _ = writeln!(text, "\n{}", wrapped(&search_summary(grid), "", ""));
     for paragraph in sentences::about(grid) {
         let _ = writeln!(text, "{}", wrapped(&paragraph, "", ""));

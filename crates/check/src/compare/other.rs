@@ -12,7 +12,7 @@ use fencepost_semantics::property::{CheckSet, PropertyId};
 
 use crate::result::CheckResultExt;
 use crate::search::QueryExt;
-use crate::{CheckPlan, CheckResult, PropertyResult, Query};
+use crate::{CheckPlan, CheckResult, PropertyResult, Query, verdict_words};
 
 pub(super) struct Other<'a> {
     pub plan: &'a CheckPlan,
@@ -38,7 +38,7 @@ impl<'a> Other<'a> {
         let options = fix.candidate.arguments();
         Some(Other {
             plan: &fix.candidate.plan,
-            verdict: proof(row.id, &options, &fix.effect.bounds),
+            verdict: proof(row, &options, &fix.effect.bounds),
             options,
             is_fix: true,
         })
@@ -71,11 +71,12 @@ impl<'a> Other<'a> {
     }
 }
 
-fn proof(id: PropertyId, options: &str, bounds: &[String]) -> String {
+fn proof(row: &PropertyResult, options: &str, bounds: &[String]) -> String {
+    let claim = verdict_words::claim(row.id, &row.model().program);
     match bounds {
-        [] => format!("A search proves {id} with `{options}`."),
+        [] => format!("A search proves that {claim} with `{options}`."),
         _ => format!(
-            "A search proves {id} with `{options}`, within bounds ({}).",
+            "A search proves that {claim} with `{options}`, within bounds ({}).",
             bounds.join("; ")
         ),
     }
@@ -98,8 +99,8 @@ fn verdict(check: &CheckResult, id: PropertyId, options: &str) -> String {
         (Verdict::Unknown(why), _) => {
             format!("A search could not decide {id} with `{options}`: {why}.")
         }
-        (_, Some(vacuity)) => format!("The proof of {id} with `{options}` is vacuous: {vacuity}."),
-        (verdict, _) if verdict.is_proof() && !row.info().is_goal() => proof(id, options, &bounds),
+        (_, Some(vacuity)) => format!("The check of {id} with `{options}` is vacuous: {vacuity}."),
+        (verdict, _) if verdict.is_proof() && !row.info().is_goal() => proof(row, options, &bounds),
         _ => format!(
             "A search finds that {id} is {} with `{options}`.",
             row.word()

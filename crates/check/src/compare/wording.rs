@@ -119,7 +119,7 @@ fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String
     format!("{change} in \"{step}\" at {time}")
 }
 
-/// "A's write at tick 12 is refused (token 1 < bar 2)", if the step has a new refusal at every server that it asks.
+/// "A's write at tick 12 is refused: its token is 1, and the store has seen 2", if the step has a new refusal at every server that it asks.
 fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Option<String> {
     let is_refused = |it: &Request| it.stage == Stage::Executed(Response::No);
     let (program, requests) = (trace.program(), requests::of_step(trace, position));
@@ -142,7 +142,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
         _ => format!("`{operation}`"),
     };
     let server = (same.len() == 1 && first.is_replicated).then(|| format!(" by {}", first.server));
-    let reason = first.reason.as_ref().map(|it| format!(" ({it})"));
+    let reason = first.reason.as_ref().map(|it| format!(": {it}"));
     Some(format!(
         "{}'s {what} at {time} is refused{}{}",
         program.clients[usize::from(first.client)].name,

@@ -46,6 +46,11 @@ pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
     });
 }
 
+/// Whether [`try_faults`] would try any fault in this check.
+pub fn can_try_faults(check: &CheckResult) -> bool {
+    why_not_passing(check).is_none()
+}
+
 /// An expected or waived violation is no pass here: every fault would seem to cause it.
 fn why_not_passing(check: &CheckResult) -> Option<String> {
     if check.error.is_some() || check.empty_check().is_some() {

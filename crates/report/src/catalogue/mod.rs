@@ -187,8 +187,8 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::options::WIDTH;
     use super::*;
+    use crate::WIDTH;
 
     #[test]
     fn the_list_for_a_terminal_only_counts_what_is_no_system() {

@@ -92,7 +92,7 @@ fn of_warning<'a>(
     };
     let mut annotation = match warning {
         Warning::Code(_) => plain("a warning about the model"),
-        Warning::Vacuous(row) => plain(&format!("the proof of {} is vacuous", row.name())),
+        Warning::Vacuous(row) => plain(&format!("the check of {} is vacuous", row.name())),
         Warning::Waived(row) => of_row(check, row, warning.place(), invocation),
     };
     if check.plan().denies_warnings() {
@@ -130,7 +130,7 @@ fn of_row<'a>(
     place: Place<'a>,
     invocation: &Invocation,
 ) -> Annotation<'a> {
-    let title = title(&row.plan, &format!("{} is {}", row.name(), row.word()));
+    let title = title(&row.plan, &format!("{} is {}", row.name(), row.predicate()));
     let notes = row
         .trace()
         .map(|it| explanation::notes(row, &it))

@@ -8,11 +8,13 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::mermaid;
 
 use super::text;
+use crate::answer::Answer;
 use crate::fault_table::{TITLES, Table};
+use crate::outcome::VariantOutcome;
 use crate::warning::WarningText as _;
 use crate::{ReportOptions, closing, variant_table, verdict, warning};
 
-/// The closing block, the warnings, and for each model its verdicts and what does not pass.
+/// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     let block = match checks {
         [only] if !only.plan().checks_expectations() => {
@@ -20,7 +22,11 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
         }
         _ => text::summary(checks, options),
     };
-    let mut page = code_block(block.trim_start());
+    let models = || checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
+    let passes = checks.iter().all(|it| it.conclusion() == Conclusion::Holds);
+    let answered = models().filter(|it| passes && it[0].plan().checks_expectations());
+    let mut page = String::from_iter(answered.map(|it| answer(it, it.len() == checks.len())))
+        + &code_block(block.trim_start());
     let warnings = warning::distinct(checks);
     if !warnings.is_empty() {
         page += "\n### Warnings\n\n";
@@ -28,7 +34,7 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     for (_, warning) in warnings {
         let _ = writeln!(page, "- At {}.", prose(&warning.located()));
     }
-    for model in checks.chunk_by(|one, next| one.plan().origin == next.plan().origin) {
+    for model in models() {
         page += &verdicts(model);
         let tables = model
             .iter()
@@ -37,6 +43,13 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
         page.extend(model.iter().map(|it| problems(it, options)));
     }
     page
+}
+
+fn answer(model: &[CheckResult], is_only_model: bool) -> String {
+    let answer = Answer::new(&Vec::from_iter(model), is_only_model);
+    let headline = escaped(&format!("{}: {}", model[0].plan().name, answer.headline));
+    let details = String::from_iter(answer.details.iter().map(|it| prose(it) + "\n\n"));
+    format!("**{headline}**\n\n{details}")
 }
 
 /// Indented, because no text can end such a block, as it could a fenced one.
@@ -48,18 +61,19 @@ pub fn code_block(text: &str) -> String {
 fn verdicts(model: &[CheckResult]) -> String {
     let plan = model[0].plan();
     let mut table = format!(
-        "\n### {}\n\n| Variant | Result | Verdicts |\n|---|---|---|\n",
+        "\n### {}\n\n| Variant | Answer | Result | Verdicts |\n|---|---|---|---|\n",
         escaped(&format!("{} ({})", plan.name, plan.origin))
     );
     for check in model {
         let groups = verdict::names_by(check, |row| match row.vacuity() {
-            Some(_) => row.word_to_expect(),
-            None => Some(row.word()),
+            Some(_) => Some("vacuous"),
+            None => Some(row.predicate()),
         });
         let _ = writeln!(
             table,
-            "| {} | {} | {} |",
+            "| {} | {} | {} | {} |",
             escaped(&variant_table::name(check)),
+            escaped(&VariantOutcome::of(check).text),
             text::result_word(check),
             Vec::from_iter(groups.iter().map(|it| escaped(it))).join("<br>")
         );
@@ -92,7 +106,9 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
         let _ = writeln!(text, "\nError: {}.", prose(message));
     }
     let mut has_diagram = false;
-    let rows = check.rows_by_weight();
+    let rows = check
+        .rows_by_weight()
+        .filter(|it| !verdict::is_among_stopped(check, it));
     for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
         let block = closing::of_property(check, row, &options.invocation);
         let _ = writeln!(text, "\n**{}**", prose(&block.result));

@@ -1,14 +1,17 @@
 //! The closing block about several checks: the variants of a model, or several models.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver, harm_first};
+use fencepost_check::{
+    CheckResult, Conclusion, PropertyResult, Status, Waiver, can_try_faults, harm_first,
+};
 use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
 
 use crate::block::Block;
 use crate::command::InvocationExt;
 use crate::options::ReportOptions;
-use crate::{fix, harm, outcome, variant_table, verdict, warning};
+use crate::property_table::brief_violation;
+use crate::{explanation, fix, harm, outcome, variant_table, verdict, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -47,13 +50,17 @@ pub(crate) fn block(
         .iter()
         .all(|it| it.plan().origin == checks[0].plan().origin);
     let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
+    let is_untried = checks
+        .iter()
+        .all(|it| it.passes_without_faults() && it.fault_table().is_none());
     let violations = of_data(&variants, is_one_model);
     let has_violations = !violations.is_empty();
     let sentences = of_configurations(&others)
         .into_iter()
         .chain(of_expectations(&variants))
         .chain(is_denied.then(|| warning::denied(checks)))
-        .chain(violations);
+        .chain(violations)
+        .chain(is_untried.then(|| "No faults were tried.".to_owned()));
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
     // `PASSED` would read as "safe".
     if has_violations && conclusion == Conclusion::Holds {
@@ -63,7 +70,14 @@ pub(crate) fn block(
         .iter()
         .map(outcome::tone_of_result)
         .fold(block.tone, Ord::max);
-    block.cause = checks.iter().filter_map(problem).collect();
+    let problems = checks
+        .iter()
+        .filter(|it| it.conclusion() != Conclusion::Holds);
+    let is_alone = problems.count() == 1;
+    block.cause = checks
+        .iter()
+        .filter_map(|it| problem(it, is_alone))
+        .collect();
     block.warnings = warning::in_brief(checks);
     // With several models, only an HTML report has asked for fixes.
     if is_one_model {
@@ -74,6 +88,7 @@ pub(crate) fn block(
             .iter()
             .any(|it| fencepost_check::faults::are_relevant(&it.plan().model.program));
         block.scope.push(String::from(match has_faults {
+            _ if variants.len() == 1 => "--verbose lists all verdicts, assumptions and bounds.",
             true => "Each variant has its own faults. --verbose describes them, with all verdicts and bounds.",
             false => "--verbose describes each variant, with all verdicts and bounds.",
         }));
@@ -85,8 +100,7 @@ pub(crate) fn block(
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
-    let is_untried = |it: &CheckResult| it.passes_without_faults() && it.fault_table().is_none();
-    if is_one_model && checks.iter().all(is_untried) {
+    if is_one_model && is_untried && checks.iter().any(can_try_faults) {
         let check = options
             .invocation
             .check_all(&checks[0].plan().argument, &checks[0].plan().overrides);
@@ -162,28 +176,21 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
     };
     let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
     // A model without data can still show a bug.
-    if sentences.is_empty() && with_names {
-        let is_bug = |it: &PropertyResult| {
-            it.status == Status::Good
-                && matches!(it.verdict, Verdict::Violated(_))
-                && !it.plan.model.is_note(it.id)
+    let is_expected = |it: &PropertyResult| it.status == Status::Good && it.is_defect();
+    let broken = variants.iter().filter(|it| it.rows().any(is_expected));
+    let names = Vec::from_iter(broken.map(|it| variant_table::name(it)));
+    if sentences.is_empty() && !names.is_empty() {
+        let place = match with_names {
+            true => names.join(", "),
+            false => counted(names.len(), "variant"),
         };
-        let names = Vec::from_iter(
-            variants
-                .iter()
-                .filter(|it| it.rows().any(is_bug))
-                .map(|it| variant_table::name(it)),
-        );
-        sentences.extend(
-            (!names.is_empty())
-                .then(|| format!("Violations are expected in {}.", names.join(", "))),
-        );
+        sentences.push(format!("Violations are expected in {place}."));
     }
     sentences
 }
 
 /// Where a check that does not pass is, and which properties decide that.
-fn problem(check: &CheckResult) -> Option<String> {
+fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
     let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
     let what = match conclusion {
         Conclusion::Mistaken => "model error".to_owned(),
@@ -194,9 +201,29 @@ fn problem(check: &CheckResult) -> Option<String> {
             Some(limit) => format!("unknown, cut off by {limit}"),
             None => format!("unknown: {}", verdict::deciding(check)),
         },
-        _ => verdict::deciding(check),
+        _ => failure(check, has_cause)?,
     };
     Some(format!("{}: {what}", check.plan().configuration_name()))
+}
+
+/// The weightiest verdict that fails a check, what it means or how it comes about, and the names of the others.
+fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
+    let mut rows = Vec::from_iter(check.rows_by_weight().filter(|it| it.status.is_failure()));
+    rows.sort_by_key(|it| !it.is_defect());
+    let (row, others) = rows.split_first()?;
+    let mut text = verdict::sentence(row);
+    match explanation::cause(row).filter(|_| has_cause) {
+        Some(cause) => text += &format!(". {cause}"),
+        None if row.is_defect() && matches!(row.status, Status::Unexpected(_)) => {
+            text += &format!(": {}.", brief_violation(row.id, &row.model().program));
+        }
+        None => text += ".",
+    }
+    if !others.is_empty() {
+        let names = Vec::from_iter(others.iter().map(|it| it.name()));
+        text += &format!(" Also failing: {}.", names.join(", "));
+    }
+    Some(text)
 }
 
 /// Whether a variant fails because it has no `expect`.
@@ -205,10 +232,24 @@ fn lacks_expect(check: &CheckResult) -> bool {
 }
 
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {
-    variant_table::grouped(variants, fix::in_brief)
-        .iter()
-        .map(|(fix, names)| format!("{}: {fix}", names.join(", ")))
-        .collect()
+    let groups = variant_table::grouped(variants, fix::in_brief);
+    let mut items = Vec::from_iter(
+        groups
+            .iter()
+            .map(|(fix, names)| format!("{}: {fix}", names.join(", "))),
+    );
+    let unfixed = Vec::from_iter(variants.iter().filter(|it| fix::is_missing(it)));
+    if let Some(first) = unfixed.first() {
+        let names = Vec::from_iter(unfixed.iter().map(|it| variant_table::name(it))).join(", ");
+        if variants.len() == 1 {
+            return fix::missing(first);
+        }
+        items.push(format!(
+            "{names}: none found in a short search; --variant searches further."
+        ));
+        items.extend(fix::usual_repair(first).filter(|_| groups.is_empty()));
+    }
+    items
 }
 
 fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {

@@ -15,11 +15,14 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 use indexmap::IndexSet;
 
+use crate::answer::Answer;
 use crate::assumptions::Assumptions;
 use crate::closing::covered;
+use crate::colour::{Paint, Tone};
 use crate::fault_table::Table;
 use crate::finding::{Detail, findings};
 use crate::options::{ReportOptions, wrapped};
+use crate::outcome::tone_of_result;
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
     clients, closing, coverage, pace, property_table, searches, variant_list, variant_table,
@@ -68,14 +71,22 @@ pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) ->
             && one.plan().checks_expectations()
             && next.plan().checks_expectations()
     });
-    let reports = models.map(|it| verdicts(it, options, verbose) + &advice(it, options, verbose));
+    let reports = models.map(|it| {
+        verdicts(it, it.len() == checks.len(), options, verbose) + &advice(it, options, verbose)
+    });
     reports.collect::<Vec<_>>().join("\n")
 }
 
-/// The first part of a model's report, with its counterexamples. It does not depend on the searches for advice.
-pub fn verdicts(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+/// The first part of a model's report, with its counterexamples. That of a single configuration does not
+/// depend on the search for a fix.
+pub fn verdicts(
+    model: &[CheckResult],
+    is_only_model: bool,
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
     match model[0].plan().checks_expectations() {
-        true => variants(&Vec::from_iter(model), options, verbose),
+        true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
         false if verbose => body(&model[0], options, Detail::Verbose),
         false => body(&model[0], options, Detail::BeforeBlock),
     }
@@ -94,9 +105,8 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
     format!("\n{tables}{}", block.text(options.color, verbose))
 }
 
-/// The result, the table, and details of the variants that need attention.
-fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -> String {
-    let plan = variants[0].plan();
+/// "as expected in 9 of 9 variants", and its tone.
+fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
     let severity = |it: &CheckResult| (it.conclusion(), !it.fails_by_warnings());
     let worst = variants.iter().max_by_key(|it| severity(it));
     let worst = worst.unwrap_or(&variants[0]);
@@ -105,8 +115,7 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
         .filter(|it| severity(it) == severity(worst))
         .count();
     let mut result = format!(
-        "{}: {} in {count} of {}",
-        plan.name,
+        "{} in {count} of {}",
         result_word(worst),
         counted(variants.len(), "variant")
     );
@@ -126,13 +135,45 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
             Vec::from_iter(waived).join(", ")
         );
     }
-    let mut text = options
-        .paint()
-        .by_result(worst.conclusion(), &wrapped(&printable(&result), "", "  "))
-        + "\n";
-    if !plan.summary.is_empty() {
-        let _ = writeln!(text, "{}", wrapped(&printable(&plan.summary), "", ""));
+    let tones = variants.iter().map(|it| tone_of_result(it));
+    (tones.fold(Tone::Good, Ord::max), result)
+}
+
+/// What breaks the lock and what repairs it. The expectations come first only if they decide the exit code.
+fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint) -> String {
+    let paragraph = |text: &str| wrapped(&printable(text), "", "  ");
+    let painted = |tone: Tone, text: &str| paint.by_result(tone, &paragraph(text));
+    let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
+    let (tone, expectations) = expectations(variants);
+    let mut lines = Vec::new();
+    let summary = (!plan.summary.is_empty()).then(|| paragraph(&plan.summary));
+    if variants
+        .iter()
+        .all(|it| it.conclusion() == Conclusion::Holds)
+    {
+        lines.push(painted(
+            answer.tone,
+            &format!("{}: {}", plan.name, answer.headline),
+        ));
+        lines.extend(answer.details.iter().map(|it| paragraph(it)));
+        lines.push(String::new());
+        lines.extend(summary);
+        lines.push(painted(tone, &format!("The verdicts are {expectations}:")));
+    } else {
+        lines.push(painted(tone, &format!("{}: {expectations}", plan.name)));
+        lines.extend(summary);
     }
+    lines.join("\n") + "\n"
+}
+
+/// The answer, the table, and details of the variants that need attention.
+fn variants(
+    variants: &[&CheckResult],
+    is_only_model: bool,
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
+    let mut text = opening(variants, is_only_model, options.paint());
     let _ = writeln!(
         text,
         "\n{}",
@@ -182,15 +223,17 @@ pub(crate) fn result(check: &CheckResult) -> String {
         text += " without faults";
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
+        _ if verdict::is_among_stopped(check, row) => None,
         _ if pace::is_waived_violation(row) => Some(pace::VIOLATED),
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
         (_, Verdict::Violated(_) | Verdict::Unknown(_)) => Some(row.word()),
-        (Status::Note, _) if row.verdict.is_proof() => has_passed.then_some(row.word()),
-        (status, _) if status.is_failure() => Some(row.word()),
+        (Status::Note, _) if row.verdict.is_proof() => has_passed.then_some(row.predicate()),
+        (status, _) if status.is_failure() => Some(row.predicate()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
+    reasons.extend(verdict::stopped(check));
     if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
         reasons.push(format!(
             "some proofs are only for {}",
@@ -251,14 +294,14 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
     let variant = options.paint().strong(&variant_table::name(check));
     let mark = options
         .paint()
-        .by_result(check.conclusion(), result_word(check));
+        .by_result(tone_of_result(check), result_word(check));
     let mut text = format!("  {variant}: {mark} ({})\n", statistics(check));
     let mut lines = Vec::new();
     if detail == Detail::Verbose {
         for (word, _) in VERDICTS {
             lines.extend(names_by(check, |row| {
                 (row.word() == word)
-                    .then(|| verdict::qualified(row).unwrap_or_else(|| word.to_owned()))
+                    .then(|| verdict::qualified(row).unwrap_or_else(|| row.predicate().to_owned()))
             }));
         }
         lines.push(format!(
@@ -314,8 +357,8 @@ fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String 
         ))
     });
     format!(
-        "\n    {}\n\n[variant.expect]\n{}\n",
-        paint.bad(&wrapped(&sentence, "", "    ")),
+        "\n{}\n\n[variant.expect]\n{}\n",
+        paint.bad(&wrapped(&sentence, "    ", "    ")),
         lines.collect::<String>()
     )
 }
@@ -327,15 +370,12 @@ fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<S
     };
     let origin = printable(&row.plan.origin);
     let sentence = format!("{origin}:{}: {}", expected.line, verdict::sentence(row));
-    Some(format!(
-        "    {}\n",
-        options.paint().bad(&wrapped(&sentence, "", "    "))
-    ))
+    Some(options.paint().bad(&wrapped(&sentence, "    ", "    ")) + "\n")
 }
 
 fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
     let result = wrapped(&format!("{}: {}", title(check), result(check)), "", "  ");
-    let mut text = options.paint().by_result(check.conclusion(), &result) + "\n\n";
+    let mut text = options.paint().by_result(tone_of_result(check), &result) + "\n\n";
     // An empty check has nothing else to show, and the details give its cause.
     let verbose = detail == Detail::Verbose || check.empty_check().is_some();
     text += &property_table::render(check, options.paint(), verbose);

@@ -8,7 +8,7 @@ use super::parts::{cell, prose, table};
 use super::{header, severity, verdicts};
 use crate::file_names::Stems;
 use crate::formats::text;
-use crate::outcome::{Outcome, tone_of_result, worst_row};
+use crate::outcome::{VariantOutcome, tone_of_result, worst_row};
 use crate::variant_table;
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
@@ -19,7 +19,7 @@ pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
             true => variant_table::name(check),
             false => check.plan().configuration_name(),
         };
-        let outcome = Outcome::of(check);
+        let outcome = VariantOutcome::of(check);
         let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {
             let (word, rest) = part.split_at(part.trim_end_matches([' ', ',', ';']).len());
             linked(word, check.rows().find(|it| it.name() == word), ids) + rest

@@ -1,9 +1,9 @@
 //! Why a party acts as holder although it has lost the lock, or has never had it.
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Instruction, LockId};
+use fencepost_language::program::{Expr, Instruction, LockId};
 use fencepost_semantics::interpreter::journal::{Location, Scope};
-use fencepost_semantics::interpreter::{Observation, Response, Value};
+use fencepost_semantics::interpreter::{EventKind, Observation, Response, Value};
 
 use super::conditions::Test;
 use super::context::Context;
@@ -35,10 +35,21 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         && (dropped..=until).all(|it| context.place(thread, it).is_some())
     {
         let line = context.last_run(dropped, |it| matches!(it, Instruction::Drop(_)));
-        let (at, line) = (context.time(dropped), context.cite(line));
-        let thread = phrase::thread_of_several(context.program, thread)
-            .map_or(String::new(), |it| format!(" its {it}"));
-        let text = format!("{name} stops acting as holder at {at}{line}, but{thread} goes on");
+        let actor = phrase::thread_of_several(context.program, thread)
+            .map_or(name.to_string(), |it| format!("its {it}"));
+        let at = context.time(dropped);
+        let text = match ended_timer(context, party, dropped..until) {
+            Some((timer, true)) => {
+                format!("{name}'s `{timer}` timer ends at {at}, but {actor} has already checked it")
+            }
+            Some((timer, false)) => {
+                format!("{name}'s `{timer}` timer ends at {at}, but {actor} keeps working")
+            }
+            None => format!(
+                "{name} stops acting as holder at {at}{}, but {actor} keeps working",
+                context.cite(line)
+            ),
+        };
         (dropped, text)
     } else if let Some(position) = regained {
         let (actor, lock) = (context.actor(position), phrase::lock(context.program, lock));
@@ -55,6 +66,41 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         return party.thread.and(refusal(context, party, lock, lost..until));
     };
     Some(Fact::new(Rank::Reason, position, text))
+}
+
+/// The timer of the party's `hold while`, if time ends it in the first of these steps, and whether the party's thread
+/// last tests it while it holds.
+fn ended_timer(
+    context: &Context<'_>,
+    party: &Party,
+    steps: std::ops::Range<usize>,
+) -> Option<(String, bool)> {
+    let (trace, program) = (context.trace, context.program);
+    if !matches!(
+        EventKind::of(&trace.steps[steps.start].event),
+        EventKind::Tick | EventKind::Time(_)
+    ) {
+        return None;
+    }
+    let is_hold = |it: &Instruction| party.lock.is_some_and(|lock| it.holds(lock));
+    let own = (0..steps.start).filter(|it| trace.steps[*it].is_step_of(program, party.client));
+    let (held, line) = own
+        .rev()
+        .find_map(|it| Some((it, context.last_run(it, is_hold)?)))?;
+    let Instruction::Hold {
+        while_: Some(timer),
+        ..
+    } = trace.instruction(line)?
+    else {
+        return None;
+    };
+    let is_timer = |it: &Expr| matches!(it, Expr::IsRunning(place) if place == timer);
+    let is_test = |it: &Instruction| matches!(it, Instruction::Branch(condition, _) if condition.subexpressions().any(is_timer));
+    let tested = (held..=steps.end).rfind(|it| {
+        trace.steps[*it].thread() == party.thread && context.last_run(*it, is_test).is_some()
+    });
+    let name = phrase::own_variable(program, party.client, line.0, timer.base)?;
+    Some((name, tested.is_some_and(|it| it < steps.start)))
 }
 
 /// That all servers refuse the party's last request to the lock service in these steps.

@@ -22,6 +22,20 @@ pub(super) fn is_control_flow(line: &Instruction) -> bool {
 
 /// Why a service refused in this step, such as "token 1 < bar 2".
 pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
+    described(trace, position, service, false)
+}
+
+/// Likewise, for a sentence about the request: "its token is 1, and the store has seen 2".
+pub(crate) fn clause(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
+    described(trace, position, service, true)
+}
+
+fn described(
+    trace: &Trace,
+    position: usize,
+    service: ServiceId,
+    is_clause: bool,
+) -> Option<String> {
     let (program, before) = (trace.program(), trace.before(position));
     let mut calls = calls::of_step(trace, position);
     calls.retain(|it| it.service == service && matches!(it.stage, Stage::Executed(_)));
@@ -49,6 +63,7 @@ pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> Opti
                     trace,
                     before,
                     call,
+                    is_clause,
                 }
                 .why(condition, pc == branch + 1);
             }
@@ -64,6 +79,7 @@ struct Guard<'a> {
     trace: &'a Trace,
     before: &'a Frame,
     call: Call,
+    is_clause: bool,
 }
 
 impl Guard<'_> {
@@ -79,8 +95,14 @@ impl Guard<'_> {
         };
         if let (Expr::VersionOf(_), copy) | (copy, Expr::VersionOf(_)) = (one, other) {
             let is_outdated = self.operand(copy)?.value == ObservedValue::Snapshot(false);
-            return (is_outdated && !was).then(|| "outdated version".to_string());
+            let text = if self.is_clause {
+                "its version is outdated"
+            } else {
+                "outdated version"
+            };
+            return (is_outdated && !was).then(|| text.to_string());
         }
+        let is_recorded = self.assigns(one, other) || self.assigns(other, one);
         let (mut one, mut other) = (self.operand(one)?, self.operand(other)?);
         if let Expr::Is(..) = condition {
             let named = [&one, &other].into_iter().filter(|it| !it.name.is_empty());
@@ -96,6 +118,17 @@ impl Guard<'_> {
         if other.is_argument {
             std::mem::swap(&mut one, &mut other);
         }
+        if self.is_clause && one.is_argument && !other.name.is_empty() {
+            let service = &self.trace.program().services[usize::from(self.call.service)];
+            let subject = match is_recorded && !other.is_argument {
+                true => format!("the {} has seen", plain(&service.name)),
+                false => format!("`{}` is", other.name),
+            };
+            return Some(format!(
+                "its {} is {}, and {subject} {}",
+                one.name, one.text, other.text
+            ));
+        }
         let sign = match one.number()?.cmp(&other.number()?) {
             std::cmp::Ordering::Less => "<",
             std::cmp::Ordering::Equal => "=",
@@ -103,6 +136,15 @@ impl Guard<'_> {
         };
         let [one, other] = [one, other].map(|it| format!("{} {}", it.name, it.text));
         Some(format!("{} {sign} {}", one.trim(), other.trim()))
+    }
+
+    /// Whether the operation has the line `variable = value`.
+    fn assigns(&self, variable: &Expr, value: &Expr) -> bool {
+        let program = self.trace.program();
+        let mut lines = program.codes[usize::from(self.call.callee(program).code)]
+            .lines
+            .iter();
+        lines.any(|it| matches!((it, variable), (Instruction::Set(to, from), Expr::Load(place)) if to == place && from == value))
     }
 
     fn operand(&self, expr: &Expr) -> Option<Operand> {

@@ -1,8 +1,7 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
 use fencepost_language::collections::OrderBy;
-use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
+use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue, Reply};
 
 use super::action::Action;
@@ -149,9 +148,12 @@ impl Narrator<'_> {
                 let state = if runs { "running" } else { "expired" };
                 out.is_check |=
                     self.before.believes[usize::from(program.client_of(thread))].contains(&true);
+                let timer = self
+                    .tested_timer(at)
+                    .map_or("its timer".to_owned(), |it| format!("`{it}`"));
                 let shown = format!(
-                    "finds its timer{} {state}",
-                    prefixed(" ", &self.tested_timer(at).unwrap_or_default())
+                    "checks {timer}: {}{state}",
+                    if runs { "still " } else { "" }
                 );
                 let action = Action::new(format!("finds its timer {state}"));
                 return Some(action.shown(shown).failing(!runs));
@@ -198,14 +200,7 @@ impl Narrator<'_> {
         let earlier = step.seen[..at]
             .iter()
             .filter(|it| matches!(it, Observation::LookedAtTimer(..)));
-        let node = program.clients[usize::from(client)].node;
-        let (variables, index) = match timers.nth(earlier.count())? {
-            Base::Local(index) => (&routine.locals[..], index),
-            Base::Client(index) => (program.variables_of(VariableOwner::Client(client)), index),
-            Base::Node(index) => (program.variables_of(VariableOwner::Node(node)), index),
-            Base::Server(_) | Base::Shared(_) => return None,
-        };
-        Some(plain(&variables[usize::from(index)].name))
+        phrase::own_variable(program, client, code, timers.nth(earlier.count())?)
     }
 
     /// Adds the client's variables that a step without visible actions reads.

@@ -1,0 +1,121 @@
+//! What a passing configuration shows: what cannot happen, what still can, and why that passes.
+
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Status, can_try_faults};
+use fencepost_language::document::wording::joined;
+use fencepost_loader::{Fencing, Tunable};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::Property;
+use fencepost_trace::capital;
+
+use crate::command::{Invocation, InvocationExt};
+use crate::{harm, pace};
+
+/// "Stale writes cannot happen. Updates can still be lost. This passes because …".
+pub(super) fn result(check: &CheckResult) -> String {
+    let mut sentences = vec![match check.passes_without_faults() {
+        true if check.fault_table().is_some() => format!("Without faults, {}.", proved(check)),
+        true => format!("No faults were tried. Without them, {}.", proved(check)),
+        false => capital(&proved(check)) + ".",
+    }];
+    let tolerated = tolerated(check);
+    sentences.extend(tolerated.iter().map(|it| still_possible(it)));
+    sentences.extend(tolerated.first().and_then(|it| why_it_passes(it)));
+    let undecided = check
+        .rows()
+        .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
+    for (label, items) in [
+        ("Not checked", harm::unchecked(check)),
+        (
+            "No evidence for",
+            undecided.map(PropertyResult::name).collect(),
+        ),
+    ] {
+        sentences.extend((!items.is_empty()).then(|| format!("{label}: {}.", items.join(", "))));
+    }
+    sentences.join(" ")
+}
+
+fn proved(check: &CheckResult) -> String {
+    if check.rows().any(pace::is_waived_violation) {
+        return "no required property fails in lockstep".to_owned();
+    }
+    let harms = Vec::from_iter(harm::ruled_out(check).into_iter().map(String::from));
+    match (harms.is_empty(), check.bounds().is_empty()) {
+        (true, _) => "no required property fails".to_owned(),
+        (false, true) => format!("{} cannot happen", joined(harms, "and")),
+        (false, false) => format!("{} cannot happen within the bounds", joined(harms, "and")),
+    }
+}
+
+/// The harms, and the other violations that are more than notes.
+fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
+    let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
+    let rows = check.rows_by_weight();
+    rows.filter(|it| it.status == Status::Finding || is_harm(it))
+        .collect()
+}
+
+fn still_possible(row: &PropertyResult) -> String {
+    match row.id.built_in() {
+        Some(Property::LostUpdate) => "Updates can still be lost.".to_owned(),
+        Some(Property::StaleOverwrite) => "Writes can still be stale.".to_owned(),
+        Some(Property::StaleRead) => "Reads can still be stale.".to_owned(),
+        Some(Property::DuplicateEffect) => "Effects can still happen twice.".to_owned(),
+        _ => format!("{} is still {}.", row.id, row.word()),
+    }
+}
+
+/// `None` if a warning gives the reason.
+fn why_it_passes(row: &PropertyResult) -> Option<String> {
+    let (id, model) = (row.id, &row.plan.model);
+    if row.plan.accepted().contains(&id) {
+        return Some(format!("This passes because of `--accept {id}`."));
+    }
+    let reason = match (row.status, model.fencing()) {
+        _ if row.status == Status::Good || row.waiver.is_some() => return None,
+        (Status::Finding, Some(Fencing::Cas)) => {
+            "`--fencing cas` only claims to stop lost updates".to_owned()
+        }
+        (Status::Finding, Some(rule)) => format!(
+            "`--fencing {}` only claims to stop stale writes",
+            rule.name()
+        ),
+        _ => format!("the model does not require {id}"),
+    };
+    Some(format!(
+        "This passes because {reason}; `--property {id}` requires more."
+    ))
+}
+
+/// The commands that ask more of a passing configuration.
+pub(super) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<String> {
+    let plan = check.plan();
+    let mut tolerated = tolerated(check).into_iter();
+    let unrequired = tolerated.find(|it| it.waiver.is_none() && !plan.accepted().contains(&it.id));
+    let mut commands = Vec::from_iter(unrequired.map(|it| invocation.recheck(&it.plan, it.id)));
+    if check.passes_without_faults() && can_try_faults(check) {
+        commands.extend(
+            has_pause_margin(check)
+                .then(|| invocation.margin(plan, "pause", plan.named_properties())),
+        );
+        commands.extend(
+            check
+                .fault_table()
+                .is_none()
+                .then(|| invocation.try_faults(plan)),
+        );
+    }
+    commands
+}
+
+/// Whether `margin` can tell how long a pause may last in real time. It has no `--accept`.
+fn has_pause_margin(check: &CheckResult) -> bool {
+    let (plan, program) = (check.plan(), &check.plan().model.program);
+    let accepts =
+        |file| Tunable::new(file, plan.variant.as_deref(), &plan.overrides, "pause").is_ok();
+    program.timing.is_some()
+        && !program.clients.is_empty()
+        && plan.accepted().is_empty()
+        && plan.file().is_some_and(accepts)
+}

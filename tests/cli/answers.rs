@@ -1,0 +1,121 @@
+//! A newcomer must read each answer rightly: what breaks a lock, what repairs it, and what a pass means.
+
+use fencepost_loader::template;
+
+use super::format_6::model;
+use crate::process::{
+    check_text, command, directory_with, field, run, run_in, shows, stdout, words,
+};
+
+#[test]
+fn a_report_on_variants_begins_with_what_breaks_and_repairs_the_lock() {
+    let text = shows(&run("check"), 0, &["fenced-reads safe with pauses"]);
+    let opening = "study-guide: LOST UPDATES with 1 pause (variant unfenced)\nFix for unfenced: `--fencing reads` (checked).";
+    assert!(text.starts_with(opening), "{text}");
+}
+
+#[test]
+fn a_sound_first_variant_hides_no_broken_one() {
+    let headline =
+        "t: safe with pauses (variant fenced); LOST UPDATES with 1 pause (variant unfenced)";
+    for format in ["human", "markdown"] {
+        let text = stdout(&check_text(&template::text("t"), &["--format", format]));
+        assert!(text.trim_start_matches('*').starts_with(headline), "{text}");
+    }
+}
+
+#[test]
+fn a_pass_over_a_defect_is_not_green() {
+    for (line, label) in [
+        ("check setnx-then-expire", "AS EXPECTED"),
+        ("check --fencing on", "PASSED"),
+    ] {
+        let mut command = command(&words(line));
+        let output = command
+            .env_remove("NO_COLOR")
+            .env("CLICOLOR_FORCE", "1")
+            .output()
+            .unwrap();
+        let text = shows(&output, 0, &[&format!("\u{1b}[33m{label}")]);
+        assert!(!text.starts_with("\u{1b}[32m"), "{text}");
+    }
+}
+
+#[test]
+fn a_tolerated_loss_names_the_flag_that_fails_on_it() {
+    let reason = "only claims to stop stale writes; `--property lost-update` requires more.";
+    shows(
+        &run("check --fencing on"),
+        0,
+        &[reason, "stale-overwrite never", "work-done always"],
+    );
+    shows(&run("check --fencing on --property lost-update"), 1, &[]);
+}
+
+#[test]
+fn a_pass_without_faults_says_so_and_suggests_some() {
+    shows(
+        &run("check redis-single --variant defaults"),
+        0,
+        &[
+            "PASSED No faults were tried.",
+            "margin redis-single pause --variant defaults fencepost",
+            "--try-faults",
+        ],
+    );
+}
+
+#[test]
+fn a_failure_without_a_fix_has_the_usual_repair_as_not_checked() {
+    let text = stdout(&check_text(&model("cli/models/fail-open"), &[]));
+    let fix = field(&text, "Fix").unwrap();
+    assert!(
+        fix.starts_with("None found: the model has no other variant"),
+        "{fix}"
+    );
+    assert!(
+        fix.contains("belief-overlap (not checked): Act as holder only"),
+        "{fix}"
+    );
+}
+
+#[test]
+fn an_expected_fail_open_does_not_end_in_passed() {
+    let directory = directory_with(&[("m.toml", &model("cli/models/fail-open"))]);
+    shows(&run_in(&directory, "check m.toml --save-expect"), 0, &[]);
+    let parts = [
+        "fail-open: violates belief-overlap with 1 lost message",
+        "AS EXPECTED",
+    ];
+    let text = shows(&run_in(&directory, "check m.toml"), 0, &parts);
+    assert!(
+        !text.contains("PASSED") && !text.contains("Each variant"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_changed_verdict_has_a_cause_and_no_outdated_summary() {
+    let text = template::text("t");
+    let summary = text
+        .lines()
+        .filter(|it| it.starts_with("summary"))
+        .nth(1)
+        .unwrap();
+    let summary = summary.split('"').nth(1).unwrap();
+    shows(&check_text(&text, &[]), 0, &[summary]);
+    let broken = text.replace("token < bar", "token > bar");
+    let cause = "fenced: work-done is violated, but \"proved\" is expected. A";
+    let report = shows(&check_text(&broken, &[]), 1, &["t: NOT AS EXPECTED", cause]);
+    assert!(!words(&report).join(" ").contains(summary), "{report}");
+}
+
+#[test]
+fn a_stopped_search_lists_its_unknown_properties_once() {
+    let text = shows(
+        &run("check --fencing off --max-states 5"),
+        3,
+        &["stopped before 11 properties"],
+    );
+    assert_eq!(text.matches("double-grant").count(), 1, "{text}");
+}
