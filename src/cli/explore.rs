@@ -22,7 +22,7 @@ use tempfile::TempDir;
 
 use super::invocation::{default_address, invocation};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
-use super::output::{emit, emit_stderr};
+use super::output::{emit_report, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::watch::{Revision, Watch, is_on_disk};
@@ -100,7 +100,7 @@ impl Explore {
         if check.was_interrupted() {
             // After Ctrl-C, report partial results and do not serve.
             let options = ReportOptions::plain(invocation());
-            emit(&text::report(&[check], &options))?;
+            emit_report(|| text::report(&[check], &options).as_str().into())?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let path = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));
@@ -249,7 +249,7 @@ fn print_links(stateright: &Stateright, addr: SocketAddr) {
     let mut options = ReportOptions::plain(invocation());
     options.invocation.explorer = addr;
     // Keep serving even if standard output is closed.
-    let _ = emit(&links::links(&stateright.paths(), &options));
+    let _ = emit_report(|| links::links(&stateright.paths(), &options).as_str().into());
 }
 
 /// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.
