@@ -12,6 +12,7 @@ async function open() {
   const turn = opened;
   const route = readAddress(location.hash);
   if (!route) {
+    byId("loading").replaceChildren();
     return wrongAddress("It is not of the form #/steps/0/… with a number for each step.");
   }
   byId("loading").textContent = "Loading the path";
