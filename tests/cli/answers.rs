@@ -119,3 +119,33 @@ fn a_stopped_search_lists_its_unknown_properties_once() {
     );
     assert_eq!(text.matches("double-grant").count(), 1, "{text}");
 }
+
+#[test]
+fn a_stopped_search_names_the_harm_that_its_cause_explains() {
+    let output = run("check --fencing on --max-states 2000");
+    shows(
+        &output,
+        3,
+        &["had a verdict. Updates can still be lost. Cause"],
+    );
+}
+
+#[test]
+fn the_legend_of_a_bounded_proof_claims_no_more() {
+    let output = run("check --fencing reads --set pause=3");
+    shows(
+        &output,
+        0,
+        &["are proved for every schedule within the bounds"],
+    );
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_row_names_clock_drift_only_if_its_counterexample_has_some() {
+    let rows = [
+        "fast-clocks LOST UPDATES with clock drift",
+        "fast-clocks-allowed-for violates work-done without faults",
+    ];
+    shows(&run("check redlock"), 0, &rows);
+}

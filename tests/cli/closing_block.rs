@@ -81,7 +81,7 @@ fn an_accepted_violation_passes_and_is_still_named() {
         &accept("--variant unfenced --accept lost-update,stale-overwrite"),
         0,
         &[
-            "Writes can still be stale. Updates can still be lost. This passes because of `--accept stale-overwrite`.",
+            "Writes can still be stale. Updates can still be lost. This passes because of `--accept lost-update,stale-overwrite`.",
         ],
     );
     shows(

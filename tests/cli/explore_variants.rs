@@ -92,6 +92,15 @@ fn accepted_violations_do_not_fail() {
 }
 
 #[test]
+fn a_tolerated_violation_is_a_note_unless_it_harms_the_data() {
+    let mut command = command("study-guide", "127.0.0.1:0");
+    command.args(["--fencing", "cas", "--set", "lock.ttl=4"]);
+    let server = Server::launch(command);
+    assert_in_side_bar(&server, "", "Note: Sometimes false-rejection");
+    assert_in_side_bar(&server, "", "found: Always no-stale-overwrite");
+}
+
+#[test]
 fn a_save_reaches_the_variants() {
     let here = project();
     save(

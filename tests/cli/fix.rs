@@ -343,6 +343,40 @@ fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
 }
 
 #[test]
+fn the_fix_of_a_named_property_can_be_added_to_the_command() {
+    assert_repaired(
+        "shedlock --variant pauses --property lost-update",
+        "--set sql-fence=true",
+    );
+}
+
+#[test]
+fn an_unchecked_candidate_accepts_the_price_that_its_variant_expects() {
+    let output = run("check redis-single --variant as-documented --max-states 5000");
+    shows(
+        &output,
+        1,
+        &[
+            "None found",
+            "--set 'sql-fence=true' --accept false-rejection",
+        ],
+    );
+}
+
+#[test]
+fn an_accepted_price_needs_no_fix_and_stays_accepted_in_the_explorer() {
+    let output = run(&format!("check shedlock --variant pauses {SQL_FENCE}"));
+    let explore =
+        "explore shedlock --variant pauses --set 'sql-fence=true' --accept false-rejection";
+    let text = shows(
+        &output,
+        0,
+        &["A valid holder's write can be refused.", explore],
+    );
+    assert_eq!(field(&text, "Fix"), None);
+}
+
+#[test]
 #[ignore = "exhaustive"]
 fn a_fence_repairs_a_pause_in_redis_redlock_and_kubernetes() {
     for (configuration, options) in [
@@ -356,6 +390,18 @@ fn a_fence_repairs_a_pause_in_redis_redlock_and_kubernetes() {
         ("redis-single --variant defaults --set pause=40s", SQL_FENCE),
         (
             "kubernetes-lease --variant defaults --set pause=8s",
+            "--set fenced=true",
+        ),
+        (
+            "kubernetes-lease --variant defaults --set pause=30s",
+            "--set fenced=true",
+        ),
+        (
+            "kubernetes-lease --variant defaults-pause --property lost-update",
+            "--set fenced=true",
+        ),
+        (
+            "kubernetes-lease --variant pauses --property stale-overwrite",
             "--set fenced=true",
         ),
     ] {

@@ -4,6 +4,8 @@ use fencepost_language::actions::is_optional;
 use fencepost_language::pace::measures_time;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
 use fencepost_language::program::{LossKind, Machine, Program, Service};
+use fencepost_semantics::interpreter::Observation;
+use fencepost_trace::Trace;
 
 /// A part of the system, and whether a given fault can affect it.
 type Target = (String, bool);
@@ -36,12 +38,29 @@ pub fn on(program: &Program) -> Vec<String> {
     describe(program, true)
 }
 
-/// The faults that are on for a whole execution, and that a counterexample therefore does not count.
-pub fn uncounted(program: &Program) -> Vec<String> {
-    let on = on(program);
-    let is_on = |name: &&str| on.iter().any(|it| it.split(" (").next() == Some(name));
-    let all = ["reordering", "clock offsets", "clock drift"].into_iter();
-    all.filter(is_on).map(String::from).collect()
+/// The faults that last for the whole of a counterexample, and that it therefore does not count.
+pub fn uncounted(program: &Program, trace: &Trace) -> Vec<String> {
+    let seen = trace.steps.iter().flat_map(|it| &it.seen);
+    let clocks = Vec::from_iter(seen.filter_map(|it| match *it {
+        Observation::ClockSet { rate, ahead, .. } => Some((rate, ahead)),
+        _ => None,
+    }));
+    // A trace does not record whether a message has overtaken another.
+    let may_reorder = on(program)
+        .iter()
+        .any(|it| it.split(" (").next() == Some("reordering"));
+    let all = [
+        ("clock offsets", clocks.iter().any(|(_, ahead)| *ahead != 0)),
+        (
+            "clock drift",
+            clocks.iter().any(|(rate, _)| *rate != Rate::TRUE),
+        ),
+        ("possible reordering", may_reorder),
+    ];
+    all.iter()
+        .filter(|it| it.1)
+        .map(|it| it.0.to_owned())
+        .collect()
 }
 
 pub(super) fn are_off(program: &Program) -> bool {

@@ -8,7 +8,12 @@ use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
 /// Explains [`label`] below a table.
-pub const LEGEND: &str = "\"never\" and \"always\" are proved for every schedule of this model";
+pub fn legend(has_bounds: bool) -> &'static str {
+    match has_bounds {
+        true => "\"never\" and \"always\" are proved for every schedule within the bounds",
+        false => "\"never\" and \"always\" are proved for every schedule of this model",
+    }
+}
 
 const IMPOSSIBLE: &str = " cannot happen";
 

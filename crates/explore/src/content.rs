@@ -255,6 +255,12 @@ impl Content {
         self.notes.contains(&property.id) || property.has_examples() && !property.is_goal()
     }
 
+    pub(super) fn has_bounded_proof(&self) -> bool {
+        self.findings
+            .iter()
+            .any(|it| it.verdict == "proved within bounds")
+    }
+
     /// The weightiest violation that is no note.
     pub(super) fn first_failure(&self) -> Option<&Entry> {
         let failures = self

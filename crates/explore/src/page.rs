@@ -1,6 +1,6 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
-use fencepost_check::verdict_words::LEGEND;
+use fencepost_check::verdict_words::legend;
 use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
 
@@ -42,7 +42,7 @@ pub(super) fn index(
         ("hidden", if has_stateright { "" } else { "hidden" }),
         ("menu", menu),
         ("header", &content.header),
-        ("legend", LEGEND),
+        ("legend", legend(content.has_bounded_proof())),
         ("time", time),
         ("listing", &content.json()?),
     ];

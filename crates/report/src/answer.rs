@@ -4,7 +4,7 @@
 
 use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
-use fencepost_language::document::wording::joined;
+use fencepost_language::document::wording::{for_a_shell, joined};
 use fencepost_loader::VariantKind;
 use indexmap::IndexMap;
 
@@ -96,8 +96,13 @@ fn other_triggers(broken: &[&CheckResult]) -> Option<String> {
 /// The fix of the first variant. If it has none, that of the next one that has.
 fn repair(broken: &[&CheckResult]) -> Vec<String> {
     let first = broken[0];
-    let missing =
-        fix::is_missing(first).then(|| format!("This run found no fix for {}.", name(first)));
+    let missing = fix::is_missing(first).then(|| {
+        let name = name(first);
+        format!(
+            "A short search found no fix for {name}; `--variant {}` searches further.",
+            for_a_shell(&name)
+        )
+    });
     let fixed = broken
         .iter()
         .find_map(|it| Some(format!("Fix for {}: {}", name(it), fix::in_brief(it)?)));

@@ -192,7 +192,11 @@ fn result(check: &CheckResult) -> String {
     }
     match (check.conclusion(), verdict::stopped(check)) {
         (Conclusion::Holds, _) => pass::result(check),
-        (Conclusion::Unknown, Some(stopped)) => format!("The search {stopped}."),
+        (Conclusion::Unknown, Some(stopped)) => {
+            let mut sentences = vec![format!("The search {stopped}.")];
+            sentences.extend(pass::tolerated_in_words(check));
+            sentences.join(" ")
+        }
         _ => verdict::deciding(check),
     }
 }

@@ -19,9 +19,7 @@ pub struct Invocation {
 impl Invocation {
     /// The command that adds each further fault to the plan.
     pub(super) fn try_faults(&self, plan: &CheckPlan) -> String {
-        let accepted =
-            String::from_iter(plan.accepted().iter().map(|id| format!(" --accept {id}")));
-        self.command("check", plan, plan.named_properties()) + &accepted + " --try-faults"
+        self.with_accepted("check", plan, plan.named_properties()) + " --try-faults"
     }
 
     /// The command that records the verdicts of the plan's variant.
@@ -60,7 +58,7 @@ impl Invocation {
     ) -> String {
         let is_in_first = |it: &PropertyId| Query::is_in_first(&plan.model, properties, *it);
         let is_default = !plan.asked_by_name && properties.iter().all(is_in_first);
-        self.command(subcommand, plan, if is_default { &[] } else { properties })
+        self.with_accepted(subcommand, plan, if is_default { &[] } else { properties })
     }
 
     /// The command that varies one key of the plan. Unlike the others, it needs the name of the default model.
@@ -73,6 +71,18 @@ impl Invocation {
             true => command.trim_end().to_owned(),
             false => format!("{command}--property {properties}"),
         }
+    }
+
+    /// As [`Invocation::command`], with the plan's `--accept` unless `--property` excludes it.
+    pub(super) fn with_accepted(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
+        let accepted = plan.accepted().iter().filter(|_| properties.is_empty());
+        self.command(subcommand, plan, properties)
+            + &String::from_iter(accepted.map(|id| format!(" --accept {id}")))
     }
 
     pub(super) fn command(

@@ -31,9 +31,10 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
     }
 }
 
-/// Whether a search for a fix has found none.
+/// Whether a search for a fix has found none. A violation that the user accepts needs none.
 pub(super) fn is_missing(check: &CheckResult) -> bool {
-    check.advice().fix.is_none() && !check.advice().violated.is_empty()
+    let (advice, accepted) = (check.advice(), check.plan().accepted());
+    advice.fix.is_none() && advice.violated.iter().any(|it| !accepted.contains(it))
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.
@@ -84,7 +85,7 @@ pub(super) fn commands(
         let named = check.plan().named_properties();
         let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
         let named = Vec::from_iter(named.iter().copied().filter(applies));
-        commands.push(invocation.command("check", &candidate.plan, &named));
+        commands.push(invocation.with_accepted("check", &candidate.plan, &named));
     }
     if let Some(key) = &advice.margin_key {
         let plan = &check.properties()[&advice.violated[0]].plan;

@@ -135,7 +135,7 @@ pub(crate) fn trigger(row: &PropertyResult) -> String {
     };
     let counted = Some(trace.faults()).filter(|it| it.total() > 0);
     let mut all = Vec::from_iter(counted.map(|it| it.to_string()));
-    all.extend(faults::uncounted(program));
+    all.extend(faults::uncounted(program, &trace));
     if all.is_empty() {
         let services = (0..).take(program.services.len());
         let mut delays = services.filter_map(|it| program.network.delay(it));

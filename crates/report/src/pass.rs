@@ -18,9 +18,8 @@ pub(super) fn result(check: &CheckResult) -> String {
         true => format!("No faults were tried. Without them, {}.", proved(check)),
         false => capital(&proved(check)) + ".",
     }];
-    let tolerated = tolerated(check);
-    sentences.extend(tolerated.iter().map(|it| still_possible(it)));
-    sentences.extend(tolerated.first().and_then(|it| why_it_passes(it)));
+    sentences.extend(tolerated_in_words(check));
+    sentences.extend(tolerated(check).first().and_then(|it| why_it_passes(it)));
     let undecided = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
@@ -56,12 +55,18 @@ fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
         .collect()
 }
 
+/// "Updates can still be lost."
+pub(super) fn tolerated_in_words(check: &CheckResult) -> impl Iterator<Item = String> {
+    tolerated(check).into_iter().map(still_possible)
+}
+
 fn still_possible(row: &PropertyResult) -> String {
     match row.id.built_in() {
         Some(Property::LostUpdate) => "Updates can still be lost.".to_owned(),
         Some(Property::StaleOverwrite) => "Writes can still be stale.".to_owned(),
         Some(Property::StaleRead) => "Reads can still be stale.".to_owned(),
         Some(Property::DuplicateEffect) => "Effects can still happen twice.".to_owned(),
+        Some(Property::FalseRejection) => "A valid holder's write can be refused.".to_owned(),
         _ => format!("{} is still {}.", row.id, row.word()),
     }
 }
@@ -70,7 +75,8 @@ fn still_possible(row: &PropertyResult) -> String {
 fn why_it_passes(row: &PropertyResult) -> Option<String> {
     let (id, model) = (row.id, &row.plan.model);
     if row.plan.accepted().contains(&id) {
-        return Some(format!("This passes because of `--accept {id}`."));
+        let names = Vec::from_iter(row.plan.accepted().iter().map(|it| it.name())).join(",");
+        return Some(format!("This passes because of `--accept {names}`."));
     }
     let reason = match (row.status, model.fencing()) {
         _ if row.status == Status::Good || row.waiver.is_some() => return None,

@@ -82,7 +82,10 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
     }
     text += &not_asked(check, columns, verbose);
     if check.rows().any(|it| it.label() != it.word()) {
-        text += &format!("  ({})\n", verdict_words::LEGEND);
+        text += &format!(
+            "  ({})\n",
+            verdict_words::legend(!check.bounds().is_empty())
+        );
     }
     text
 }
@@ -165,10 +168,11 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
             }
         }
         Verdict::Violated(_) if row.status == Status::Finding => {
-            format!(
-                "{} (beyond what this rule promises)",
-                row.info().violation()
-            )
+            let reason = match row.plan.accepted().contains(&row.id) {
+                true => "tolerated by --accept",
+                false => "beyond what this rule promises",
+            };
+            format!("{} ({reason})", row.info().violation())
         }
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
         Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),

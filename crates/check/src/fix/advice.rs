@@ -69,6 +69,11 @@ pub struct Effect {
 }
 
 impl Effect {
+    pub(super) fn new_violations(&self) -> Vec<PropertyId> {
+        let violated = self.worse.iter().filter(|it| it.1 == Assessment::Violated);
+        violated.map(|it| it.0).collect()
+    }
+
     pub(super) fn flaws(&self) -> usize {
         self.worse.len() + self.remaining.len()
     }

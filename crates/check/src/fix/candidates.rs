@@ -12,7 +12,7 @@ use fencepost_loader::{
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
-use super::advice::{Assessment, Candidate, CheckedFix};
+use super::advice::{Assessment, Candidate};
 use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
 use crate::plan::CheckPlanExt;
@@ -196,15 +196,30 @@ impl<'a> Configuration<'a> {
         self.candidate(plan.variant.as_deref(), &overrides, options, changes)
     }
 
+    /// The violations that the source expects, and that the check has not found.
+    pub(super) fn expected_price(&self, source: &Source) -> Vec<PropertyId> {
+        let expected = Verdicts::expected(source.variant, &self.settings);
+        let is_new = |id: &PropertyId| self.assessments.get(*id) != Assessment::Violated;
+        expected.violated().filter(is_new).collect()
+    }
+
     /// Accepts the new violations that the source does not require. They would fail the fixed check.
-    pub(super) fn accept_price(&self, source: &Source, fix: &mut CheckedFix) {
+    pub(super) fn accept_price(
+        &self,
+        source: &Source,
+        price: &[PropertyId],
+        candidate: &mut Candidate,
+    ) {
+        // `--property` requires only what it names, and excludes `--accept`.
+        if self.check.plan.asked_by_name {
+            return;
+        }
         let Ok(model) = self.file.model(Some(&source.variant.name), &[]) else {
             return;
         };
-        let plan = Arc::make_mut(&mut fix.candidate.plan);
-        for &(id, assessment) in &fix.effect.worse {
-            if assessment == Assessment::Violated && plan.model.requires(id) && !model.requires(id)
-            {
+        let plan = Arc::make_mut(&mut candidate.plan);
+        for &id in price {
+            if plan.model.requires(id) && !model.requires(id) {
                 plan.accept(&[id]);
             }
         }

@@ -33,6 +33,8 @@ pub use trials::{Effort, Searcher, Trials};
 /// share the lower one.
 const MIN_STATES: usize = 100_000;
 const MAX_STATES: usize = 1_000_000;
+/// A check of named properties stops at their counterexamples, so its size says little about that of a proof.
+const MIN_STATES_AFTER_NAMED: usize = 500_000;
 /// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
 const MAX_ZONES_OF_CHECK: usize = 25_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
@@ -110,11 +112,14 @@ fn allowed_states(check: &CheckResult) -> usize {
     let states = check.statistics().states;
     let factor = match check.plan.model.program.timing {
         Some(_) if states > MAX_ZONES_OF_CHECK => return MIN_STATES,
-        Some(_) => 3,
+        Some(_) => 5,
         None => 10,
     };
     let allowed = states.saturating_mul(factor * weight(&check.plan));
-    allowed.clamp(MIN_STATES, MAX_STATES)
+    match check.plan.asked_by_name {
+        true => allowed.clamp(MIN_STATES_AFTER_NAMED, MAX_STATES),
+        false => allowed.clamp(MIN_STATES, MAX_STATES),
+    }
 }
 
 fn is_as_expected(check: &CheckResult) -> bool {
@@ -204,10 +209,11 @@ fn nearest_fix(
                     let both = best.into_iter().chain([*fix]);
                     best = both.min_by_key(|it| it.effect.flaws());
                 }
-                Trial::Refuted => {}
-                Trial::Unfinished(candidate) => {
-                    unchecked.get_or_insert(*candidate);
+                Trial::Unfinished(mut candidate) if unchecked.is_none() => {
+                    own.accept_price(&source, &own.expected_price(&source), &mut candidate);
+                    *unchecked = Some(*candidate);
                 }
+                Trial::Unfinished(_) | Trial::Refuted => {}
             }
             if best.as_ref().is_some_and(|it| it.effect.flaws() == 0) {
                 break;
@@ -215,7 +221,7 @@ fn nearest_fix(
         }
         if let Some(fix) = best {
             let mut fix = without_needless_settings(own, fix, assessor);
-            own.accept_price(&source, &mut fix);
+            own.accept_price(&source, &fix.effect.new_violations(), &mut fix.candidate);
             return Some(fix);
         }
     }

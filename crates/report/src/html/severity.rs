@@ -7,14 +7,15 @@ use fencepost_semantics::property::PropertyId;
 use crate::colour::Tone;
 use crate::harm;
 
-/// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock.
+/// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock,
+/// and so is tolerated harm to the data.
 pub fn notes(check: &CheckResult) -> Vec<PropertyId> {
+    let is_harmless = |id| harm::found(check).all(|it| it.0 != id);
     let is_note = |row: &&PropertyResult| match row.status {
         Status::Note => true,
+        Status::Finding => is_harmless(row.id),
         Status::Good | Status::Unknown => {
-            row.model().is_note(row.id)
-                && !row.is_defect()
-                && harm::found(check).all(|it| it.0 != row.id)
+            row.model().is_note(row.id) && !row.is_defect() && is_harmless(row.id)
         }
         _ => false,
     };

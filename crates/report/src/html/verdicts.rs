@@ -1,7 +1,7 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
 
 use fencepost_check::prelude::*;
-use fencepost_check::verdict_words::LEGEND;
+use fencepost_check::verdict_words::legend;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_trace::escape::markup;
 
@@ -53,7 +53,7 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
     format!(
         "<div class=\"verdicts\">{}</div><p class=\"hint\">{}. {}. Assumptions: {}.</p>{}{}",
         table(&["Property", "Verdict", "Meaning"], &rows),
-        markup(LEGEND),
+        markup(legend(!check.bounds().is_empty())),
         prose(&closing::covered(check)),
         prose(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
