@@ -68,7 +68,7 @@ impl StoreKind {
 /// A reason for findings that does not fail the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Accepted {
-    /// What every lease suffers without a fence at the data.
+    /// What any lock that expires allows without a fence at the data.
     Lease,
     Defect(Defect),
 }
@@ -205,7 +205,7 @@ pub struct Options {
     #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
     pub(crate) timeout: Option<Duration>,
 
-    /// Defects that do not fail the test, separated by commas; `lease` is what every lease suffers without a fence. `fencepost explain` lists them
+    /// Defects that do not fail the test, separated by commas; `lease` ignores the failures that any lock that expires has without a fence. `fencepost explain` lists them
     #[arg(
         long,
         value_enum,

@@ -281,7 +281,7 @@ impl Report {
     fn evidence(&self) -> Vec<String> {
         let baseline = &self.findings.baseline;
         let text = format!(
-            "A lone copy passes all checks within {}. Without a copy, these fail, as they should: {}.",
+            "A lone copy passes all checks within {}. These checks fail if the program never runs, so they work: {}.",
             shown_duration(baseline.work),
             joined(baseline.failing_at_first.keys().map(|it| &it.name), ", ")
         );

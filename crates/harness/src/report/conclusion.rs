@@ -208,7 +208,7 @@ impl Report {
             all if all == total && is_brief => String::new(),
             all if all == total => paragraph(FENCE),
             _ => paragraph(&format!(
-                "Every lease suffers {}. Use --accept lease to judge only the library.",
+                "Any lock that expires can violate {}. Use --accept lease to judge only the library.",
                 names.join(" and ")
             )),
         }

@@ -100,7 +100,7 @@ impl Report {
             ),
             (
                 Cause::Lease,
-                "What every lease suffers; only a fence at the data makes it harmless:",
+                "Possible with any lock that expires; only a fence at the data makes it harmless:",
             ),
         ] {
             let examples = self

@@ -7,7 +7,7 @@ pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: 
     items.join(separator)
 }
 
-pub(super) const FENCE: &str = "Every lease suffers this. Add a fence at the data, or use --accept lease to judge only the library.";
+pub(super) const FENCE: &str = "Any lock that expires can fail in this way. Add a fence at the data, or use --accept lease to judge only the library.";
 
 const WIDTH: usize = 100;
 
