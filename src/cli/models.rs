@@ -1,7 +1,6 @@
 //! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
 use std::fs;
-use std::io::{IsTerminal, stdout};
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -14,7 +13,7 @@ use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
-use super::output::{emit, emit_report, for_stdout};
+use super::output::{emit, emit_report, for_stdout, stdout_is_terminal};
 use super::{CliError, CliResult};
 
 /// List the built-in models, or show one of them
@@ -83,7 +82,7 @@ impl Models {
         let format = self.format.or(self.verbose.then_some(Format::Human));
         match (self.name.as_deref(), format) {
             (None, None | Some(Format::Human)) if !self.verbose => {
-                let list = match self.all || !stdout().is_terminal() {
+                let list = match self.all || !stdout_is_terminal() {
                     true => report::list,
                     false => report::systems,
                 };

@@ -27,6 +27,10 @@ pub(super) fn wants_color_in_errors() -> bool {
     AutoStream::choice(&std::io::stderr()) != ColorChoice::Never
 }
 
+pub(super) fn stdout_is_terminal() -> bool {
+    std::io::stdout().is_terminal()
+}
+
 pub(super) fn stderr_is_terminal() -> bool {
     std::io::stderr().is_terminal()
 }
@@ -61,14 +65,14 @@ pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), CliError> {
 
 /// As [`emit`], for a filter that keeps the encoding of its input. A terminal gets UTF-8.
 pub(super) fn emit_encoded(text: &Sanitised, encoding: Encoding) -> Result<(), CliError> {
-    match std::io::stdout().is_terminal() {
+    match stdout_is_terminal() {
         true => write(text.as_str().as_bytes()),
         false => write(&encoding.encode(text.as_str())),
     }
 }
 
 pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), CliError> {
-    if std::io::stdout().is_terminal() {
+    if stdout_is_terminal() {
         return Err(CliError::invalid(
             "a terminal cannot show a picture; write it to a file",
         ));

@@ -25,6 +25,14 @@ fn a_sound_first_variant_hides_no_broken_one() {
 }
 
 #[test]
+fn a_system_that_breaks_as_shipped_is_not_called_safe_first() {
+    let text =
+        template::text("t").replace("\n[[variant]]\n", "\n[[variant]]\nkind = \"as-shipped\"\n");
+    let text = stdout(&check_text(&text, &[]));
+    assert!(text.starts_with("t: LOST UPDATES with 1 pause"), "{text}");
+}
+
+#[test]
 fn a_pass_over_a_defect_is_not_green() {
     for (line, label) in [
         ("check setnx-then-expire", "AS EXPECTED"),

@@ -248,7 +248,11 @@ fn the_options_of_the_check_apply_to_the_table() {
             "markdown",
             "| 1 crash of worker | breaks | stuck-lock, leaked-lock | fencepost check",
         ),
-        ("--format", "html", "1 crash of worker</th><td>breaks</td>"),
+        (
+            "--format",
+            "html",
+            "1 crash of worker</th><td><span class=\"verdict violated\">breaks",
+        ),
     ] {
         shows(
             &check_text(PLAIN, &["--try-faults", option, value]),

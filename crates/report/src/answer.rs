@@ -25,7 +25,7 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// `variants` are of one model, and not empty. The headline has the system as it ships, or else the first variant,
+    /// `variants` are of one model, and not empty. The headline has the worst of the system as it ships, or else the first variant,
     /// and then any variant that is worse.
     pub fn of(variants: &[&CheckResult]) -> Answer {
         Answer::new(variants, true)
@@ -51,9 +51,10 @@ impl Answer {
                 qualified_name(it)
             )
         };
+        let is_shipped = worst.plan().variant_kind() == Some(VariantKind::AsShipped);
         Answer {
             tone: VariantOutcome::of(worst).tone,
-            headline: match Severity::of(first) == severity {
+            headline: match is_shipped || Severity::of(first) == severity {
                 true => clause(worst),
                 false => format!("{}; {}", clause(first), clause(worst)),
             },

@@ -78,7 +78,7 @@ impl Block {
             let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
             let taken = next.iter().map(height).sum();
             with_width(WIDTH, || {
-                shorten(&mut fields, MAX_ROWS.saturating_sub(taken))
+                shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
             });
         }
         let fields = fields.map(|it| rows(&it));

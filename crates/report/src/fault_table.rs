@@ -25,7 +25,7 @@ pub(super) struct Table<'a> {
 #[derive(Serialize)]
 pub(super) struct Row<'a> {
     #[serde(skip)]
-    outcome: FaultOutcome,
+    pub outcome: FaultOutcome,
     fault: &'a str,
     result: &'static str,
     properties: Vec<&'static str>,

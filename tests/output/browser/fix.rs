@@ -76,7 +76,7 @@ fn the_default_model_shows_the_refused_write() {
     assert!(fixed.contains("note: belief-overlap") && !fixed.contains("violates stale"));
     let difference = difference(&chrome, "default");
     assert!(
-        difference.contains("token 1") && difference.contains("refused"),
+        difference.contains("its token is 1") && difference.contains("refused"),
         "{difference}"
     );
 

@@ -11,6 +11,7 @@ pub mod page;
 pub mod panels;
 pub mod parts;
 mod severity;
+mod tried_faults;
 pub mod verdicts;
 
 pub use page::render;

@@ -9,7 +9,7 @@ use fencepost_check::prelude::*;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
-use super::{case, header, overview, panels, verdicts};
+use super::{case, header, overview, panels, tried_faults, verdicts};
 use crate::file_names::stems;
 use crate::{Invocation, Replayed, finding};
 
@@ -28,9 +28,8 @@ const SCRIPT: [&str; 2] = [panels::SCRIPT, include_str!("page.js")];
 pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(checks);
     let sections = checks.iter().zip(&ids).enumerate();
-    let sections = sections.map(|(index, (check, ids))| {
-        verdicts::section(index, check, ids, checks.len() == 1, invocation)
-    });
+    let sections = sections
+        .map(|(index, (check, ids))| verdicts::section(index, check, ids, checks.len() == 1));
     let in_block = match checks {
         [check] if !check.plan().checks_expectations() => finding::first_drawn(check),
         _ => None,
@@ -59,6 +58,11 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
         }
     }
     let mut opening = header::of_report(checks, answer.as_ref(), comparison_in_block, invocation);
+    opening.extend(
+        checks
+            .iter()
+            .filter_map(|it| tried_faults::section(it, checks.len() == 1, invocation)),
+    );
     opening += &match checks {
         [_] => "<nav id=\"others\" aria-label=\"Counterexamples\" hidden></nav>".to_owned(),
         _ => overview::configurations(checks, &ids),

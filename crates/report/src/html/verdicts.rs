@@ -8,22 +8,15 @@ use fencepost_trace::escape::markup;
 use super::parts::{prose, table};
 use super::severity;
 use crate::assumptions::Assumptions;
-use crate::fault_table::{TITLES, Table};
 use crate::file_names::Stems;
 use crate::formats::text;
 use crate::warning::WarningText as _;
-use crate::{Invocation, closing, coverage, property_table};
+use crate::{closing, coverage, property_table};
 
 /// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
-pub(super) fn section(
-    index: usize,
-    check: &CheckResult,
-    ids: &Stems,
-    is_alone: bool,
-    invocation: &Invocation,
-) -> String {
+pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: bool) -> String {
     format!(
-        "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}{}</details>\n",
+        "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}</details>\n",
         anchor(index),
         if is_alone { " open" } else { "" },
         markup(&check.plan().configuration_name()),
@@ -31,9 +24,6 @@ pub(super) fn section(
         prose(&check.plan().summary),
         markup(&check.plan().model.line()),
         of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
-        Table::of(check, invocation)
-            .map(|it| tried_faults(&it))
-            .unwrap_or_default(),
         never_taken(check),
     )
 }
@@ -70,18 +60,6 @@ fn remarks(check: &CheckResult) -> String {
         .chain(roundings)
         .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text)))
         .collect()
-}
-
-fn tried_faults(faults: &Table<'_>) -> String {
-    let heading = format!("\n<p><strong>{}</strong></p>\n", markup(&faults.heading));
-    let rows = faults.rows.iter().map(|row| {
-        let [fault, result, details, command] = row.cells().map(|it| markup(&it));
-        format!("<tr><th scope=\"row\">{fault}</th><td>{result}</td><td>{details}</td><td><code>{command}</code></td></tr>")
-    });
-    match &Vec::from_iter(rows)[..] {
-        [] => heading,
-        rows => heading + &table(&TITLES, rows),
-    }
 }
 
 fn never_taken(check: &CheckResult) -> String {
