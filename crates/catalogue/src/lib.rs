@@ -183,7 +183,12 @@ pub fn suggestion(word: &str) -> Option<Help> {
 
 /// Loads one of the [`entries`]. Tests ensure that each is valid.
 pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
+    ModelFile::parse(&format!("{}{BUILT_IN}", path(name)), text)
+}
+
+/// The path of an entry in the repository.
+#[must_use]
+pub fn path(name: &str) -> &str {
     let at = ENTRIES.iter().position(|(known, _)| *known == name);
-    let path = at.map_or(name, |at| PATHS[at]);
-    ModelFile::parse(&format!("{path}{BUILT_IN}"), text)
+    at.map_or(name, |at| PATHS[at])
 }

@@ -6,9 +6,10 @@
 mod concurrent;
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use fencepost_search::{Limit, Limits, Stop};
+use web_time::Instant;
 
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
 
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
@@ -14,6 +13,7 @@ use fencepost_search::{
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
+use web_time::Instant;
 
 use crate::clients::ClientFamily;
 

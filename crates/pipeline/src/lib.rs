@@ -1,4 +1,5 @@
-//! [`check`] leads from models to their [`Reports`]. The commands `check` and `explore` and the library's `Checker` call it.
+//! [`check`] leads from models to their [`Reports`]. The commands `check` and `explore`, the library's `Checker` and the playground
+//! call it.
 //!
 //! Nothing here or below needs a terminal, a server or the harness.
 

@@ -2,17 +2,21 @@
 //!
 //! An engine runs its work under a [`Deadline`], and long loops call [`checkpoint`]. At a limit the checkpoint
 //! unwinds to the nearest [`catch`], so a partial list of successors is never mistaken for a complete one.
-//! Without a deadline, or in a build with `panic = "abort"`, checkpoints do nothing.
+//! Without a deadline, checkpoints do nothing.
+//!
+//! WebAssembly, and any build with `panic = "abort"`, cannot unwind. There the work goes on until a loop that can leave
+//! its result open asks [`is_pending`], and [`catch`] then returns the limit.
 
 use std::any::Any;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 pub(crate) use fencepost_semantics::cancel::{MEMORY_STRIDE, checkpoint, checkpoint_growing};
 use fencepost_semantics::cancel::{Poll, set_handler};
+use web_time::Instant;
 
 use super::{Limit, Limits, memory};
 
@@ -24,6 +28,8 @@ const OVERRUN: u32 = 10;
 
 thread_local! {
     static CURRENT: RefCell<Option<Deadline>> = const { RefCell::new(None) };
+    /// The limit at which the work would have unwound.
+    static PENDING: Cell<Option<Limit>> = const { Cell::new(None) };
 }
 
 /// The unwinding payload.
@@ -125,10 +131,20 @@ impl Deadline {
 /// Runs `work` and returns the limit that cancelled it, if one did. Panics pass through.
 #[inline]
 pub(super) fn catch<T>(work: impl FnOnce() -> T) -> Result<T, Limit> {
+    if cfg!(panic = "abort") {
+        let enclosing = PENDING.take();
+        let result = work();
+        return PENDING.replace(enclosing).map_or(Ok(result), Err);
+    }
     catch_unwind(AssertUnwindSafe(work)).map_err(|payload| match payload.downcast::<Cancelled>() {
         Ok(cancelled) => cancelled.0,
         Err(panic) => resume_unwind(panic),
     })
+}
+
+/// Whether the work is cancelled, in a build that cannot unwind.
+pub(super) fn is_pending() -> bool {
+    cfg!(panic = "abort") && PENDING.get().is_some()
 }
 
 /// For code that catches panics: returns a panic's payload, and lets a cancellation unwind further.
@@ -161,10 +177,10 @@ fn cancel_at_limit(poll: Poll) {
 }
 
 fn cancel_if(reached: impl FnOnce(&Deadline) -> Option<Limit>) {
-    if cfg!(panic = "unwind")
-        && let Some(limit) = CURRENT.with_borrow(|it| it.as_ref().and_then(reached))
-    {
-        resume_unwind(Box::new(Cancelled(limit)));
+    match CURRENT.with_borrow(|it| it.as_ref().and_then(reached)) {
+        Some(limit) if cfg!(panic = "unwind") => resume_unwind(Box::new(Cancelled(limit))),
+        Some(limit) if !is_pending() => PENDING.set(Some(limit)),
+        _ => {}
     }
 }
 

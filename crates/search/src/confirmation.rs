@@ -1,8 +1,7 @@
 //! Keeps the replays of long counterexamples within the timeout.
 
-use std::time::Instant;
-
 use fencepost_semantics::property::CheckId;
+use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::{Counterexample, Findings, Limit, Limits, Stop, Undecided};

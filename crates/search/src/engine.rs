@@ -1,10 +1,10 @@
 //! The [`Engine`] trait: one search of one program, which yields [`Findings`] or a reason to restart.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
+use web_time::Instant;
 
 use crate::failure::Failure;
 use crate::findings::Findings;

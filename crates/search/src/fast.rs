@@ -4,13 +4,13 @@
 //! search has no findings, only a reason to restart.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::ClassId;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
+use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};

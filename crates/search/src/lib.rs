@@ -45,7 +45,7 @@ pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
 pub use hints::{Hints, LongestPause, PauseRange, Sketch};
-pub use limits::{Limit, Limits, Progress, ProgressHandle, SharedUsage};
+pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;
 pub use verdict::{Verdict, missing_background};

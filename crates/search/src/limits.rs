@@ -1,12 +1,13 @@
 //! Resource limits of a search, and its progress.
 
 use std::fmt;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use fencepost_language::document::wording::counted;
 use serde::{Deserialize, Serialize};
+use web_time::Instant;
 
 /// Resource limits of a search. `None` means unlimited.
 #[derive(Clone, Debug, Default)]
@@ -45,11 +46,17 @@ pub struct ProgressHandle {
     pub waiting: AtomicUsize,
 }
 
+/// Is told each update of a [`ProgressHandle`], in a program that has no other thread to read them.
+pub static PROGRESS_OBSERVER: OnceLock<fn(Progress)> = OnceLock::new();
+
 impl ProgressHandle {
     pub(crate) fn publish(&self, progress: Progress) {
         self.states.store(progress.states, Ordering::Relaxed);
         self.depth.store(progress.depth, Ordering::Relaxed);
         self.waiting.store(progress.waiting, Ordering::Relaxed);
+        if let Some(observe) = PROGRESS_OBSERVER.get() {
+            observe(progress);
+        }
     }
 }
 

@@ -17,10 +17,17 @@ const RESERVE: usize = 64 << 20;
 const HEADROOM_DIVISOR: usize = 4;
 
 /// Resident set size in bytes, if the system reports it.
-#[cfg(not(target_os = "linux"))]
+#[cfg(not(any(target_os = "linux", target_arch = "wasm32")))]
 #[must_use]
 pub fn resident() -> Option<usize> {
     memory_stats::memory_stats().map(|it| it.physical_mem)
+}
+
+/// The size of the module's memory, which never shrinks.
+#[cfg(target_arch = "wasm32")]
+#[must_use]
+pub fn resident() -> Option<usize> {
+    std::arch::wasm32::memory_size::<0>().checked_mul(64 << 10)
 }
 
 /// Resident set size in bytes, if `/proc` is mounted.
@@ -40,6 +47,10 @@ pub(crate) fn can_allocate(bytes: usize) -> bool {
 
 /// Allocates and frees `bytes` without touching them, which detects limits such as `ulimit -v`.
 fn is_granted(bytes: usize) -> bool {
+    // There a probe would count as used for good.
+    if cfg!(target_arch = "wasm32") {
+        return isize::try_from(bytes).is_ok();
+    }
     let mut probe: Vec<u8> = Vec::new();
     // Keeps the allocation from being optimised away.
     black_box(&mut probe).try_reserve_exact(bytes).is_ok()

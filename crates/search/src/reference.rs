@@ -2,7 +2,6 @@
 //! other engines are tested against it.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
 
 use fencepost_language::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
@@ -11,6 +10,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::space::{InterpretedSpace, StateSpace};
+use web_time::Instant;
 
 use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};

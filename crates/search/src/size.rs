@@ -2,13 +2,13 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::CheckSet;
+use web_time::Instant;
 
 use crate::cancel::Deadline;
 use crate::parallel::slot_values;

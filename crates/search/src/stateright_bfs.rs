@@ -10,13 +10,13 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
 
 use fencepost_language::program::ClassId;
 use fencepost_semantics::interpreter::{Event, Product, ProductState, is_progress, may_stop_time};
 use fencepost_semantics::property::{CheckId, CheckSet, Property, carrier};
 use fencepost_semantics::trap::{self, Traps};
 use stateright::{Checker, Model, Path};
+use web_time::Instant;
 
 use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, MemoryGuard};

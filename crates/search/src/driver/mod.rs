@@ -32,13 +32,13 @@ mod tests;
 use std::cmp::max_by_key;
 use std::mem;
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property, check_size};
 use fencepost_semantics::static_cutoffs::known_in_advance;
+use web_time::Instant;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure, INTERNAL_ERROR};

@@ -36,6 +36,15 @@ impl Pages {
         if bytes < MMAP_THRESHOLD {
             return Ok(Pages::small(bytes));
         }
+        // WebAssembly has no mappings.
+        if cfg!(target_arch = "wasm32") {
+            let (mut words, count) = (Vec::new(), bytes.div_ceil(size_of::<u64>()));
+            words
+                .try_reserve_exact(count)
+                .map_err(|_| Limit::NoMemory)?;
+            words.resize(count, 0);
+            return Ok(Pages::Heap(words.into_boxed_slice(), bytes));
+        }
         // Huge pages must be aligned. The rest after the last whole one gets small pages.
         let huge = bytes / HUGE_PAGE * HUGE_PAGE;
         let padding = huge.min(HUGE_PAGE);

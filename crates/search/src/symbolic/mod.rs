@@ -17,11 +17,11 @@ mod relation;
 mod tick;
 
 use std::collections::HashMap;
-use std::time::Instant;
 
 use fencepost_language::collections::OrderBy;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel};
+use web_time::Instant;
 
 use self::blocks::Blocks;
 use self::budget::Budget;

@@ -55,19 +55,19 @@ mod traps;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_language::program::Program;
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
+use web_time::Instant;
 
 use self::closure::Closure;
 use self::cross_check::cross_check;
 use self::pair::{Instance, Pair};
 use self::scope::Scope;
-use crate::cancel::Deadline;
+use crate::cancel::{self, Deadline};
 use crate::driver::in_flight;
 use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Undecided};
@@ -297,6 +297,9 @@ fn close(
 ) -> Result<CheckSet, Unsupported> {
     loop {
         let may_grow = closure.advance()?;
+        if cancel::is_pending() {
+            return Ok(findings.asked);
+        }
         (result.views, result.joins) = (closure.views.all.len() as u64, closure.joins);
         findings
             .cutoffs

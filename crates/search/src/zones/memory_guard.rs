@@ -1,6 +1,8 @@
 //! Cancels a search of zones at the memory limit.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use web_time::Instant;
 
 /// Locations and zones between two checks of the memory limit.
 const MEMORY_INTERVAL: usize = 256;

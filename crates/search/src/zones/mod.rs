@@ -49,13 +49,13 @@ mod windows;
 mod witness;
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::{MAX_DURATION, Nanos};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::true_time;
 use fencepost_semantics::property::CheckSet;
+use web_time::Instant;
 
 pub use self::longer_pauses::pause_length;
 pub(crate) use self::round::FIRST_PROBE;

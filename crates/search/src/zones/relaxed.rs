@@ -75,7 +75,7 @@ impl Relaxed {
     /// an error or a cutoff other than the `expected` ones, it returns the properties that it fails on.
     pub(super) fn advance(&mut self, zones: usize, expected: &[Cutoff]) -> Result<bool, CheckSet> {
         let Relaxed { automaton, reach } = self;
-        while reach.zones < zones {
+        while reach.zones < zones && !crate::cancel::is_pending() {
             let Some(at) = reach.next(automaton, &|_, _| true) else {
                 return Ok(true);
             };

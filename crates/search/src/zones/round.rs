@@ -312,7 +312,7 @@ impl<'a> Round<'a> {
                 if self.suspects.len() > suspected {
                     next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
                 }
-                if self.automaton.inexact_ranks.is_some() {
+                if self.automaton.inexact_ranks.is_some() || crate::cancel::is_pending() {
                     return Ok(Break(()));
                 }
                 if self.reach.zones >= next_probe {

@@ -33,7 +33,7 @@ impl Scout {
 
     /// Explores this many more locations, or explores them again.
     pub(super) fn advance(&mut self, automaton: &mut Automaton, steps: usize) {
-        for _ in 0..steps {
+        for _ in (0..steps).take_while(|_| !crate::cancel::is_pending()) {
             let Some(at) = self.reach.next(automaton, &|_, _| true) else {
                 return;
             };

@@ -2,7 +2,9 @@
 //! it in the host list and accepts those after it.
 
 use std::net::TcpStream;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+use web_time::Instant;
 
 use super::Cluster;
 use super::handshake::{

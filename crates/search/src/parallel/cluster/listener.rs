@@ -5,7 +5,8 @@
 
 use std::io::{ErrorKind, Read};
 use std::net::{TcpListener, TcpStream};
-use std::time::Instant;
+
+use web_time::Instant;
 
 use super::Cluster;
 use super::handshake::{

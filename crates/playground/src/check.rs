@@ -1,0 +1,61 @@
+//! Calls the pipeline as `fencepost check --threads 1 --format html` does.
+
+use std::convert::Infallible;
+
+use fencepost_check::prelude::*;
+use fencepost_check::{Backend, PlanError, Session};
+use fencepost_pipeline::{Error, Stage};
+use fencepost_report::ReportOptions;
+use fencepost_report::formats::text;
+use fencepost_report::sanitise::Sanitised;
+use fencepost_search::{Fast, Limits};
+use serde_json::{Value, json};
+
+use crate::host;
+use crate::input::{Input, invocation};
+
+pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> {
+    let (limits, invocation) = (limits.begun(), invocation());
+    let file = input.file().map_err(rendered)?;
+    let options = input.options().map_err(rendered)?;
+    let start = |_: &[_]| {
+        host::started(Sanitised::plain(&input.command(&file, &options.set)).as_str());
+        Ok::<_, Infallible>(Session::new(Backend::Fast(Fast::default()), &limits))
+    };
+    let show = |stage, checks: &[_]| {
+        if stage == Stage::Verdicts {
+            let style = ReportOptions::plain(invocation.clone());
+            let text = text::verdicts(checks, true, &style, false);
+            host::decided(Sanitised::plain(&text).as_str());
+        }
+        Ok(())
+    };
+    let reports = match fencepost_pipeline::check(&[&file], &options, start, show) {
+        Ok((reports, _)) => reports,
+        Err(Error::Plan((_, error))) => return Err(rendered(error)),
+        Err(Error::Search(it)) => return Err(Sanitised::plain(&text::failure(&it.0, &it.1))),
+    };
+    let html = reports
+        .html(&invocation)
+        .map_err(|it| Sanitised::plain(&format!("error: {it}")))?;
+    let fix = match &reports.checks[..] {
+        [check] => check.advice().fix.as_ref(),
+        _ => None,
+    };
+    // The time can also end during the search for a fix, or among further faults.
+    let is_out_of_time = limits
+        .spent
+        .since
+        .is_some_and(|it| limits.is_over(it).is_some());
+    Ok(json!({
+        "fixed": fix.map(|it| input.with_settings_of(&it.candidate.plan)),
+        "html": html.as_str(),
+        "text": reports.text(&invocation, false).as_str(),
+        "exitCode": reports.conclusion().exit_code(),
+        "reachedLimit": is_out_of_time || reports.checks.iter().any(|it| it.stopped_search().is_some()),
+    }))
+}
+
+fn rendered(error: impl Into<PlanError>) -> Sanitised {
+    Sanitised::plain(&error.into().render(false))
+}

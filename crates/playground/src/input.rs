@@ -1,0 +1,110 @@
+//! [`Input`]: a model with its settings, as the page has them.
+
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, Options, WantedFixes};
+use fencepost_language::document::wording::for_a_shell;
+use fencepost_language::document::{SourceText, toml};
+use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_report::Invocation;
+use fencepost_semantics::property::PropertyId;
+use serde::{Deserialize, Serialize};
+
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Input {
+    pub(crate) text: String,
+    pub(crate) variant: Option<String>,
+    /// The key and the value of each `--set`.
+    set: Vec<(String, String)>,
+    property: Vec<String>,
+    accept: Vec<String>,
+    try_faults: bool,
+}
+
+pub(crate) fn invocation() -> Invocation {
+    Invocation {
+        program: "fencepost".to_owned(),
+        explorer: ([127, 0, 0, 1], 3000).into(),
+    }
+}
+
+impl Input {
+    /// The name of the download, which reports and commands use too.
+    pub(crate) fn file_name(&self) -> String {
+        let root = toml::parse_recovering(&SourceText::file("", &*self.text)).root;
+        let name = root.entry("name").and_then(|it| it.node.text());
+        let is_word = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_alphanumeric());
+        let name = name.filter(|it| it.split('-').all(is_word));
+        format!("{}.toml", name.unwrap_or("model"))
+    }
+
+    /// An unchanged model of the catalogue is loaded as built in, so that its commands need no download.
+    pub(crate) fn file(&self) -> Result<ModelFile, Vec<SpecError>> {
+        let mut entries = fencepost_catalogue::entries().iter();
+        match entries.find(|(_, text)| *text == self.text) {
+            Some((name, text)) => fencepost_catalogue::parse(name, text),
+            None => ModelFile::parse(&self.file_name(), &self.text),
+        }
+    }
+
+    pub(crate) fn options(&self) -> Result<Options, SpecError> {
+        if !self.property.is_empty() && !self.accept.is_empty() {
+            return Err(SpecError::new(
+                "--accept cannot be used with --property; leave one of the two out",
+            ));
+        }
+        let set = self
+            .set
+            .iter()
+            .map(|(key, value)| Override::parse(&format!("{key}={value}")));
+        let ids = |names: &[String]| names.iter().map(|it| PropertyId::from_name(it)).collect();
+        Ok(Options {
+            variant: self.variant.clone(),
+            set: set.collect::<Result<_, _>>()?,
+            property: ids(&self.property),
+            accept: ids(&self.accept),
+            try_faults: self.try_faults,
+            fixes: WantedFixes::All,
+            ..Options::default()
+        })
+    }
+
+    pub(crate) fn command(&self, file: &ModelFile, set: &[Override]) -> String {
+        let mut command = invocation().check_all(file.argument(), set);
+        let flags = [
+            ("variant", self.variant.as_slice()),
+            ("property", &self.property),
+            ("accept", &self.accept),
+        ];
+        for (flag, values) in flags {
+            command.extend(
+                values
+                    .iter()
+                    .map(|it| format!(" --{flag} {}", for_a_shell(it))),
+            );
+        }
+        if self.try_faults {
+            command += " --try-faults";
+        }
+        command
+    }
+
+    /// The same model, with the settings of a fix.
+    pub(crate) fn with_settings_of(&self, plan: &CheckPlan) -> Input {
+        let pair = |it: &Override| {
+            Some((
+                it.key().to_owned(),
+                it.argument().split_once('=')?.1.to_owned(),
+            ))
+        };
+        let accept = plan.accepted().iter().filter(|_| self.property.is_empty());
+        Input {
+            text: self.text.clone(),
+            variant: plan.variant.clone(),
+            set: plan.overrides.iter().filter_map(pair).collect(),
+            property: self.property.clone(),
+            accept: accept.map(ToString::to_string).collect(),
+            try_faults: false,
+        }
+    }
+}

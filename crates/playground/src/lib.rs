@@ -1,0 +1,49 @@
+//! The functions that the playground's worker calls. Arguments and results are JSON, whose types are in
+//! `playground/src/protocol.mjs`.
+
+mod check;
+mod describe;
+mod host;
+mod input;
+
+use fencepost_language::syntax::tokens::keywords;
+use serde_json::json;
+use wasm_bindgen::prelude::*;
+
+/// Has panics and progress sent to the worker.
+#[wasm_bindgen(start)]
+pub fn start() {
+    std::panic::set_hook(Box::new(|panic| host::panicked(&panic.to_string())));
+    fencepost_search::PROGRESS_OBSERVER.get_or_init(|| |it| host::progress(it.states));
+}
+
+/// The built-in models, and the keywords of the language.
+#[wasm_bindgen]
+#[must_use]
+pub fn catalogue() -> String {
+    let models = fencepost_catalogue::entries().iter().map(|(name, text)| {
+        json!({ "name": name, "path": fencepost_catalogue::path(name), "text": text })
+    });
+    json!({ "models": Vec::from_iter(models), "keywords": Vec::from_iter(keywords()) }).to_string()
+}
+
+/// A model's errors, variants and settings.
+#[wasm_bindgen]
+pub fn describe(input: &str) -> Result<String, JsError> {
+    Ok(describe::describe(&serde_json::from_str(input)?).to_string())
+}
+
+/// The reports of `fencepost check` with `--timeout` and `--max-memory`, or its error.
+#[wasm_bindgen]
+pub fn check(input: &str, seconds: u32, mebibytes: usize) -> Result<String, JsError> {
+    let limits = fencepost_search::Limits {
+        time: Some(std::time::Duration::from_secs(seconds.into())),
+        memory: Some(mebibytes.saturating_mul(1 << 20)),
+        watch: Some(Default::default()),
+        ..Default::default()
+    };
+    let result = check::check(&serde_json::from_str(input)?, &limits);
+    Ok(result
+        .unwrap_or_else(|error| json!({ "error": error.as_str() }))
+        .to_string())
+}
