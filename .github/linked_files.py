@@ -1,4 +1,4 @@
-"""An mdBook preprocessor that adds the files outside docs/ to which the manual links."""
+"""An mdBook preprocessor that adds the files outside docs/ to which the manual links, and links to the playground."""
 
 import json
 import posixpath
@@ -6,6 +6,8 @@ import re
 import sys
 from pathlib import Path
 from typing import Any
+
+from run_links import with_run_links
 
 DOCS = "docs/"
 LINK = re.compile(r"\]\((?![a-z]+:|#)([^)#\s]+)")
@@ -53,11 +55,13 @@ def main() -> None:
     _, book = json.load(sys.stdin)
     outside: list[str] = []
     for page in (it["Chapter"] for it in book["items"] if "Chapter" in it):
-        page["content"] = relinked(page["content"], DOCS + page["source_path"], outside)
+        file = DOCS + page["source_path"]
+        page["content"] = relinked(with_run_links(page["content"], file, chapter_path(file)), file, outside)
     texts = {}
     for file in outside:  # The list grows meanwhile.
         is_page = file.endswith(".md") or Path(file).is_dir()
-        texts[file] = relinked(content(file), file, outside) if is_page else content(file)
+        text = with_run_links(content(file), file, chapter_path(file))
+        texts[file] = relinked(text, file, outside) if is_page else text
     files = [chapter(it, texts[it], chapter_path(it), []) for it in sorted(texts)]
     for number, item in enumerate(files, 1):
         item["Chapter"]["number"] = [1, number]

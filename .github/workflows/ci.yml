@@ -31,6 +31,18 @@ jobs:
           name: timings-run
           path: /var/cache/fencepost-ci/timings
 
+  playground:
+    name: The playground against the command
+    runs-on: ubuntu-latest
+    container: rust:1.95-bookworm
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/setup
+        with:
+          part: playground
+      - run: .ci/full playground
+
   quick:
     name: Quick tests on ${{ matrix.runner }}
     strategy:

@@ -15,13 +15,13 @@ jobs:
   build:
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/setup
         with:
           part: site # Only reads the caches of the CI job
-      - run: .ci/full --force site
+      - run: .ci/full --force site playground
       - uses: actions/upload-pages-artifact@v4
         with:
           path: target/site

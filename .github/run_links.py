@@ -1,0 +1,44 @@
+"""Adds links to the playground to the pages of the site. playground/src/link.mjs defines their format."""
+
+import base64
+import json
+import re
+import tomllib
+import zlib
+from pathlib import Path
+
+# In the manual, any other TOML has a tag after `toml`.
+MODEL = re.compile(r"^```toml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+TOML_LINK = re.compile(r"\]\(([^):\s]+\.toml)\)")
+TITLE = re.compile(r"^# .*", re.MULTILINE)
+ENTRY_PAGES = ["docs/README.md", "docs/start/playground.md"]
+
+
+def link(playground: str, text: str, variant: str | None = None) -> str:
+    data = json.dumps({"text": text, "variant": variant, "set": [], "property": [], "accept": [], "tryFaults": False})
+    fragment = base64.urlsafe_b64encode(zlib.compress(data.encode(), 9)).decode().rstrip("=")
+    return f'<a href="{playground}#1.{fragment}" title="Check this model in the playground">▶&nbsp;Run</a>'
+
+
+def link_to_file(playground: str, path: Path) -> str:
+    """Empty unless the file is a model. One of the catalogue opens on its first variant."""
+    text = path.read_text(encoding="utf-8")
+    model = tomllib.loads(text)
+    if "model" in model or not model.keys() & {"client", "node", "service"}:  # A schedule names its model.
+        return ""
+    variants = model.get("variant") if "models" in path.parts else None
+    return " " + link(playground, text, variants[0]["name"] if variants else None)
+
+
+def with_run_links(page: str, file: str, chapter: str) -> str:
+    """`page` is the Markdown for a file of the repository, and `chapter` its path within the book."""
+    playground, path = "../" * chapter.count("/") + "playground/index.html", Path(file)
+    if path.suffix == ".toml":
+        return TITLE.sub(lambda it: f"{it[0]}\n\n{link_to_file(playground, path)}", page, count=1)
+    if file in ENTRY_PAGES:
+        page = TITLE.sub(rf'\g<0>\n\n<a href="{playground}"><b>▶ Open the playground</b></a>', page, count=1)
+    if file.startswith("docs/"):
+        page = MODEL.sub(lambda it: f"{it[0]}\n\n{link(playground, it[1])}", page)
+    if path.suffix == ".md":
+        page = TOML_LINK.sub(lambda it: it[0] + link_to_file(playground, path.parent / it[1]), page)
+    return page

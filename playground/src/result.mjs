@@ -1,0 +1,126 @@
+// Runs a check, and shows its progress and its report.
+
+/** @import { Input, Progress } from "./protocol.mjs" */
+import { call } from "./checker.mjs";
+import { byId, element, messageOf } from "./dom.mjs";
+
+const MEBIBYTES = 1024;
+
+/** A search ends itself at its time limit, except within a long step. It gets this much longer to report. */
+const GRACE_MS = 10_000;
+
+/** @type {AbortController | null} */
+let running = null;
+let checked = "";
+
+export function stop() {
+  running?.abort(new Error("You stopped the check."));
+}
+
+export function clear() {
+  stop();
+  [running, checked] = [null, ""];
+  byId("outdated").hidden = true;
+  show({ status: "Nothing was checked." });
+  setBusy(false);
+}
+
+/** Shows that a check is about to begin. */
+export function prepare() {
+  clear();
+  show({ status: "" });
+  byId("progress").textContent = "Reading the model";
+  setBusy(true);
+}
+
+/**
+ * Marks a report that is not about this input.
+ * @param {Input | null} input `null` while it is incomplete.
+ */
+export function compareWith(input) {
+  const isOutdated = checked !== "" && checked !== JSON.stringify(input);
+  byId("outdated").hidden = !isOutdated;
+  byId("fix").disabled = isOutdated;
+}
+
+/**
+ * Replaces any check that is running.
+ * @param {Input} input
+ * @param {number} seconds
+ * @param {(fixed: Input) => void} applyFix
+ */
+export async function check(input, seconds, applyFix) {
+  stop();
+  const own = (running = new AbortController());
+  const begin = performance.now();
+  const elapsed = () => ((performance.now() - begin) / 1000).toFixed(1);
+  /** @type {Progress} */
+  const known = {};
+  const showProgress = () => {
+    const work = known.verdicts ? `Trying ${input.tryFaults ? "faults and " : ""}fixes` : "Searching";
+    byId("progress").textContent = `${work} for ${elapsed()} s. States: ${(known.states ?? 0).toLocaleString("en")}`;
+  };
+  checked = JSON.stringify(input);
+  compareWith(input);
+  show({ status: "" });
+  showProgress();
+  setBusy(true);
+
+  const frame = newFrame();
+  const ticker = setInterval(showProgress, 200);
+  const watchdog = setTimeout(() => own.abort(new Error(`The check exceeded the limit of ${seconds} s.`)), seconds * 1100 + GRACE_MS);
+  try {
+    const reports = await call("check", [input, seconds, MEBIBYTES], own.signal, (it) => {
+      Object.assign(known, it);
+      if (it.verdicts) show({ status: "", text: it.verdicts });
+    });
+    if ("error" in reports) {
+      show({ status: "Nothing was checked.", text: reports.error });
+    } else {
+      const status = reports.reachedLimit
+        ? "A search reached a limit, and what it left open is unknown. To check without limits, run:"
+        : `Checked in ${elapsed()} s. In a terminal:`;
+      show({ ...reports, status, command: known.command });
+      void frame.then((it) => it?.postMessage(reports.html, "*"));
+      byId("fix").onclick = () => reports.fixed && applyFix(reports.fixed);
+    }
+  } catch (error) {
+    if (running !== own) return;
+    const reason = own.signal.aborted ? messageOf(error) : `The checker crashed, perhaps for lack of memory (${messageOf(error)}).`;
+    const result = known.verdicts ? "The verdicts below stand, but fixes and further faults are unknown." : "The result is unknown.";
+    const next = known.command ? "To check on your machine, run:" : "Download the model, and run `fencepost check` on it.";
+    show({ status: `${reason} ${result} ${next}`, command: known.command, text: known.verdicts });
+  } finally {
+    clearInterval(ticker);
+    clearTimeout(watchdog);
+    if (running === own) setBusy(false);
+  }
+}
+
+/** @param {boolean} isBusy */
+function setBusy(isBusy) {
+  byId("result").ariaBusy = String(isBusy);
+  byId("running").hidden = !isBusy;
+  byId("stop").disabled = !isBusy || !running;
+}
+
+/** @param {{ status: string, command?: string, text?: string, html?: string, fixed?: Input | null }} parts */
+function show({ status, command = "", text = "", html, fixed }) {
+  byId("fix").hidden = !fixed;
+  byId("status").textContent = status;
+  byId("command").textContent = command;
+  byId("text").textContent = text;
+  byId("view").hidden = !html;
+  byId("report").hidden = !html;
+}
+
+/**
+ * Loads an empty frame while the search runs. It has no origin, so the report's script cannot reach the page or the drafts.
+ * @returns {Promise<Window | null>}
+ */
+function newFrame() {
+  const frame = element("iframe", { title: "Report", src: "report.html" });
+  frame.sandbox.add("allow-scripts", "allow-downloads");
+  byId("report").replaceChildren(frame);
+  return new Promise((resolve) => frame.addEventListener("load", () => resolve(frame.contentWindow)));
+}

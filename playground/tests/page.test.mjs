@@ -1,0 +1,231 @@
+// Drives the page in Chromium. SCREENSHOTS names a directory for pictures.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, test } from "node:test";
+import { deflateSync } from "node:zlib";
+import { serve } from "../site.mjs";
+import { encode } from "../src/link.mjs";
+import { builtIn, launch, ofText } from "./support.mjs";
+
+const [browser, { url, close }] = await Promise.all([launch(), serve()]);
+after(() => Promise.all([browser.close(), close()]));
+
+const LONG_SEARCH = builtIn("zookeeper", "defaults", { "client.count": "6" });
+
+/** A test in a new profile. It also fails on an error of a script, and on any request but one for the playground's files. */
+function pageTest(name, body, viewport = { width: 1440, height: 900 }) {
+  test(name, async () => {
+    const context = await browser.newContext({ viewport });
+    context.setDefaultTimeout(120_000);
+    const problems = [];
+    context.on("weberror", (it) => problems.push(it.error().stack));
+    context.on("request", (it) => (it.method() === "GET" && /^[\w.]*$/.test(it.url().replace(url, ""))) || problems.push(it.url()));
+    const page = await context.newPage();
+    try {
+      await body(page);
+      assert.deepEqual(problems, []);
+    } finally {
+      if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name.replace(/\W+/g, "-")}.png` });
+      await context.close();
+    }
+  });
+}
+
+const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
+const open = async (page, input) => page.goto(`${url}#${await encode(input)}`);
+
+/** Waits for the end of the check, and returns its text report. */
+async function report(page) {
+  await page.waitForSelector("#result[aria-busy=false]");
+  return page.textContent("#text");
+}
+
+async function prepend(page, text) {
+  await page.click(".cm-content");
+  await page.keyboard.press("Control+Home");
+  await page.keyboard.insertText(text);
+}
+
+async function replaceLine(page, hasText, text) {
+  await page.locator(".cm-line", { hasText }).first().click();
+  await page.keyboard.press("End");
+  await page.keyboard.press("Shift+Home");
+  await page.keyboard.insertText(text);
+}
+
+pageTest("it opens on the counterexample beside its fix", async (page) => {
+  await page.goto(url);
+  assert.match(await report(page), /^FAILED +stale-overwrite, lost-update/m);
+  const drawings = page.frameLocator("iframe").locator(".strip:visible");
+  const [bug, fix] = [await drawings.nth(0).boundingBox(), await drawings.nth(1).boundingBox()];
+  assert.ok(bug.x + bug.width <= fix.x && fix.y < 900, JSON.stringify([bug, fix]));
+});
+
+pageTest("a link within the report stays in the report", async (page) => {
+  await page.goto(url);
+  await page.frameLocator("iframe").locator("#others a", { hasText: "lost-update" }).click();
+  await page.frameLocator("iframe").locator("h2:visible", { hasText: "counterexample to lost-update" }).waitFor();
+  assert.equal(await page.frames()[1].evaluate("origin"), "null");
+});
+
+pageTest("it fits a phone", async (page) => {
+  await page.goto(url);
+  await shows(page.frameLocator("iframe"), "body", "Cause");
+  assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
+}, { width: 390, height: 844 });
+
+pageTest("an error is shown at its line, and its correction passes", async (page) => {
+  await page.goto(url);
+  const line = builtIn("study-guide").text.split("\n").indexOf('fencing = "off"') + 1;
+  await replaceLine(page, 'fencing = "off"', 'fencing = "raeds"');
+  await shows(page, "#errors", new RegExp(`Line ${line}: .*reads`, "s"));
+  await shows(page, ".cm-lintRange-error", "raeds");
+  assert.ok(await page.isVisible("#outdated"));
+  await page.click("#check");
+  assert.match(await report(page), new RegExp(`^error.*study-guide.toml:${line}:`, "s"));
+
+  await replaceLine(page, "raeds", 'fencing = "reads"');
+  await page.keyboard.press("Control+Enter");
+  assert.match(await report(page), /^PASSED/m);
+  await page.waitForSelector("#errors button", { state: "detached" });
+  const [download] = await Promise.all([page.waitForEvent("download"), page.click("#download")]);
+  assert.equal(download.suggestedFilename(), "study-guide.toml");
+  assert.equal(readFileSync(await download.path(), "utf8").split("\n")[line - 1], 'fencing = "reads"');
+});
+
+pageTest("a pasted model is checked without the variant of the previous one", async (page) => {
+  await page.goto(url);
+  await shows(page, "#variant", "fenced-reads");
+  await page.click(".cm-content");
+  await page.keyboard.press("Control+A");
+  await page.keyboard.insertText(builtIn("study-guide").text.split("[[variant]]")[0].replace('"study-guide"', '"mine"'));
+  await page.click("#check");
+  assert.match(await report(page), /^mine: FAILED/);
+  await page.reload();
+  await shows(page, "#model option:checked", /^mine,/);
+});
+
+pageTest("menus and fields choose the configuration", async (page) => {
+  await page.goto(url);
+  await page.selectOption("#model", { label: "redis-single" });
+  await shows(page, "#command", "redis-single --variant as-documented");
+  await page.selectOption("#variant", "no-pauses");
+  await page.fill("[name=ttl]", "9");
+  await page.click("#try-faults");
+  assert.match(await report(page), /^PASSED/m);
+  assert.equal(await page.textContent("#command"), "fencepost check redis-single --set 'ttl=9' --variant no-pauses --try-faults");
+  assert.ok((await page.frameLocator("iframe").getByText("breaks").first().boundingBox()).y < 900);
+  await page.fill("#other", "adversary.pauses=any");
+  assert.ok(await page.isVisible("#outdated"));
+  await page.keyboard.press("Enter");
+  assert.match(await report(page), /^FAILED/m);
+  await page.click("#fix");
+  assert.match(await report(page), /^PASSED/m);
+  await shows(page, "#changed", /adversary.pauses=any.*sql-fence=true/);
+  await shows(page, ".tok-keyword", "state");
+});
+
+pageTest("a long search shows progress, allows edits and can be stopped", async (page) => {
+  await open(page, LONG_SEARCH);
+  await shows(page, "#progress", /States: [1-9]/);
+  await prepend(page, "# mine\n");
+  await page.click("#stop");
+  assert.equal(await report(page), "");
+  await shows(page, "#state", /stopped.*unknown.*fencepost check zookeeper --clients 6 --variant defaults/);
+  await Promise.all(page.workers().map((it) => new Promise((resolve) => it.on("close", resolve))));
+  await page.reload();
+  await shows(page, ".cm-line", "# mine");
+  await shows(page, "#changed", "client.count=6");
+});
+
+pageTest("the time limit gives unknown, and the command", async (page) => {
+  await open(page, LONG_SEARCH);
+  await page.selectOption("#seconds", "5");
+  await page.click("#check");
+  await report(page);
+  assert.match(await page.textContent("#state"), /limit.*unknown.*fencepost check zookeeper/);
+});
+
+pageTest("a crash of the worker gives unknown, and loses no edit", async (page) => {
+  await page.goto(url);
+  await prepend(page, "# mine\n");
+  await page.route("**/worker.js", async (route) => {
+    const crash = ';fencepostHost.progress = () => { throw new WebAssembly.RuntimeError("unreachable"); };';
+    await route.fulfill({ contentType: "text/javascript", body: (await (await route.fetch()).text()) + crash });
+  });
+  await page.click("#check");
+  await shows(page, "#state", /crashed.*unknown.*fencepost check study-guide.toml/);
+  await page.unrouteAll({ behavior: "wait" });
+  await page.click("#check");
+  assert.match(await report(page), /^FAILED/m);
+  await shows(page, ".cm-line", "# mine");
+});
+
+pageTest("an edit survives a link, the edit of another model and a new tab", async (page) => {
+  await page.goto(url);
+  await prepend(page, "# first\n");
+  await open(page, builtIn("no-expiry", "unfenced"));
+  await shows(page, "#command", "no-expiry");
+  await prepend(page, "# second\n");
+  const tab = await page.context().newPage();
+  await tab.goto(url);
+  for (const [index, text] of ["# second", "# first"].entries()) {
+    await tab.selectOption("#model", { index });
+    await shows(tab, ".cm-line", text);
+  }
+});
+
+pageTest("an edit that cannot be saved gets a warning", async (page) => {
+  await page.addInitScript("Storage.prototype.setItem = () => { throw new Error('full'); }");
+  await page.goto(url);
+  await prepend(page, "# mine\n");
+  await shows(page, "#notice", "not saved");
+});
+
+pageTest("a shared link opens in another browser", async (page) => {
+  await page.goto(url);
+  await prepend(page, "# é🔒\n");
+  await page.fill("#other", "resource.fencing=reads");
+  await page.click("#share");
+  const other = await browser.newPage();
+  await other.goto(await page.inputValue("#notice input"));
+  assert.match(await report(other), /^PASSED/m);
+  await shows(other, ".cm-line", "# é🔒");
+  await other.close();
+});
+
+pageTest("a link of format 1 opens with all its settings", async (page) => {
+  await page.goto(`${url}#${readFileSync("tests/format-1.link", "utf8")}`);
+  assert.match(await report(page), /^PASSED/m);
+  assert.equal(await page.textContent("#command"), "fencepost check from-a-link.toml --fencing reads --variant paused --accept stuck-lock --try-faults");
+});
+
+pageTest("text from a link stays text", async (page) => {
+  const markup = "</script><img id=injected>";
+  const text = builtIn("study-guide").text.replaceAll('summary = "', `summary = "${markup}`);
+  await open(page, ofText(text, "unfenced"));
+  await shows(page.frameLocator("iframe"), "body", markup);
+  assert.equal(await page.frameLocator("iframe").locator("#injected").count(), 0);
+  await open(page, ofText(markup, markup, { [markup]: markup }));
+  for (const place of ["#text", "#variant", "#fields"]) await shows(page, place, markup);
+  assert.equal(await page.locator("#injected").count(), 0);
+});
+
+pageTest("a bad link gets a message and no verdict", async (page) => {
+  const good = await encode(builtIn("study-guide"));
+  const packed = (data) => `1.${deflateSync(JSON.stringify(data)).toString("base64url")}`;
+  for (const [fragment, message] of [
+    [good.slice(0, -4), "damaged"],
+    [packed(ofText(" ".repeat(1 << 20))), "too large"],
+    [`${good.slice(0, 200)}AAAA${good.slice(204)}`, "damaged"],
+    [`1.${"A".repeat(40_000)}`, "too large"],
+    [packed({ ...ofText(""), set: [1] }), "damaged"],
+    [`2${good.slice(1)}`, "newer release"],
+    ["%", "damaged"],
+  ]) {
+    await page.goto(`${url}#${fragment}`);
+    await shows(page, "#notice", message);
+    assert.equal(await report(page), "");
+  }
+});
