@@ -90,7 +90,7 @@ impl Broken {
             known = self.names.len();
             for lines in &sources {
                 for (at, line) in lines.iter().enumerate() {
-                    if names(line).any(|it| self.names.contains(it)) {
+                    if line.tokens.iter().any(|it| self.names.contains(it.text)) {
                         self.names
                             .extend(typed_by(lines, at).into_iter().map(str::to_owned));
                     }

@@ -163,6 +163,35 @@ fn a_syntax_error_causes_no_further_errors() {
 }
 
 #[test]
+fn an_invalid_state_block_causes_no_errors_in_the_fields_of_its_records() {
+    for test in [
+        "if m.kind is ack",
+        "if m.kind is not ack",
+        "k = m.kind\n  if k is ack",
+    ] {
+        let model = format!(
+            "format = 7\nname = 'mail'\n[service.group]\ncode = '''
+record message
+  kind: request or ack
+state )
+  inbox: queue of message at most 3
+action receive when inbox is not empty
+  m = first of inbox
+  {test}
+    remove m from inbox
+'''
+[property.is-empty]
+always = 'group.inbox is empty'
+"
+        );
+        assert_eq!(
+            errors(&model),
+            ["): expected the end of the line, found `)`"]
+        );
+    }
+}
+
+#[test]
 fn a_warning_of_the_loader_is_shown() {
     let timed = changed("lease-time = 5", "lease-time = \"5s\"") + "[time]\nstep = \"10ms\"\n";
     let found = errors(&timed.replace("wait any", "wait any\n    wait 3 # é"));
