@@ -75,6 +75,15 @@ pub fn load(
     Err(document.errors.iter().cloned().chain(others).collect())
 }
 
+/// The lines that an editor shows below an error's title. `label` is that of the underlined place.
+#[must_use]
+pub fn details(error: &SpecError, label: &str) -> Vec<String> {
+    let label = (!matches!(label, "" | "unexpected")).then(|| label.to_owned());
+    let notes = error.notes().iter().map(|it| format!("note: {it}"));
+    let help = error.suggestions().iter().map(|it| format!("help: {it}"));
+    label.into_iter().chain(notes).chain(help).collect()
+}
+
 fn names(text: &str) -> impl Iterator<Item = &str> {
     let tokens = tokens::lines(text).into_iter().flat_map(|it| it.tokens);
     tokens.filter(tokens::Token::can_be_name).map(|it| it.text)

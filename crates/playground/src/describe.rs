@@ -1,7 +1,7 @@
 //! What the page shows of a model while it is edited: its errors, its variants and its settings.
 
 use fencepost_language::document::harmless;
-use fencepost_loader::{CLIENT_COUNT, Change, ModelFile, Settings, SpecError};
+use fencepost_loader::{CLIENT_COUNT, Change, ModelFile, Settings, SpecError, draft};
 use serde_json::{Value, json};
 
 use crate::input::Input;
@@ -66,8 +66,6 @@ fn diagnostic(error: &SpecError, text: &str) -> Value {
         before.map(|(_, it)| it.len_utf16()).sum::<usize>()
     };
     let mut lines = vec![error.title().to_owned()];
-    lines.extend((!label.is_empty()).then(|| label.to_owned()));
-    lines.extend(error.notes().iter().map(|it| format!("note: {it}")));
-    lines.extend(error.suggestions().iter().map(|it| format!("help: {it}")));
+    lines.extend(draft::details(error, label));
     json!({ "from": offset(span.start), "to": offset(span.end), "message": harmless(&lines.join("\n")) })
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fencepost_language::document::{Location, SpecError, harmless};
+use fencepost_loader::draft;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};
 
@@ -72,16 +73,15 @@ pub(super) fn of_error(
 ) -> Diagnostic {
     let mut lines = vec![error.title().to_owned()];
     let mut related = Vec::from_iter(error.secondary());
-    if let Some((place, label)) = error.primary() {
-        if analysis.span(place).is_none() {
-            let (line, _) = place.line_and_column();
-            lines.push(format!("in {}:{line}", place.text().origin));
-            related.push((place, error.title()));
-        }
-        lines.extend((!label.is_empty() && label != "unexpected").then(|| label.to_owned()));
+    if let Some((place, _)) = error.primary()
+        && analysis.span(place).is_none()
+    {
+        let (line, _) = place.line_and_column();
+        lines.push(format!("in {}:{line}", place.text().origin));
+        related.push((place, error.title()));
     }
-    lines.extend(error.notes().iter().map(|it| format!("note: {it}")));
-    lines.extend(error.suggestions().iter().map(|it| format!("help: {it}")));
+    let label = error.primary().map_or("", |(_, label)| label);
+    lines.extend(draft::details(error, label));
     let related = related.into_iter().filter_map(|(place, label)| {
         Some(DiagnosticRelatedInformation {
             location: workspace.locate(place)?,
