@@ -44,6 +44,10 @@ final class LateRecord {
             return true;
         } catch (ExecutionException | KafkaException error) {
             System.err.println(error);
+            if (waits) {
+                // The client's sender thread reports the failure before it decides to raise the epoch at the next abort.
+                Thread.sleep(10);
+            }
             return false;
         }
     }
