@@ -108,30 +108,25 @@ fn the_lines_of_an_older_patroni_before_its_first_role_are_its_start() {
 }
 
 #[test]
-fn a_time_in_whole_seconds_keeps_its_side_of_a_restart() {
-    let line = |time: &str, message: &str| format!("2026-03-04 10:00:{time} INFO: {message}\n");
-    let rival = line("20,100", LEADS);
-    let audit =
-        |lines: &[String]| verdict(&files(&[("a.log", &lines.concat()), ("b.log", &rival)]));
-    for start in [STARTS, "No PostgreSQL configuration items changed"] {
-        for in_whole_seconds in [
-            "  pg_control last modified: Wed Mar  4 10:00:30 2026\n",
-            "2026-03-04 10:00:30 LOG:  checkpoint starting\n",
-        ] {
-            let mut lines = [
-                line("00,100", LEADS),
-                line("30,500", start),
-                line("30,600", "Postgresql is not running."),
-                line("30,700", "pg_controldata:"),
-                in_whole_seconds.to_owned(),
-            ];
-            assert_eq!(audit(&lines), NotSeen, "{lines:?}");
-            // Before the start, it shows that the old leader was still running.
-            lines[1..].rotate_right(1);
-            assert_eq!(audit(&lines), Possible, "{lines:?}");
-            lines.reverse();
-            assert_eq!(audit(&lines), Possible, "{lines:?}");
-        }
+fn a_time_that_a_restarted_process_quotes_does_not_lengthen_the_hold() {
+    for (line, expected) in [
+        (
+            "  pg_control last modified:   Wed Mar  4 10:00:29 2026",
+            NotSeen,
+        ),
+        (
+            "pg_control last modified: Wed 04 Mar 2026 10:00:29 AM",
+            NotSeen,
+        ),
+        ("\tLast clean shutdown: Wed Mar 4 10:00:29 2026", NotSeen),
+        // These are the line's own time.
+        ("Wed Mar  4 10:00:29 2026 work", Possible),
+        ("info main: Wed Mar  4 10:00:29 2026 work", Possible),
+        ("info main loop: 2026-03-04 10:00:29 work", Possible),
+    ] {
+        let log = [(0, LEADS), (30, STARTS), (31, &format!("state:\n{line}"))];
+        let history = two_logs(python, &log, &[(20, LEADS)]);
+        assert_eq!(verdict(&history), expected, "{line}");
     }
 }
 

@@ -81,14 +81,7 @@ pub(super) struct Log {
 
 impl Log {
     /// Returns whether it needs more memory.
-    pub(super) fn add_other_line(&mut self, mut new: Activity<Stamp>) -> bool {
-        // A time in whole seconds is no earlier than the line above it in that second, unless the newest line is first.
-        if let [first, .., last] = &self.other_lines[..]
-            && first.time.local < last.time.local
-            && new.time.local == last.time.local / SECOND * SECOND
-        {
-            new.time.local = last.time.local;
-        }
+    pub(super) fn add_other_line(&mut self, new: Activity<Stamp>) -> bool {
         let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid, it.shows);
         if let [.., first, last] = &mut self.other_lines[..]
             && key(first) == key(&new)

@@ -1,11 +1,21 @@
 //! Chooses the timestamps of a line. `zone` is the one that the user has given.
 
+use std::sync::LazyLock;
+
+use regex::Regex;
+
 use super::Match;
 use crate::date::Missing;
 use crate::stamp::{self, Reading, Stamp};
 use crate::time::SECOND;
 use crate::unit::Unit;
 use crate::zone::{Offset, Zone};
+
+/// A date that a message quotes, as in `pg_control last modified: Wed Mar 4 10:00:00 2026`. A shorter label may be a prefix.
+static LABELLED_DATE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"^[A-Za-z_]+ [a-z]+ [a-z]+:\s+(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ")
+        .expect("a valid pattern")
+});
 
 /// Those of the message and of its wrappers, from the innermost.
 pub(super) fn of_match(found: &Match<'_>, zone: Option<Zone>) -> Vec<Reading> {
@@ -49,10 +59,8 @@ pub(super) fn leading(text: &str, zone: Option<Zone>) -> Option<Reading> {
     const PREFIX_WORDS: usize = 3;
     let first = stamp::in_text(text, zone).next();
     let first = first.filter(|it| {
-        text[..it.0.start]
-            .split_whitespace()
-            .nth(PREFIX_WORDS)
-            .is_none()
+        let prefix = &text[..it.0.start];
+        prefix.split_whitespace().nth(PREFIX_WORDS).is_none() && !LABELLED_DATE.is_match(text)
     });
     first.map(|it| it.1).or_else(|| since_1970(text).map(Ok))
 }
