@@ -67,6 +67,11 @@ class Node:
 
     def kill(self):
         if self.patroni and self.patroni.poll() is None:
+            # A child, such as pg_rewind, would go on writing to the data directory.
+            self.patroni.suspend()
+            for child in self.patroni.children(recursive=True):
+                with suppress(psutil.NoSuchProcess):
+                    child.kill()
             self.patroni.kill()
             self.patroni.wait()
         stop = [POSTGRES / "pg_ctl", "stop", "--mode=immediate", "-D", self.data]
