@@ -122,6 +122,8 @@ fn a_time_that_a_restarted_process_quotes_does_not_lengthen_the_hold() {
         // These are the line's own time.
         ("Wed Mar  4 10:00:29 2026 work", Possible),
         ("info main: Wed Mar  4 10:00:29 2026 work", Possible),
+        ("info main loop: Wed Mar  4 10:00:29 2026 work", Possible),
+        ("info main loop: Wed 2026-03-04 10:00:29 work", Possible),
         ("info main loop: 2026-03-04 10:00:29 work", Possible),
     ] {
         let log = [(0, LEADS), (30, STARTS), (31, &format!("state:\n{line}"))];

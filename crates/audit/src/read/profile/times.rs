@@ -60,7 +60,8 @@ pub(super) fn leading(text: &str, zone: Option<Zone>) -> Option<Reading> {
     let first = stamp::in_text(text, zone).next();
     let first = first.filter(|it| {
         let prefix = &text[..it.0.start];
-        prefix.split_whitespace().nth(PREFIX_WORDS).is_none() && !LABELLED_DATE.is_match(text)
+        let is_quoted = it.0.end == text.len() && LABELLED_DATE.is_match(text);
+        prefix.split_whitespace().nth(PREFIX_WORDS).is_none() && !is_quoted
     });
     first.map(|it| it.1).or_else(|| since_1970(text).map(Ok))
 }
