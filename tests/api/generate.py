@@ -39,8 +39,10 @@ def name_of(key):
     _, crate, *modules, name = key
     if crate.startswith("fencepost"):
         return "_"  # It appears in a public item but has no public path.
+    if crate == "stateright" and modules[:1] == ["actor"]:
+        return f"stateright::actor::{name}"
     if crate not in ("core", "alloc", "std"):
-        return f"{crate.removesuffix('_core')}::{name}"
+        return f"{crate.removesuffix('_core').removesuffix('_builder')}::{name}"
     if name in PRELUDE and modules[0] not in ("fmt", "io"):
         return name
     return "::".join(["std", *modules[: 2 if "atomic" in modules else 1], name])
@@ -87,7 +89,11 @@ def path_of(path):
         return f"{name}({types(args['inputs'])}){returns(args)}"
     parts = [arg.get("lifetime") or type_of(arg["type"]) for arg in args["args"]]
     for it in args["constraints"]:
-        parts.append(f"{it['name']} = {type_of(it['binding']['equality']['type'])}")
+        match tagged(it["binding"]):
+            case "equality", value:
+                parts.append(f"{it['name']} = {type_of(value['type'])}")
+            case _, required:
+                parts.append(f"{it['name']}: {bounds(required)}")
     return name + angled(parts)
 
 
@@ -146,6 +152,7 @@ def header(name, owners, parameters="", result=""):
         for predicate in owner["generics"]["where_predicates"]:
             it = predicate["bound_predicate"]
             clauses.append(f"{type_of(it['type'])}: {bounds(it['bounds'])}")
+    names, clauses = list(dict.fromkeys(names)), list(dict.fromkeys(clauses))
     names.sort(key=lambda it: not it.startswith("'"))
     where = f" where {', '.join(clauses)}" if clauses else ""
     return f"fn {name}{angled(names)}({parameters}){result}{where}"
@@ -217,8 +224,10 @@ def data_type(path, definition, it):
                 trait = "serde::de::DeserializeOwned"
             trait = trait.replace("std::panic::", "").replace("std::fmt::", "")
             trait = trait.replace("<&", "<&'static ")
+            # An automatic implementation leaves out the bounds of its type.
+            inherited = it if block["is_synthetic"] else block
             if not is_inferred(trait) and not is_inferred(this):
-                traits.setdefault((header("f", [block]), this), []).append(trait)
+                traits.setdefault((header("f", [block, inherited]), this), []).append(trait)
     for (head, this), names in traits.items():
         if head == "fn f()":
             yield f"{head} {{ implements!({this}: {' + '.join(names)}); }}"
@@ -229,6 +238,10 @@ def data_type(path, definition, it):
 
 def implementations(path, it):
     """Implements a trait with its required items, then with all of them."""
+    blocks = (item(key)["inner"]["impl"] for key in it["implementations"] if key in ITEMS)
+    if blanket := next((block for block in blocks if "generic" in block["for"]), None):
+        yield header("f", [blanket], f"x: {type_of(blanket['for'])}", f" -> impl {path}") + " { x }"
+        return
     required, provided = "", ""
     for member in map(item, it["items"]):
         kind, inner = tagged(member["inner"])

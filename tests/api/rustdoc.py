@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 Key = tuple[str | int, ...]
 Item = dict[str, Any]
 
-ID_FIELDS = {"id", "items", "impls", "variants", "fields", "tuple", "root"}
+ID_FIELDS = {"id", "items", "impls", "implementations", "variants", "fields", "tuple", "root"}
 
 
 class Export(NamedTuple):

@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 6, and of 0.5.0 and 0.7.0.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 7, and of 0.5.0 and 0.7.0.
 //! Never edit them.
 
 use std::process::Output;
@@ -15,7 +15,7 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 7] = [
+const RELEASED_MODELS: [(&str, usize); 8] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
@@ -23,6 +23,7 @@ const RELEASED_MODELS: [(&str, usize); 7] = [
     ("format-5/models", 5),
     ("format-6/models", 4),
     ("0.7.0/models", 5),
+    ("format-7/models", 7),
 ];
 
 fn released(path: &str) -> String {
@@ -80,6 +81,8 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
         (5, "patroni"),
         (5, "redisson"),
         (6, "redisson"),
+        (7, "redisson"),
+        (7, "redis-single"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
@@ -123,6 +126,7 @@ fn small_released_models_pass_without_warnings() {
         (4, "leader-polls-marked"),
         (5, "my-lock"),
         (6, "my-lock"),
+        (7, "my-lock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
@@ -454,6 +458,7 @@ fn json_matches_the_released_schemas() {
         let output = json(&check_text(first_variant(FORMAT_1), options));
         for release in [
             "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
+            "format-7",
         ] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
@@ -474,10 +479,13 @@ fn released_flags_still_exist() {
                 model,
                 search,
                 "property format out trace-format trace-out report itf-dialect verbose watch hosts process",
-                "accept recursive compare deny-warnings save-expect",
+                "accept recursive compare deny-warnings save-expect try-faults",
             ],
         ),
-        ("explore", &[model, search, "property addr open compare"]),
+        (
+            "explore",
+            &[model, search, "property addr open compare accept"],
+        ),
         (
             "sweep",
             &[
@@ -564,7 +572,7 @@ mod with_servers {
     #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
     fn a_released_application_meets_its_released_expectations() {
         let line = "test application.toml --fork --kinds pause --yields 0 --expect expectations.toml --format json";
-        for release in ["format-6", "0.7.0"] {
+        for release in ["format-6", "0.7.0", "format-7"] {
             let output = command(&words(line))
                 .current_dir(released(&format!("{release}/application")))
                 .env("PYTHONPATH", python_path())

@@ -1,0 +1,5 @@
+"""The job that the template names."""
+
+import billing
+
+billing.main("plain")
