@@ -16,6 +16,7 @@ mod changes;
 mod clocks;
 pub mod code_listing;
 mod contents;
+mod copies;
 pub mod details;
 mod episodes;
 pub mod explanation;

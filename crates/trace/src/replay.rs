@@ -8,7 +8,7 @@ use fencepost_semantics::interpreter::{Event, ModelError, Observation, Product, 
 
 use super::leases::{LeaseTracker, lease_of};
 
-use super::{Frame, Grant, LeaseInterval, Step, Trace, contents, time};
+use super::{Frame, Grant, LeaseInterval, Step, Trace, contents, copies, time};
 
 impl Trace {
     /// Replays a path from the initial state. For a lasso, `loop_from` is where the cycle starts.
@@ -126,12 +126,12 @@ struct Replay<'a> {
 impl Replay<'_> {
     fn run(mut self, events: &[Event], loop_from: Option<usize>) -> Result<Trace, ModelError> {
         let initial = self.now.clone();
-        let steps = events
-            .iter()
-            .enumerate()
-            .map(|(position, event)| self.step(position, event));
+        let mut steps = Vec::with_capacity(events.len());
+        for event in events {
+            steps.push(self.step(&steps, event)?);
+        }
         Ok(Trace {
-            steps: steps.collect::<Result<_, _>>()?,
+            steps,
             model: self.model.clone(),
             initial,
             // An empty cycle is not a lasso.
@@ -140,7 +140,7 @@ impl Replay<'_> {
         })
     }
 
-    fn step(&mut self, position: usize, event: &Event) -> Result<Step, ModelError> {
+    fn step(&mut self, earlier: &[Step], event: &Event) -> Result<Step, ModelError> {
         let tick = self.tick;
         let mut seen = Vec::new();
         let before = QUORUMS.map(|counts| self.holding(counts));
@@ -151,6 +151,14 @@ impl Replay<'_> {
             .step_for_people(&self.now.node, event, &mut seen)?;
         let signals = self.model.signals(&self.now.node, event)?;
         self.now.node = stepped.node;
+        if let Event::Act { thread, .. } = *event
+            && let client = self.program.client_of(thread)
+            && let Some((read, data)) =
+                copies::source_of_write(self.program, earlier, client, &stepped.lines)
+        {
+            let value = earlier[read].after.values[usize::from(data)].clone();
+            self.now.memory[usize::from(thread)][usize::from(data)] = Some(value);
+        }
         contents::follow(self.program, &mut self.now, &seen, &signals);
         seen.iter().for_each(|it| self.record(it));
         self.leases.record_all(self.program, self.tick, &seen);
@@ -158,7 +166,7 @@ impl Replay<'_> {
             tick,
             event: event.clone(),
             faults: stepped.faults,
-            began: self.began(position, &before),
+            began: self.began(earlier.len(), &before),
             lines: stepped.lines,
             seen,
             violated: self.now.node.violated,

@@ -144,9 +144,15 @@ fn time_test(context: &Context<'_>, position: usize) -> Option<Fact> {
     })
 }
 
-/// The last read of a party that uses an outdated version, if it precedes the grant or the conclusion does not name it.
+/// The read from which a party has an outdated version, if it precedes the grant or the conclusion does not name it.
 fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -> Option<Fact> {
-    let read = context.last_read(party.client, outdated.used.issued)?;
+    let read = context.used_read(party.client, outdated.used.issued)?;
+    let is_last = context.last_read(party.client, outdated.used.issued) == Some(read);
+    let reads = if is_last {
+        "last reads"
+    } else {
+        "reads the copy for its write"
+    };
     let request = *context.executed(read).first()?;
     let when = match party.acquired.filter(|it| read < *it) {
         Some(acquired) => format!(
@@ -164,6 +170,6 @@ fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -
     Some(Fact::new(
         Rank::Reason,
         read,
-        format!("{reader} last reads{line} {when}"),
+        format!("{reader} {reads}{line} {when}"),
     ))
 }

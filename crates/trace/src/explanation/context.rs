@@ -237,6 +237,18 @@ impl<'a> Context<'a> {
         self.last_observing(0..end, reads)
     }
 
+    /// The read behind the copy that a step sends with a write, or else the last one before it.
+    pub(super) fn used_read(&self, client: ClientId, position: usize) -> Option<usize> {
+        let (before, lines) = (
+            &self.trace.steps[..position],
+            &self.trace.steps[position].lines,
+        );
+        let source = crate::copies::source_of_write(self.program, before, client, lines);
+        source
+            .map(|(read, _)| read)
+            .or_else(|| self.last_read(client, position))
+    }
+
     pub(super) fn quote_span(&self, source: u16, span: &Span) -> Option<String> {
         let line = source_line(self.view.sources, source, span).filter(|_| !span.is_empty())?;
         let text = line.text.split('#').next()?.trim();

@@ -152,7 +152,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
             let read = it
                 .basis
                 .map(|it| it.step)
-                .or_else(|| context.last_read(it.used.client, it.used.issued));
+                .or_else(|| context.used_read(it.used.client, it.used.issued));
             let user = during(&it.used, read.unwrap_or(it.used.issued), it.used.step);
             [user]
                 .into_iter()
