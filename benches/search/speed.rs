@@ -15,6 +15,14 @@ pub(crate) fn against_spin(options: &Options, models: &[&str]) -> Fallible<()> {
         "SPIN's compilation (s)",
     ];
     let ratios = table::print(&columns, &options.select(models.iter().copied()), |model| {
+        // In lockstep, both make one search of the same states. The algorithms have any pace.
+        let is_lock_service = !model.contains("--property");
+        let pace = if is_lock_service {
+            " --set client.*.pace=lockstep"
+        } else {
+            ""
+        };
+        let model = &format!("{model}{pace}");
         let check = || Check::safety(&options.fencepost, model, 1);
         let states = check()?.states;
         let verifier = Verifier::build(&options.fencepost, model, states)?;

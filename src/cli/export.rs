@@ -6,8 +6,9 @@ use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
 use fencepost_check::{Query, Request};
 use fencepost_language::collections::OrderBy;
+use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
-use fencepost_loader::{DEFAULT_MODEL, ModelFile};
+use fencepost_loader::{DEFAULT_MODEL, ModelFile, without_lockstep};
 use fencepost_promela::Head;
 use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
@@ -88,7 +89,10 @@ impl Export {
         let overrides = self.model_args.overrides()?;
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
-        let plan = plan.map_err(plan_error)?;
+        let mut plan = plan.map_err(plan_error)?;
+        if could_be_faster(&plan.model.program) {
+            plan.model = without_lockstep(&plan.model);
+        }
         warn_about_limits(&plan.model);
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
         let selected = |query: &Query| PropertyId::selected_in(&query.model.program);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Args;
 use fencepost_check::prelude::*;
-use fencepost_check::{Budget, PlanError, Query, Request, RuntimeError};
+use fencepost_check::{Backend, PlanError, Request, Session};
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, Verdicts, serve};
 use fencepost_report::explanation::explain_row;
@@ -69,20 +69,17 @@ fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<V
         memory: Some(MAX_MEMORY),
         ..Limits::default()
     };
-    let search = |query: &Query, limits: &Limits| {
-        query
-            .search(&Fast::default(), limits)
-            .map(Ok)
-            .map_err(|failure| {
-                RuntimeError::of(&failure, &query.model).map_or(failure.to_string(), |it| {
-                    format!(
-                        "{}; `fencepost check` shows the path to this error",
-                        it.error.title()
-                    )
-                })
-            })
-    };
-    let check = Budget::new(&limits).run_one(plan, search)?;
+    let mut session = Session::new(Backend::Fast(Fast::default()), &limits);
+    let check = session.check_one(plan, None).map_err(|error| {
+        let (failure, _) = *error;
+        failure.to_string()
+    })?;
+    if let Some(error) = check.model_error() {
+        let title = error.error.title();
+        return Err(format!(
+            "{title}; `fencepost check` shows the path to this error"
+        ));
+    }
     let violated = check
         .rows_by_weight()
         .find(|it| matches!(it.verdict, Verdict::Violated(_)));

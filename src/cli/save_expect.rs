@@ -160,7 +160,7 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
         ));
     }
     let is_new_violation = |it: &&PropertyResult| {
-        (it.status.is_failure() || it.waiver == Some(Waiver::Lockstep))
+        (it.status.is_failure() || it.waiver.is_some_and(Waiver::is_changed_meaning))
             && matches!(it.verdict, Verdict::Violated(_))
     };
     let violation = checks

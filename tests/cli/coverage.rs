@@ -58,6 +58,7 @@ loop
   done:    drop
            lock.release
 '''
+pace = "lockstep"
 
 [adversary]
 pauses = "any"

@@ -26,7 +26,9 @@ fn client(code: &str, invariant: &str) -> String {
 
 #[test]
 fn a_property_sees_the_values_of_the_last_step() {
-    let text = model("cli/models/ended-local");
+    let older = model("cli/models/ended-local");
+    assert_everywhere(&older, 0, RESET);
+    let text = in_format(7, &older);
     assert_everywhere(&text, 1, "violated: committed-file-exists");
     let fixed = text.replace("table.delete(mine)", "stop");
     assert_everywhere(&fixed, 0, "committed-file-exists proved");
@@ -39,11 +41,9 @@ fn every_kind_of_last_step_counts() {
         "one: used = yes\ntwo: send db.delete",
         "thread job\n  used = yes\n  db.delete\n  stop job",
     ] {
-        assert_everywhere(
-            &client(code, "not (app.used and db.gone)"),
-            1,
-            "violated: kept",
-        );
+        let text = client(code, "not (app.used and db.gone)");
+        assert_everywhere(&text, 0, RESET);
+        assert_everywhere(&in_format(7, &text), 1, "violated: kept");
     }
 }
 
@@ -57,6 +57,12 @@ fn a_later_violation_fails_and_is_a_warning_in_format_6() {
         assert_everywhere(&text, 0, RESET);
         assert_everywhere(&in_format(7, &text), 1, "FAILED");
     }
+}
+
+#[test]
+fn a_goal_of_an_older_file_can_need_the_last_step() {
+    let text = client("used = yes\ndb.delete", "app.used and db.gone");
+    assert_everywhere(&text.replace("always", "reachable"), 0, "kept reached");
 }
 
 fn mutex(property: &str) -> String {
@@ -87,7 +93,8 @@ fn a_property_that_relies_on_the_reset_passes_with_advice_that_works() {
 fn relying_on_the_reset_hides_no_other_violation() {
     let in_last_step =
         "always = 'not (A.inside and B.inside or A.inside and A at free and B at free)'";
-    assert_everywhere(&mutex(in_last_step), 1, "violated: own");
+    assert_everywhere(&mutex(in_last_step), 0, RESET);
+    assert_everywhere(&in_format(7, &mutex(in_last_step)), 1, "violated: own");
     // The `when` rule ends the only state that violates it.
     let by_reset = client("used = yes\ndb.delete", "db.gone implies app.used").replace(
         "operation delete",

@@ -19,22 +19,21 @@ fn repaired(text: &str) -> String {
 /// One client with this code, and a service that counts to 3.
 fn with_code(code: &str, tables: &str) -> String {
     format!(
-        "format = 7\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..3\noperation add\n  if n < 3\n    n = n + 1\n'''\n\
+        "format = 8\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..3\noperation add\n  if n < 3\n    n = n + 1\n'''\n\
          [client.c]\ncode = '''\n{code}\n'''\n{tables}\n"
     )
 }
 
 #[test]
-fn without_time_an_overtaking_client_fails_in_every_format() {
+fn without_time_an_overtaking_client_fails_since_format_7() {
     let with_steps = WITHOUT_TIME.replace(
         "  unlock:",
         "  one: lock.acquire\n  two: lock.acquire\n  unlock:",
     );
-    for text in [
-        WITHOUT_TIME,
-        &in_format(6, &with_steps),
-        &in_format(3, WITHOUT_TIME),
-    ] {
+    for text in [WITHOUT_TIME, &in_format(7, &with_steps)] {
+        for format in [3, 6] {
+            assert_check(&in_format(format, text), 0, &["VIOLATED with faster steps"]);
+        }
         assert_check(
             text,
             1,
@@ -59,7 +58,7 @@ fn with_time_it_fails_and_only_warns_in_an_older_file() {
         0,
         &[
             "counterexample to stale-overwrite",
-            "put `format = 7`",
+            "put `format = 8`",
             "Writes can still be stale",
         ],
     );
@@ -88,7 +87,7 @@ fn an_expected_proof_of_an_older_file_gets_the_warning() {
         &check_text(&in_format(6, &text), &options),
         0,
         &[
-            "1 variant, without faults (VIOLATED with faster steps: stale-overwrite)",
+            "(VIOLATED with faster steps: stale-overwrite; `format = 8` enforces this)",
             "counterexample to stale-overwrite",
         ],
     );
@@ -119,27 +118,30 @@ fn a_model_can_state_lockstep() {
 }
 
 #[test]
-fn a_sweep_says_that_it_assumes_lockstep() {
+fn a_sweep_has_faster_steps_unless_the_model_asks_for_lockstep() {
     let directory = directory_with(&[("m.toml", &with_lease())]);
-    let output = run_in(
-        &directory,
-        "sweep m.toml lock.ttl=5..6 --property stale-overwrite",
+    let line = "sweep m.toml lock.ttl=5..6 --property stale-overwrite";
+    let report = stdout(&run_in(&directory, line));
+    assert!(
+        !report.contains("in none of") && !report.contains("lockstep"),
+        "{report}"
     );
+    let output = run_in(&directory, &format!("{line} --set client.*.pace=lockstep"));
     shows(
         &output,
         0,
-        &["violated in none of the 2 cells", "assume lockstep"],
+        &["violated in none of the 2 cells", "asks for lockstep"],
     );
 }
 
 #[test]
-fn unlimited_pauses_replace_the_search_also_for_the_threads_of_one_client() {
+fn under_unlimited_pauses_a_proof_assumes_no_pace() {
     let report = shows(
         &run("check --fencing reads --property lost-update -v"),
         0,
-        &["at least one tick"],
+        &["without lockstep"],
     );
-    assert!(!report.contains("without lockstep"), "{report}");
+    assert!(!report.contains("Assumed pace"), "{report}");
     let code = "state\n  ready: yes/no\nthread first\n  ready = yes\nthread second\n  a: s.add\n  b: s.add\n  c: assert ready";
     assert_check(
         &with_code(code, "[adversary]\npauses = 'any'"),

@@ -22,7 +22,11 @@ fn reasons_for_skipping_a_property_need_verbose() {
     let check = |options: &[&str]| {
         stdout(&check_text(
             &template::text("t"),
-            &[&["--set", "ttl=1"], options].concat(),
+            &[
+                &["--set", "ttl=1", "--set", "client.*.pace=lockstep"],
+                options,
+            ]
+            .concat(),
         ))
     };
     let (short, verbose) = (check(&[]), check(&["--verbose"]));
@@ -95,7 +99,7 @@ fn verbose_and_named_properties_show_every_counterexample() {
 #[test]
 fn lost_data_comes_before_overlapping_beliefs() {
     let model = template::text("t");
-    let older = model.replace("format  = 7", "format = 3");
+    let older = model.replace("format  = 8", "format = 3");
     let printed = stdout(&check_text(&older, &["--variant", "unfenced"]));
     assert!(
         printed.contains("(violated: stale-overwrite, lost-update,"),

@@ -115,8 +115,12 @@ fn every_system_accepts_a_third_client() {
 
 /// Runs `check` without limits on every variant in a directory.
 fn check_directory(directory: &str) {
+    check_models(directory, files_in(directory));
+}
+
+fn check_models(directory: &str, names: impl IntoIterator<Item = String>) {
     let mut failures = String::new();
-    for name in files_in(directory) {
+    for name in names {
         let path = format!("{directory}/{name}.toml");
         let output = fencepost(&["check", &path, "--threads", "1", "--format", "json"]);
         if !output.status.success() {
@@ -163,8 +167,20 @@ fn the_catalogue_lists_exactly_the_files_in_its_directories() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn every_system_meets_its_expectations() {
-    check_directory("models");
+fn every_system_but_consul_meets_its_expectations() {
+    check_models(
+        "models",
+        files_in("models")
+            .into_iter()
+            .filter(|name| name != "consul"),
+    );
+}
+
+/// It takes as long as all other systems together, so only `.ci/full` runs it.
+#[test]
+#[ignore = "exhaustive"]
+fn consul_gets_its_expected_verdicts() {
+    check_models("models", ["consul".to_owned()]);
 }
 
 #[test]

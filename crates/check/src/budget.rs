@@ -14,7 +14,6 @@ use web_time::Instant;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::{Query, Search, SearchExt};
-use crate::{any_clients, pace};
 
 /// What is left of the limits of a command.
 #[derive(Debug)]
@@ -74,47 +73,37 @@ impl Budget {
         self.waiting > 0 && (self.limits.time.is_some() || self.limits.states.is_some())
     }
 
-    /// Checks each plan. `search` answers one query.
-    ///
-    /// # Errors
-    /// The first error of `search`.
-    pub fn run<E>(
-        &mut self,
-        plans: &[Arc<CheckPlan>],
-        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<Vec<CheckResult>, E> {
-        self.at_each_pace(plans, |budget, plans| {
-            budget.complete(plans, slots(plans), &mut search)
-        })
+    /// Gives up the reserve for this many searches.
+    pub(crate) fn release(&mut self, searches: u32) {
+        self.waiting = self.waiting.saturating_sub(searches);
     }
 
-    /// Has `check` run the plans, and then those that [`pace`] derives from their results. The limit on states applies
-    /// to each of the two rounds alone.
-    fn at_each_pace<E>(
+    pub(crate) fn spent_states(&self) -> usize {
+        self.limits.spent.states
+    }
+
+    /// Reserves time for further plans, and has `run` check them. Their states count from `spent`,
+    /// and not against later searches.
+    pub(crate) fn with_further<T>(
         &mut self,
         plans: &[Arc<CheckPlan>],
-        mut check: impl FnMut(&mut Budget, &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, E>,
-    ) -> Result<Vec<CheckResult>, E> {
-        let spent_before = self.limits.spent.states;
-        let mut results = check(self, plans)?;
-        let (open, second): (Vec<_>, Vec<_>) = results
-            .iter_mut()
-            .filter_map(|first| pace::second_plan(first).map(|it| (first, Arc::new(it))))
-            .unzip();
-        let reserved = plans
-            .iter()
-            .map(|it| u32::from(it.needs_second_search()))
-            .sum();
-        self.waiting = self
-            .waiting
-            .saturating_sub(reserved)
-            .saturating_add(search_count(&second));
-        let spent = std::mem::replace(&mut self.limits.spent.states, spent_before);
-        for (first, second) in open.into_iter().zip(check(self, &second)?) {
-            pace::merge(first, second);
-        }
+        spent: usize,
+        run: impl FnOnce(&mut Budget) -> T,
+    ) -> T {
+        self.waiting = self.waiting.saturating_add(search_count(plans));
+        let spent = std::mem::replace(&mut self.limits.spent.states, spent);
+        let result = run(self);
         self.limits.spent.states = spent;
-        Ok(results)
+        result
+    }
+
+    /// Answers the queries of the plans, one at a time.
+    pub(crate) fn answer_in_turn<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        self.complete(plans, slots(plans), search)
     }
 
     /// Answers the queries that have no answer yet, one at a time, and concludes each check.
@@ -125,20 +114,8 @@ impl Budget {
         mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
         self.answer(&mut checks, &mut search)?;
-        let mut results = Vec::new();
-        for (plan, slots) in plans.iter().zip(checks) {
-            let mut check = result(plan, slots);
-            if let Some(family) = &plan.any_clients {
-                self.waiting = self.waiting.saturating_sub(1);
-                any_clients::extend(&mut check, family, &mut |query, most_states| {
-                    // The abstraction leaves time to look for a counterexample.
-                    let allowance = self.allowance(u32::from(most_states.is_none()));
-                    self.search_within(query, allowance, most_states, &mut search)
-                })?;
-            }
-            results.push(check);
-        }
-        Ok(results)
+        let checks = plans.iter().zip(checks);
+        Ok(checks.map(|(plan, slots)| result(plan, slots)).collect())
     }
 
     /// Answers the queries of each check, up to its first model error.
@@ -161,20 +138,6 @@ impl Budget {
         }
         while self.may_repeat && self.repeat_stopped(checks, search)? {}
         Ok(())
-    }
-
-    /// Checks one plan, with all the time that is left.
-    ///
-    /// # Errors
-    /// As [`Budget::run`].
-    pub fn run_one<E>(
-        &mut self,
-        plan: CheckPlan,
-        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<CheckResult, E> {
-        let plans = [Arc::new(plan)];
-        self.reserve_for(&plans);
-        Ok(self.run(&plans, search)?.remove(0))
     }
 
     /// Returns whether a search was repeated.
@@ -218,7 +181,7 @@ impl Budget {
         Ok(())
     }
 
-    fn search_within<E>(
+    pub(crate) fn search_within<E>(
         &mut self,
         query: &Query,
         allowance: Duration,
@@ -266,7 +229,7 @@ impl Budget {
     }
 
     /// The time for the next search, if the waiting ones and `others` follow it.
-    fn allowance(&self, others: u32) -> Duration {
+    pub(crate) fn allowance(&self, others: u32) -> Duration {
         let (left, others) = (self.time_left(), self.waiting.saturating_add(others));
         let unreserved = left.saturating_sub(self.reserve.saturating_mul(others));
         unreserved.max(left / others.saturating_add(1))
@@ -348,6 +311,8 @@ mod tests {
     fn simulate(timeout: u64, needs: &[u64]) -> (Vec<bool>, u64) {
         let file = fencepost_catalogue::get("study-guide").unwrap();
         let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
+        // A single search for each plan.
+        let plan = plan.rewritten(fencepost_loader::without_lockstep, plan.properties.clone());
         let plans = (0..needs.len()).map(|index| {
             let mut plan = plan.clone();
             // The number of properties tells the searches apart.

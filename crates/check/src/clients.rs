@@ -16,7 +16,8 @@ pub(crate) struct ClientFamily {
     overrides: Vec<Override>,
     /// A parameter behind `copies` that changes with the number.
     parameter: Option<String>,
-    has_fast_steps: bool,
+    /// Applied to each member, in order.
+    rewrites: Vec<fn(&Model) -> Model>,
 }
 
 /// The numbers of clients that a verdict is about, in a check that asks for any number.
@@ -62,15 +63,15 @@ impl ClientFamily {
                 variant: variant.map(String::from),
                 overrides: others.cloned().collect(),
                 parameter: None,
-                has_fast_steps: false,
+                rewrites: Vec::new(),
             })
         })
     }
 
-    /// The family in whose members a step takes at most one tick.
-    pub(super) fn without_lockstep(&self) -> Arc<ClientFamily> {
+    /// The family of the rewritten members.
+    pub(super) fn rewritten(&self, rewrite: fn(&Model) -> Model) -> Arc<ClientFamily> {
         Arc::new(ClientFamily {
-            has_fast_steps: true,
+            rewrites: [&self.rewrites[..], &[rewrite]].concat(),
             ..self.clone()
         })
     }
@@ -103,8 +104,8 @@ impl ClientFamily {
             let overrides = [&self.overrides[..], &set(key, value)].concat();
             let model = self.file.model(self.variant.as_deref(), &overrides);
             let mut model = model.map_err(fencepost_loader::first)?;
-            if self.has_fast_steps {
-                model = fencepost_loader::without_lockstep(&model);
+            for rewrite in &self.rewrites {
+                model = rewrite(&model);
             }
             Ok((model, overrides))
         };

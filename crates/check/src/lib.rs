@@ -4,9 +4,8 @@
 //! 2. A [`Session`] runs each [`Query`] of the plans within a [`Budget`]. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
-//! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
-//! 5. For a model in ticks, `pace` repeats these steps for the proofs of safety, without lockstep.
-//! 6. [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
+//! 4. `order` adds the further searches: any number of clients, faster steps, and older formats.
+//! 5. [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
@@ -25,6 +24,7 @@ pub mod fix;
 mod named_properties;
 mod older_files;
 mod options;
+mod order;
 mod pace;
 mod passing;
 mod place;

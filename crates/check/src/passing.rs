@@ -11,7 +11,7 @@ use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::evidence::Evidence;
-use crate::older_files::{lockstep, waivers};
+use crate::older_files::waivers;
 use crate::plan::CheckPlanExt;
 use crate::plan::{CheckPlan, Criterion};
 use crate::result::CheckResultExt;
@@ -103,7 +103,11 @@ impl<'a> Evidence<'a> {
             && self.may_lack_background();
         let waiver = has_unclear_work
             .then_some(Waiver::UnclearWork)
-            .or_else(|| waivers::waiver(self))
+            .or_else(|| {
+                self.plan
+                    .has_older_format()
+                    .then(|| waivers::waiver(self))?
+            })
             .or_else(|| self.is_undecided_note().then_some(Waiver::UndecidedNote));
         match waiver {
             Some(_) => (Status::Note, waiver),
@@ -134,10 +138,7 @@ impl<'a> Evidence<'a> {
     /// Likewise, even if a variant expects the two holders.
     fn unexcused_overlap(&self) -> Option<Unfenced> {
         let (plan, model) = (self.plan, &self.plan.model);
-        let rests_on_data = self.id == Property::BeliefOverlap.into()
-            && !plan.accepted.contains(&self.id)
-            && model.listed_requirements().is_empty()
-            && !model.format.predates_contenders()
+        let rests_on_data = plan.excuses_by_data(self.id)
             && self
                 .search
                 .verdict(Property::StaleOverwrite.into())
@@ -244,20 +245,6 @@ impl PropertyResult {
             && (self.status == Status::Violated
                 || !self.plan.model.is_note(self.id)
                 || self.evidence().unexcused_overlap().is_some())
-    }
-
-    /// For a result with faster steps, which replaces the one `in_lockstep`.
-    pub(crate) fn waive_faster_steps(
-        &mut self,
-        in_lockstep: &PropertyResult,
-        was_interrupted: bool,
-    ) {
-        if in_lockstep.status.passes()
-            && !self.status.passes()
-            && lockstep::only_warns(&in_lockstep.plan.model, &self.verdict, was_interrupted)
-        {
-            (self.status, self.waiver) = (Status::Note, Some(Waiver::Lockstep));
-        }
     }
 
     /// Whether it is a vacuous proof. An older file keeps its exit code if it reaches the code that the property is about.

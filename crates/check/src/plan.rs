@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
-use fencepost_language::pace::lockstep_hides_orders;
+use fencepost_language::pace::could_be_faster;
 use fencepost_loader::{
-    Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError, VariantKind,
+    Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, SpecError, VariantKind,
 };
 use fencepost_search::Hints;
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::blind_writes::has_blind_write;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::clients::ClientFamily;
 use crate::search::{Method, Query, QueryExt};
@@ -60,8 +61,6 @@ pub struct CheckPlan {
     pub(crate) file: Option<Arc<ModelFile>>,
     /// The variant of `--compare`, which suggested commands repeat.
     pub(crate) compare: Option<String>,
-    /// Whether a proof in lockstep is enough.
-    pub(super) assumes_lockstep: bool,
     /// How the built-in properties are decided.
     pub(super) method: Method,
 }
@@ -89,9 +88,31 @@ impl CheckPlan {
         queries
     }
 
-    /// Whether its proofs of safety need the search with faster steps.
+    /// Whether its proofs need the search with faster steps.
     pub(super) fn needs_second_search(&self) -> bool {
-        !self.assumes_lockstep && lockstep_hides_orders(&self.model.program)
+        could_be_faster(&self.model.program)
+    }
+
+    pub(super) fn has_older_format(&self) -> bool {
+        self.model.format.number < FileFormat::CURRENT
+    }
+
+    /// A further check of these properties, in a model that is derived from this one.
+    pub(super) fn rewritten(
+        &self,
+        rewrite: fn(&Model) -> Model,
+        properties: Vec<PropertyId>,
+    ) -> CheckPlan {
+        CheckPlan {
+            model: rewrite(&self.model),
+            any_clients: self
+                .any_clients
+                .as_ref()
+                .map(|family| family.rewritten(rewrite)),
+            method: Method::Local,
+            properties,
+            ..self.clone()
+        }
     }
 
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
@@ -114,6 +135,14 @@ impl CheckPlan {
             deciding.retain(|id| !accepted.contains(id));
             self.accepted.extend(accepted);
         }
+    }
+
+    /// Whether the property is `belief-overlap`, and nothing but the checks of the data can excuse it.
+    pub(super) fn excuses_by_data(&self, id: PropertyId) -> bool {
+        id == Property::BeliefOverlap.into()
+            && !self.accepted.contains(&id)
+            && self.model.listed_requirements().is_empty()
+            && !self.model.format.predates_contenders()
     }
 
     /// Whether the check needs a proof of a property that a variant need not mention.
@@ -184,12 +213,10 @@ pub impl CheckPlan {
         self.file.as_deref()
     }
 
-    /// The same check, without the search with faster steps.
-    fn in_lockstep(self) -> CheckPlan {
-        CheckPlan {
-            assumes_lockstep: true,
-            ..self
-        }
+    /// Whether a violation can fail the check. With blind writes, only the search tells whether two
+    /// holders do.
+    fn can_fail_on(&self, id: PropertyId) -> bool {
+        self.requires(id) || self.excuses_by_data(id) && has_blind_write(&self.model.program)
     }
 
     /// The same check, for a caller to whom one violation is answer enough.

@@ -196,7 +196,6 @@ impl<'a> Request<'a> {
             any_clients: None,
             file: None,
             compare: None,
-            assumes_lockstep: false,
             method: Method::Ordinary,
             model,
             properties,

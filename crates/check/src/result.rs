@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::collections::OrderBy;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
-use fencepost_search::{Limit, Statistics, Verdict};
+use fencepost_search::{Limit, Statistics, Undecided, Verdict};
 use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
@@ -244,7 +244,24 @@ impl PropertyResult {
         };
         evidence.verdict = evidence.reported();
         ((row.status, row.waiver), row.verdict) = (evidence.decide(), evidence.verdict.clone());
-        row
+        match &search.with_kept_locals {
+            // A goal or an expected violation may need the locals of an ended thread.
+            Some(kept) if row.verdict.is_proof() && !row.status.passes() => {
+                PropertyResult::new(plan, kept, id)
+            }
+            _ => row,
+        }
+    }
+
+    /// The result if a search that it needs ends in a model error.
+    pub(super) fn after_model_error(&self) -> PropertyResult {
+        PropertyResult {
+            verdict: Verdict::Unknown(Undecided::NotSearched),
+            status: Status::Unknown,
+            waiver: None,
+            clients: None,
+            ..self.clone()
+        }
     }
 
     pub(super) fn evidence(&self) -> Evidence<'_> {

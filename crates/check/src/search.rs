@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use fencepost_loader::Model;
+use fencepost_loader::{FileFormat, Model};
 use fencepost_oracle::Witness;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
@@ -72,7 +72,10 @@ impl Query {
             Method::Local => &Local(engine),
             Method::Views(family) => return self.search_views(family, limits),
         };
-        self.search_with_guesses(engine, limits)
+        if self.model.format.number < FileFormat::CURRENT {
+            return self.search_with_guesses(engine, limits);
+        }
+        self.search_as_written(engine, limits)
     }
 
     /// The findings have only the size of the search and its limit.
@@ -193,6 +196,8 @@ pub struct Search {
     pub(crate) enforced: Option<Arc<Search>>,
     /// For an older file, whether its property has another verdict if locals outlive their threads.
     pub(super) depends_on_reset: bool,
+    /// The search with that other verdict, unless it ends in a model error.
+    pub(super) with_kept_locals: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
@@ -208,6 +213,7 @@ impl Search {
             assumed: None,
             enforced: None,
             depends_on_reset: false,
+            with_kept_locals: None,
             views: None,
             witnesses: OnceLock::new(),
         }

@@ -89,11 +89,23 @@ pub enum Waiver {
     UndecidedNote,
     /// The proof for any number of clients fails on a condition that came with format 5.
     OlderProofForAnyClients,
-    /// The property passes in lockstep, which was enough before format 7.
+    /// The property passes in lockstep, which was enough in the format of the file.
     Lockstep,
+    /// It passes if lost calls fail at fixed times, as before format 8.
+    LostCalls,
+    /// `work-done` passes if only failing writes at a mark count, as before format 8.
+    Refusals,
 }
 
 impl Waiver {
+    /// Whether the verdict is due to a meaning that has changed since the format of the file.
+    pub fn is_changed_meaning(self) -> bool {
+        matches!(
+            self,
+            Waiver::Lockstep | Waiver::LostCalls | Waiver::Refusals
+        )
+    }
+
     /// Whether reports warn of it.
     pub(crate) fn is_warning(self) -> bool {
         !matches!(

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{Program, ThreadId};
+use fencepost_semantics::fairness::IDLE_HANDLERS_BIT;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::interpreter::signal::Activity;
@@ -226,6 +227,7 @@ fn is_paused(thread: &ThreadStatus, state: &Slots) -> bool {
 }
 
 /// For each thread with `pace = "any"`: the mark of its steps, and the fact and query that say it is idle.
+/// Slow handlers share one entry without a mark.
 fn weak_fairness(
     system: &System,
     response_facts: usize,
@@ -234,8 +236,14 @@ fn weak_fairness(
         .zip(&system.threads)
         .filter_map(|(thread, it)| marks::acted(thread).zip(it.idle.as_ref()));
     threads
-        .zip(system.monitors.facts_used() + response_facts..64)
+        .zip(system.monitors.facts_used() + response_facts..IDLE_HANDLERS_BIT)
         .map(|((mark, idle), bit)| (mark, 1 << bit, idle))
+        .chain(
+            system
+                .idle_handlers
+                .iter()
+                .map(|(fact, idle)| (0, *fact, idle)),
+        )
 }
 
 impl NextState for Compiled {
@@ -368,6 +376,9 @@ impl NextState for Compiled {
             if let Some(query) = &thread.idle {
                 unite(&mut reads, &analysis.reads(query));
             }
+        }
+        if let Some((_, query)) = &system.idle_handlers {
+            unite(&mut reads, &analysis.reads(query));
         }
         // A derived slot is read through the slots that define it.
         for it in system.derived.iter().rev() {

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::program::{
     Base, CallTarget, CodeId, Domain, Expr, Instruction, Machine, Program, ReplyMode, Service,
     ServiceId, Type, Variable,
@@ -72,6 +73,7 @@ fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         .chain(service.faults.iter().map(|it| it.code));
     !can_diverge
         && !is_distinguished
+        && lossy_calls(program).all(|call| call.service != id)
         && program
             .codes
             .iter()

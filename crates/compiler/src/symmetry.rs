@@ -22,6 +22,7 @@
 
 use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::analysis::types::contains;
+use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
@@ -141,7 +142,8 @@ fn has_pending_replicated_writes(program: &Program) -> bool {
             .any(|((service, operation), writes)| {
                 let known =
                     &program.services[usize::from(service)].operations[usize::from(operation)];
-                writes && (known.waits || !program.network.is_instant() || is_continued)
+                let is_lossy = lossy_calls(program).any(|call| call.service == service);
+                writes && (known.waits || is_lossy || !program.network.is_instant() || is_continued)
             })
     })
 }
@@ -241,8 +243,9 @@ fn names_server(program: &Program) -> bool {
 /// the ids that one call creates, or in the sequence numbers of the messages that they send.
 fn orders_servers(program: &Program, id: ServiceId, service: &Service) -> bool {
     let mut operations = service.operations.iter();
-    let is_ordered =
-        operations.any(|it| it.waits || code_has_expr(program, it.code, |it| *it == Expr::FreshId));
+    let is_ordered = operations
+        .any(|it| it.waits || code_has_expr(program, it.code, |it| *it == Expr::FreshId))
+        || lossy_calls(program).any(|call| call.service == id);
     let mut senders = program.network.links.iter().filter_map(|it| it.from.server);
     is_ordered && program.network.delay(id).is_none() || senders.any(|it| it.0 == id)
 }

@@ -7,6 +7,7 @@
 pub mod actions;
 pub mod analysis;
 pub mod document;
+pub mod failed_calls;
 pub mod pace;
 pub mod program;
 pub mod released;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use crate::program::clocks::ClockOwner;
 use crate::program::properties::PropertyKind;
-use crate::program::{CodeId, Expr, Instruction, Literal, Pc, Program, ThreadId};
+use crate::program::{Expr, Instruction, Literal, Program, ThreadId};
 
 /// Records the client types with `pace = "lockstep"`.
 pub fn state_lockstep(program: &mut Program, client_types: BTreeSet<String>) {
@@ -69,44 +69,17 @@ pub fn without_lockstep(program: &Program) -> Program {
     fast
 }
 
-/// Whether some thread takes at most one step per tick, although the model does not ask for that.
+/// Whether [`without_lockstep`] can have further executions, so that a proof needs it.
 #[must_use]
 pub fn could_be_faster(program: &Program) -> bool {
     let mut threads = (0..).take(program.threads.len());
+    let mut kinds = program.kinds.iter();
+    let has_any_pace =
+        kinds.all(|kind| kind.any_pace && kind.handlers.is_empty()) && !measures_time(program);
     program.timing.is_none()
         && !has_fast_steps(program)
-        && !threads.all(|it| states_lockstep(program, it))
-}
-
-/// Whether that leaves out orders of steps, because some thread or handler cannot be overtaken.
-#[must_use]
-pub fn lockstep_hides_orders(program: &Program) -> bool {
-    let mut kinds = program.kinds.iter();
-    let has_every_order = program.has_unlimited_pauses()
-        || kinds.all(|it| it.any_pace && it.handlers.is_empty()) && !measures_time(program);
-    could_be_faster(program) && !has_every_order
-}
-
-/// Whether a line is a thread's test of the time, and a faster thread might get this result.
-#[must_use]
-pub fn speed_can_give(program: &Program, code: CodeId, pc: Pc, result: bool) -> bool {
-    let Some(line @ Instruction::Branch(test, _)) =
-        program.codes[usize::from(code)].lines.get(usize::from(pc))
-    else {
-        return false;
-    };
-    program.threads.iter().any(|it| it.code == code)
-        && program.tests_time(pc, line)
-        && !needs_expiry(test, result)
-}
-
-/// Whether a test has this result only if a timer is over.
-fn needs_expiry(test: &Expr, result: bool) -> bool {
-    match test {
-        Expr::Not(inner) => needs_expiry(inner, !result),
-        Expr::IsRunning(_) => !result,
-        _ => false,
-    }
+        && !has_any_pace
+        && !threads.all(|thread| states_lockstep(program, thread))
 }
 
 /// Whether a thread can be delayed before each step for any time.
@@ -123,10 +96,10 @@ pub fn can_stall(program: &Program, thread: ThreadId) -> bool {
 }
 
 /// Whether the model states a duration or reads a clock, so that the length of a step has a meaning.
+///
+/// The length of a fault does not count: allowing one must not make any client faster.
 #[must_use]
 pub fn measures_time(program: &Program) -> bool {
-    let adversary = &program.adversary;
-    let mut pauses = adversary.pauses.iter().filter(|it| it.count != Some(0));
     let mut rules = program.services.iter().flat_map(|it| &it.acts);
     let mut properties = program.properties.named.iter();
     let mut reads_clock = false;
@@ -143,8 +116,6 @@ pub fn measures_time(program: &Program) -> bool {
             .iter()
             .flatten()
             .any(|it| !it.endless)
-        || pauses.any(|it| it.length.is_some())
-        || adversary.partitions().is_some_and(|it| it.length.is_some())
         || properties.any(|it| matches!(it.kind, PropertyKind::Response(Some(_))))
 }
 

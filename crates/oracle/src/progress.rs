@@ -3,11 +3,13 @@
 mod minorities;
 mod starvation;
 
+use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, DataField, DataId, Instruction, LockId, Pc, ThreadId};
+use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::{Event, Observation, has_ready_handler};
 use fencepost_semantics::property::belief_change;
 
 use super::agents::has_hold;
@@ -61,6 +63,10 @@ impl<'a> Cycle<'a> {
         };
         let is_fair = steps.iter().any(|step| step.event.duration() > 0)
             && steps.iter().all(|step| step.faults == 0)
+            && (idle_handlers_fact(history.program).is_none()
+                || steps
+                    .iter()
+                    .any(|step| !has_ready_handler(history.program, &step.after)))
             && (0..).take(history.program.threads.len()).all(is_scheduled);
         is_fair.then_some(cycle)
     }
@@ -138,13 +144,13 @@ impl<'a> Cycle<'a> {
         guards(&all[usize::from(data)]) || !all.iter().any(guards)
     }
 
-    /// A holder stays at a mark, and one issues a write or waits for it.
+    /// A leader issues a write or waits for it, or its reads are refused.
     fn failing_leader(&self, lock: LockId) -> Option<Witness> {
         let (history, program) = (self.history, self.history.program);
         let stays = history
             .clients()
             .any(|it| self.at_mark(it, lock).next().is_some());
-        if !stays || program.annotations().assumes_idle_leaders {
+        if !(stays || counts_refusals(program)) || program.annotations().assumes_idle_leaders {
             return None;
         }
         let values = (0..)
@@ -169,10 +175,62 @@ impl<'a> Cycle<'a> {
             instants.any(|at| {
                 history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
             })
-        })?;
-        history
-            .last_belief(client, lock, self.begin)
+        });
+        let client = client.or_else(|| self.refused_reader(lock))?;
+        let belief = |at| history.last_belief(client, lock, at);
+        belief(self.begin)
+            .or_else(|| belief(history.records.len()))
             .map(Witness::FailingLeader)
+    }
+
+    /// A holder whose read is refused, while no holder's call to the data succeeds.
+    fn refused_reader(&self, lock: LockId) -> Option<ClientId> {
+        let (history, program) = (self.history, self.history.program);
+        let holder = |thread, at| {
+            Some(program.client_of(thread)).filter(|client| {
+                history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
+            })
+        };
+        let values = (0..)
+            .take(program.data.len())
+            .filter(|data| self.is_work(lock, *data));
+        let operations =
+            Vec::from_iter(values.flat_map(|data| program.operations_with(data).into_keys()));
+        let succeeds = self.signals().any(|(at, signal)| match signal {
+            Signal::Acknowledged(call) => {
+                operations.contains(&(call.service, call.operation))
+                    && holder(call.thread, at).is_some()
+            }
+            _ => false,
+        });
+        if succeeds || !counts_refused_reads(program) {
+            return None;
+        }
+        let mut repeated = history.seen().filter(|(at, _)| *at >= self.begin);
+        repeated.find_map(|(at, seen)| match *seen {
+            Observation::ReadRefused(thread, data) if self.is_work(lock, data) => {
+                holder(thread, at)
+            }
+            _ => None,
+        })
+    }
+
+    /// Whether delayed releases end a client's promises at so many servers that the others are no
+    /// quorum.
+    fn releases_quorum(&self, client: ClientId, lock: LockId) -> bool {
+        let (program, leases) = (self.history.program, &self.grants.leases);
+        let service = program.locks[usize::from(lock)].service;
+        let is_kept = |server: &u8| {
+            !leases.all.iter().any(|lease| {
+                let ends_it = |at| at >= self.begin && self.history.tick(at) < lease.expires;
+                (lease.lock, lease.client, lease.server) == (lock, client, *server)
+                    && lease.released.is_some_and(ends_it)
+            })
+        };
+        let servers = || 0..program.services[usize::from(service)].servers;
+        leases.quorum(lock) > 1
+            && program.network.delay(service).is_some()
+            && servers().filter(is_kept).count() < leases.quorum(lock)
     }
 
     pub(super) fn leaked_lock(&self) -> Option<Witness> {
@@ -192,6 +250,7 @@ impl<'a> Cycle<'a> {
                 .filter(|new| new.0 >= self.begin && new.1 == it.lock);
             grants.all(|new| sharing.is_shared(it.lock) && new.2 != it.client)
                 && !self.is_healthy_holder(it.client, it.lock)
+                && !self.releases_quorum(it.client, it.lock)
         })?;
         let Claim { client, lock, .. } = holder;
         let lacks_mark = self

@@ -7,6 +7,7 @@ use fencepost_check::{CheckResult, PropertyResult, faults};
 use fencepost_language::actions::has_actions;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
+use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{Delay, Instruction, LossKind, Program, ServiceId};
 use fencepost_loader::Model;
@@ -41,11 +42,7 @@ impl Assumptions {
         let mut all =
             Assumptions::of(starvation.map_or(&check.plan().model, PropertyResult::model));
         if let Some(second) = check.with_fast_steps() {
-            all.pace = format!(
-                "{} for safety, and {} for progress",
-                paces(&second.plan().model.program),
-                all.pace
-            );
+            all.pace = paces(&second.plan().model.program);
         }
         if let Some(any) = check.any_clients() {
             all.clients_vary = true;
@@ -229,8 +226,15 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         });
     let waits = |call| program.callee(call).waits;
     let cancels = threads().any(|it| calls_of(it).any(waits) && program.can_be_stopped(it));
-    let has_timeout =
-        |can_fire| calls().any(|it| it.within.is_some() && program.can_time_out(it) == can_fire);
+    let is_lossy = |call: &_| lossy_calls(program).any(|lossy| std::ptr::eq(lossy, call));
+    let has_lossy = calls().any(is_lossy);
+    let has_timeout = |can_fire| {
+        calls().any(|call| {
+            call.within.is_some()
+                && program.can_time_out(call) == can_fire
+                && (can_fire || !is_lossy(call))
+        })
+    };
     let ends_early = calls().any(|it| waits(it) && program.can_reach_several_servers(it));
     let rules = [
         (
@@ -238,12 +242,16 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
             " and a call that ends cancels what still waits at other servers",
         ),
         (
-            has_timeout(false) && !has_timeout(true),
+            has_timeout(false) && !has_timeout(true) && !has_lossy,
             " and `within` on a call has no effect",
+        ),
+        (
+            has_lossy,
+            " and a lost call with `within` fails at any time up to it",
         ),
         (has_timeout(true), " and a timeout cancels a waiting call"),
         (
-            has_timeout(false) && has_timeout(true),
+            has_timeout(false) && (has_timeout(true) || has_lossy),
             " and `within` on any other call has no effect",
         ),
         (sends_read, " and `send` counts as a read"),

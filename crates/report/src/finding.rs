@@ -120,7 +120,7 @@ fn aligned(lines: &[(String, String)]) -> String {
 fn is_drawn(row: &PropertyResult) -> bool {
     !matches!(row.status, Status::Note | Status::Good)
         || row.plan.asked_by_name
-        || row.waiver == Some(Waiver::Lockstep)
+        || row.waiver.is_some_and(Waiver::is_changed_meaning)
 }
 
 fn note(case: &Replayed, options: &ReportOptions) -> String {

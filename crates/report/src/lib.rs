@@ -11,6 +11,7 @@ pub mod block;
 pub mod brief;
 mod case;
 pub mod catalogue;
+mod changed_meaning;
 pub mod clients;
 mod closing;
 pub mod colour;

@@ -1,26 +1,17 @@
 //! What reports say about the pace of clients: what the proofs assume, and which verdicts differ from those in lockstep.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Waiver};
+use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_search::Verdict;
 use indexmap::IndexSet;
 
-/// For the commands that make no search with faster steps.
-pub const ASSUMES_LOCKSTEP: &str =
-    "The proofs assume lockstep: one step per tick. `check` also tries faster steps.";
+/// For a sweep of a model that asks for lockstep.
+pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per tick.";
 
-/// How the first line of a report introduces the [waived violations](is_waived_violation).
-pub(super) const VIOLATED: &str = "VIOLATED with faster steps";
-
-/// Whether a violation only warns because an older file may have meant lockstep.
-pub(super) fn is_waived_violation(row: &PropertyResult) -> bool {
-    row.waiver == Some(Waiver::Lockstep) && matches!(row.verdict, Verdict::Violated(_))
-}
-
-/// The program in which the safety properties were decided.
+/// The program in which the properties were decided.
 fn searched(check: &CheckResult) -> &Program {
     let last = check.with_fast_steps().unwrap_or(check);
     &last.plan().model.program
@@ -41,14 +32,6 @@ pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
     }));
     if program.timing.is_none() && threads().any(|it| reacts_at_once(program, it)) {
         phrases.push("no delay after a wait".to_owned());
-    }
-    let mut progress = check.rows().filter(|it| it.check().is_liveness());
-    let lockstep = &check.plan().model.program;
-    if pace::has_fast_steps(program)
-        && !threads().all(|it| pace::can_stall(lockstep, it))
-        && progress.any(|it| it.verdict.is_proof())
-    {
-        phrases.push("for progress, one step per tick".to_owned());
     }
     phrases
 }
@@ -94,11 +77,12 @@ pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String 
         _ => String::new(),
     };
     format!(
-        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = 7` \
+        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = {}` \
          at the top to enforce it, or give the clients `pace = \"lockstep\"` if each step really takes a whole tick",
         row.name(),
         row.predicate(),
-        row.plan.model.format.number
+        row.plan.model.format.number,
+        fencepost_loader::FileFormat::CURRENT
     )
 }
 

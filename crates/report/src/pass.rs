@@ -1,7 +1,7 @@
 //! What a passing configuration shows: what cannot happen, what still can, and why that passes.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, can_try_faults};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults};
 use fencepost_language::document::wording::joined;
 use fencepost_loader::{Fencing, Tunable};
 use fencepost_search::Verdict;
@@ -9,7 +9,7 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
 use crate::command::{Invocation, InvocationExt};
-use crate::{harm, pace};
+use crate::{changed_meaning, harm};
 
 /// "Stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(super) fn result(check: &CheckResult) -> String {
@@ -36,8 +36,9 @@ pub(super) fn result(check: &CheckResult) -> String {
 }
 
 fn proved(check: &CheckResult) -> String {
-    if check.rows().any(pace::is_waived_violation) {
-        return "no required property fails in lockstep".to_owned();
+    if changed_meaning::summary(&[check]).is_some() {
+        let format = check.plan().model.format.number;
+        return format!("no required property fails by the rules of format {format}");
     }
     let harms = Vec::from_iter(harm::ruled_out(check).into_iter().map(String::from));
     match (harms.is_empty(), check.bounds().is_empty()) {
@@ -58,6 +59,20 @@ fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
 /// "Updates can still be lost."
 pub(super) fn tolerated_in_words(check: &CheckResult) -> impl Iterator<Item = String> {
     tolerated(check).into_iter().map(still_possible)
+}
+
+/// For the formats of CI: each harm that a passing configuration tolerates without a warning.
+pub(crate) fn notices(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, String)> {
+    let has_passed = check.conclusion() == Conclusion::Holds && !check.plan().checks_expectations();
+    harm::found(check)
+        .filter(move |_| has_passed)
+        .filter_map(|(id, _)| {
+            let row = &check.properties()[&id];
+            Some((
+                row,
+                format!("{} {}", still_possible(row), why_it_passes(row)?),
+            ))
+        })
 }
 
 fn still_possible(row: &PropertyResult) -> String {

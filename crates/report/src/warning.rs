@@ -11,7 +11,7 @@ use indexmap::IndexSet;
 
 use crate::formats::annotation::is_option;
 use crate::options::{ReportOptions, wrapped};
-use crate::{annotations, pace, threads};
+use crate::{annotations, changed_meaning, pace, threads};
 
 #[easy_ext::ext(WarningText)]
 pub(crate) impl<'a> Warning<'a> {
@@ -114,6 +114,13 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
             row.word()
         )
     };
+    let changed = |rule| {
+        format!(
+            "{name} is {word} {rule}. That does not fail a file of format {format}: put \
+             `format = {}` at the top to enforce it",
+            FileFormat::CURRENT
+        )
+    };
     Some(match row.waiver? {
         Waiver::LeakBesideStuckLock | Waiver::UndecidedNote | Waiver::UnclearWork => return None,
         Waiver::MissingAnnotation => match annotations::of_row(row) {
@@ -121,6 +128,8 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
             None => format!("{waived}: end a thread that gives up its attempt with `stop`"),
         },
         Waiver::Lockstep => pace::warning(row, annotations::obstacle(row)),
+        Waiver::LostCalls => changed(changed_meaning::LOST_CALLS),
+        Waiver::Refusals => changed(changed_meaning::REFUSALS),
         Waiver::NewProof => outdated("no thread is at work without the lock"),
         Waiver::BeliefWithGaps => {
             outdated("since format 5 it covers acting as holder again and again")

@@ -10,7 +10,7 @@ use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_semantics::exact_rates;
-use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent};
+use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent, awaits_lost_call};
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::event_wordings;
 use fencepost_trace::time::{instant, title};
@@ -187,9 +187,11 @@ impl Walk {
                 .iter()
                 .find(|it| it.pc == pc);
             let label = point.and_then(|it| it.label.as_deref()).unwrap_or_default();
-            return format!("{} runs {label}", program.thread_name(thread))
-                .trim()
-                .to_string();
+            let name = format!("{} runs {label}", program.thread_name(thread));
+            // With a name of its own, this choice leaves the numbers in stored paths as they are.
+            let after = self.product.step(&self.node, event);
+            let waits = after.is_ok_and(|node| awaits_lost_call(program, &node.state, thread));
+            return name.trim().to_owned() + if waits { " and awaits a lost call" } else { "" };
         }
         let wordings = event_wordings(&self.product, &self.node, event);
         match wordings.first().filter(|it| !it.is_empty()) {

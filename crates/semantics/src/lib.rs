@@ -6,6 +6,7 @@ pub mod choice;
 pub mod coverage;
 pub mod coverage_bits;
 pub mod exact_rates;
+pub mod fairness;
 pub mod interpreter;
 pub mod naive;
 pub mod next_state;

@@ -243,28 +243,24 @@ impl<'a> Plan<'a> {
 
     /// The check of the properties that the model requires, and of the named ones too.
     pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
-        let mut whole = self.plan_in_lockstep(overrides, &[])?;
+        let mut whole = self.plan(overrides, &[])?;
         let mut ids = whole.properties.clone();
-        ids.retain(|id| whole.requires(*id));
+        ids.retain(|id| whole.can_fail_on(*id));
         whole.properties.clone_from(&ids);
-        ids.extend(
-            self.by_name
-                .iter()
-                .filter(|id| !whole.requires(**id) && whole.model.why_inapplicable(**id).is_none()),
-        );
-        match ids == whole.properties {
-            true => Ok(whole),
-            false => self.plan_in_lockstep(overrides, &ids),
+        let is_further = |id: &&PropertyId| {
+            !whole.requires(**id) && whole.model.why_inapplicable(**id).is_none()
+        };
+        let further = Vec::from_iter(self.by_name.iter().filter(is_further));
+        if further.is_empty() {
+            return Ok(whole);
         }
+        ids.retain(|id| whole.requires(*id));
+        ids.extend(further);
+        self.plan(overrides, &ids)
     }
 
-    fn plan_in_lockstep(
-        &self,
-        overrides: &[Override],
-        ids: &[PropertyId],
-    ) -> Result<CheckPlan, RequestError> {
-        let plan = Request::new(self.file, overrides, ids).plan(self.variant);
-        plan.map(CheckPlan::in_lockstep)
+    fn plan(&self, overrides: &[Override], ids: &[PropertyId]) -> Result<CheckPlan, RequestError> {
+        Request::new(self.file, overrides, ids).plan(self.variant)
     }
 
     /// The check of the margin's properties.
@@ -280,7 +276,7 @@ impl<'a> Plan<'a> {
         overrides: &[Override],
         by_name: &[PropertyId],
     ) -> Result<Option<CheckPlan>, RequestError> {
-        let plan = |ids: &[PropertyId]| self.plan_in_lockstep(overrides, ids);
+        let plan = |ids: &[PropertyId]| self.plan(overrides, ids);
         let mut whole = plan(&[])?;
         if by_name.is_empty() {
             whole.properties = required_by_default(&whole);
@@ -315,6 +311,6 @@ fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {
         model.format.predates_require() && (is_progress(id) || id.is_goal(&model.program))
     };
     let all = plan.properties.iter().copied();
-    all.filter(|id| plan.requires(*id) && !is_left_out(*id))
+    all.filter(|id| plan.can_fail_on(*id) && !is_left_out(*id))
         .collect()
 }

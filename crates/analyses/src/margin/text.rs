@@ -3,7 +3,6 @@
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, Status};
 use fencepost_language::document::wording::counted;
-use fencepost_language::pace::lockstep_hides_orders;
 use fencepost_loader::broken_limits;
 use fencepost_report::block::{Block, MEASURED};
 use fencepost_report::{
@@ -193,17 +192,12 @@ fn notes(margin: &Margin) -> Vec<String> {
     {
         notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
     }
-    if margin
-        .all_checks()
-        .any(|it| lockstep_hides_orders(&it.plan().model.program))
-    {
-        notes.push(fencepost_report::pace::ASSUMES_LOCKSTEP.to_owned());
-    }
     let proofs = margin
         .all_checks()
         .chain(margin.data.iter().flat_map(|it| it.all_checks()))
         .filter(|it| Probe::of(it) == Probe::Passed);
-    let searches = proofs.flat_map(CheckResult::searches);
+    let paces = proofs.flat_map(|check| [check].into_iter().chain(check.with_fast_steps()));
+    let searches = paces.flat_map(CheckResult::searches);
     let bounds: IndexSet<_> = searches.flat_map(|it| it.found().all_bounds(&[])).collect();
     if !bounds.is_empty() {
         let bounds = printable(&Vec::from_iter(bounds).join("; "));

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use fencepost_check::prelude::*;
 use fencepost_check::released::search::{Engine, adapted};
-use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, Status};
+use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, RuntimeError, Status};
 use fencepost_loader::Model;
 use fencepost_report::warning;
 use fencepost_search::{Failure, Limit, Limits, Verdict};
@@ -147,17 +147,26 @@ impl Pool<'_> {
 
     fn explore(&self, number: usize, plan: CheckPlan) -> Result<CellResult, CellFailure> {
         let engine = adapted(self.options.engine);
+        let in_cell = |failure, query: &Query| CellFailure {
+            failure,
+            model: Box::new(query.model.clone()),
+            cell: self.plan.name_of(number),
+        };
+        // The check decides whether a model error counts.
+        let mut first_error = None;
         let search = |query: &Query, limits: &Limits| {
-            query
-                .search(&*engine, limits)
-                .map(Ok)
-                .map_err(|failure| CellFailure {
-                    failure,
-                    model: Box::new(query.model.clone()),
-                    cell: self.plan.name_of(number),
-                })
+            query.search(&*engine, limits).map(Ok).or_else(|failure| {
+                let Some(error) = RuntimeError::of(&failure, &query.model) else {
+                    return Err(in_cell(failure, query));
+                };
+                first_error.get_or_insert(in_cell(failure, query));
+                Ok(Err(error))
+            })
         };
         let check = Budget::new(&self.limits).run_one(plan, search)?;
+        if let Some(error) = first_error.filter(|_| check.model_error().is_some()) {
+            return Err(error);
+        }
         let mut cell = Cell {
             is_bounded: !check.plan().model.bounds().is_empty(),
             states: check.statistics().states,

@@ -1,7 +1,7 @@
 //! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
 use fencepost_language::document::wording::{counted, grouped};
-use fencepost_language::pace::lockstep_hides_orders;
+use fencepost_language::pace::states_lockstep;
 use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
@@ -145,7 +145,7 @@ pub struct Grid {
     pub(super) code_warnings: Vec<fencepost_loader::Warning>,
     /// The properties that are violated in some cell, but would not fail its `check`.
     pub(super) tolerated: Vec<PropertyId>,
-    /// Whether `check` would search the first cell with faster steps too.
+    /// Whether a client has `pace = "lockstep"`.
     pub(super) assumes_lockstep: bool,
     /// See [`Plan::left_out`].
     pub(super) left_out: Vec<PropertyId>,
@@ -210,7 +210,10 @@ impl Grid {
             series,
             warnings,
             rounded,
-            assumes_lockstep: lockstep_hides_orders(&plan.first.program),
+            assumes_lockstep: !plan.is_timed()
+                && (0..)
+                    .take(plan.first.program.threads.len())
+                    .any(|thread| states_lockstep(&plan.first.program, thread)),
             code_warnings,
             cells,
         }

@@ -46,8 +46,7 @@ impl Recipe {
         let axes = axes.iter().zip(values);
         let settings = axes.map(|(axis, value)| axis.setting(*value));
         let settings: Vec<_> = self.overrides.iter().cloned().chain(settings).collect();
-        let plan = Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref());
-        plan.map(CheckPlan::in_lockstep)
+        Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref())
     }
 }
 
@@ -112,12 +111,11 @@ impl Plan {
             if first.is_some() && limits.is_over(Instant::now()).is_some() {
                 break;
             }
-            let CheckPlan {
-                model, properties, ..
-            } = recipe.check(&axes, values)?;
-            for id in properties {
+            let check = recipe.check(&axes, values)?;
+            let model = &check.model;
+            for &id in &check.properties {
                 match id.built_in() {
-                    _ if by_name.is_empty() && model.is_note(id) => {}
+                    _ if by_name.is_empty() && model.is_note(id) && !check.can_fail_on(id) => {}
                     _ if by_name.is_empty() && model.requires_by_older_format(id) => {
                         left_out.insert(id);
                     }
@@ -127,7 +125,7 @@ impl Plan {
                     }
                 }
             }
-            first.get_or_insert(model);
+            first.get_or_insert(check.model);
         }
         let Some(first) = first else {
             return Err(SpecError::new("a sweep needs a cell").into());

@@ -28,25 +28,19 @@ struct Schedule<'a, E> {
 }
 
 impl Budget {
-    /// Like [`Budget::run`], with up to `threads` searches at a time. With a limit on states or memory there is only
-    /// one, because what each search gets of these would depend on timing.
-    ///
-    /// # Errors
-    /// An error of `search`.
-    pub fn run_concurrently<E: Send>(
+    /// Answers the queries of the plans, up to `threads` at a time.
+    pub(crate) fn answer_concurrently<E: Send>(
         &mut self,
         plans: &[Arc<CheckPlan>],
         threads: usize,
         search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
     ) -> Result<Vec<CheckResult>, E> {
-        self.at_each_pace(plans, |budget, plans| {
-            let mut checks = slots(plans);
-            let threads = threads.min(checks.iter().map(Vec::len).sum());
-            if threads > 1 && budget.limits.states.is_none() && budget.limits.memory.is_none() {
-                Schedule::new(budget, &mut checks).run(threads, &search)?;
-            }
-            budget.complete(plans, checks, &search)
-        })
+        let mut checks = slots(plans);
+        let threads = threads.min(checks.iter().map(Vec::len).sum());
+        if threads > 1 && self.limits.states.is_none() && self.limits.memory.is_none() {
+            Schedule::new(self, &mut checks).run(threads, &search)?;
+        }
+        self.complete(plans, checks, &search)
     }
 }
 
@@ -137,6 +131,7 @@ mod tests {
     fn plans(count: usize) -> Vec<Arc<CheckPlan>> {
         let file = fencepost_catalogue::get("study-guide").unwrap();
         let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
+        let plan = plan.rewritten(fencepost_loader::without_lockstep, plan.properties.clone());
         let plans = (1..=count).map(|properties| {
             let mut plan = plan.clone();
             plan.properties.truncate(properties);

@@ -40,6 +40,8 @@ pub(super) struct Assessments {
     bounds: Vec<String>,
     /// The proofs that hold for one number of clients, although any number was asked for.
     only_for: Vec<(PropertyId, usize)>,
+    /// The note that fails the check because of blind writes.
+    unfenced: Option<PropertyId>,
 }
 
 impl Assessments {
@@ -55,6 +57,7 @@ impl Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
             only_for: only_for.collect(),
+            unfenced: check.rows().find_map(|row| row.unfenced().map(|_| row.id)),
         }
     }
 
@@ -64,6 +67,7 @@ impl Assessments {
             by_property: assessments.collect(),
             bounds: Vec::new(),
             only_for: Vec::new(),
+            unfenced: None,
         }
     }
 
@@ -184,7 +188,9 @@ impl<'a> Goal<'a> {
         let assessments = all.iter().map(|id| (*id, after.get(*id)));
         let remains = |id: &PropertyId| {
             before.get(*id) == Assessment::Violated
-                && (!fixed.is_note(*id) || self.violated.contains(id))
+                && (!fixed.is_note(*id)
+                    || self.violated.contains(id)
+                    || after.unfenced == Some(*id))
         };
         let has_lapsed = |id: &PropertyId| {
             matches!(

@@ -144,7 +144,7 @@ fn reported(check: &CheckResult) -> Vec<PropertyId> {
         _ => Status::Finding,
     };
     violations(check, |it| {
-        it.status == status || it.waiver == Some(Waiver::Lockstep)
+        it.status == status || it.waiver.is_some_and(Waiver::is_changed_meaning)
     })
 }
 

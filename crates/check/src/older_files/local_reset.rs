@@ -1,4 +1,4 @@
-//! The further searches for a property that reads locals, in a format that resets them when their thread ends.
+//! The further search for a property that reads locals, in a format that resets them when their thread ends.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::search::SearchExt;
 use crate::search::{Local, Query, Search};
 
 impl Search {
-    /// Completes the search of such a property, and finds out whether its verdict depends on the reset.
+    /// Finds out whether the verdict of such a property depends on the reset.
     pub(super) fn with_each_reset(
         mut self,
         query: &Query,
@@ -17,30 +17,24 @@ impl Search {
         limits: &Limits,
     ) -> Result<Search, Failure> {
         let own = LocalReset::of(&query.model.program);
-        let (LocalReset::AtStop | LocalReset::AfterLastStep, &[id]) = (own, &query.properties[..])
-        else {
+        let (LocalReset::AtStop, &[id]) = (own, &query.properties[..]) else {
             return Ok(self);
         };
-        let search = |reset: LocalReset| {
-            let mut query = query.clone();
-            reset.apply(Arc::make_mut(&mut query.model.program));
-            query.search_as_written(&Local(engine), limits)
-        };
-        // The state after a last step counts both with the thread's values and without them.
-        if own == LocalReset::AfterLastStep && self.verdict(id).counterexample().is_none() {
-            let without = search(LocalReset::AtStop)?;
-            if !without.verdict(id).is_proof() {
-                self = without;
-            }
-        }
         let verdict = self.verdict(id);
-        if !matches!(verdict, Verdict::Unknown(_)) {
-            self.depends_on_reset = match search(LocalReset::AtStart).map(|it| it.verdict(id)) {
-                Ok(Verdict::Unknown(_)) => false,
-                Ok(kept) => kept.is_proof() != verdict.is_proof(),
-                Err(failure) if failure.cause == Cause::Model => true,
-                Err(failure) => return Err(failure),
-            };
+        if matches!(verdict, Verdict::Unknown(_)) {
+            return Ok(self);
+        }
+        let mut query = query.clone();
+        LocalReset::AtStart.apply(Arc::make_mut(&mut query.model.program));
+        match query.search_as_written(&Local(engine), limits) {
+            Ok(kept) => {
+                let other = kept.verdict(id);
+                self.depends_on_reset =
+                    !matches!(other, Verdict::Unknown(_)) && other.is_proof() != verdict.is_proof();
+                self.with_kept_locals = self.depends_on_reset.then(|| Arc::new(kept));
+            }
+            Err(failure) if failure.cause == Cause::Model => self.depends_on_reset = true,
+            Err(failure) => return Err(failure),
         }
         Ok(self)
     }

@@ -1,19 +1,29 @@
-//! Before format 7, a proof in ticks had to hold only in lockstep.
+//! A proof in lockstep was enough for safety before format 7, and for progress before format 8.
 
-use fencepost_language::pace::measures_time;
-use fencepost_loader::Model;
 use fencepost_search::Verdict;
 
-pub(crate) fn was_enough(model: &Model) -> bool {
-    model.format.number < 7
+use crate::result::PropertyResult;
+use crate::status::{Status, Waiver};
+
+/// Whether the format of the file promised this property one step per tick.
+fn was_promised(row: &PropertyResult) -> bool {
+    row.plan.model.format.number < if row.check().is_liveness() { 8 } else { 7 }
 }
 
-/// Whether this verdict with faster steps is only a warning. The file may have meant lockstep, unless it has a
-/// counterexample and nothing that measures time.
-pub(crate) fn only_warns(model: &Model, verdict: &Verdict, was_interrupted: bool) -> bool {
-    was_enough(model)
-        && match verdict {
-            Verdict::Violated(_) => measures_time(&model.program),
-            _ => !was_interrupted,
-        }
+/// Whether the release of the file's format made no search with faster steps for this property.
+pub(crate) fn was_enough(row: &PropertyResult) -> bool {
+    let model = &row.plan.model;
+    was_promised(row) || model.format.number == 7 && model.program.has_unlimited_pauses()
+}
+
+/// Turns a failure that only faster steps cause into a warning, if the format allows that.
+pub(crate) fn waive(lockstep: &PropertyResult, fast: &mut PropertyResult, was_interrupted: bool) {
+    let only_warns = match fast.verdict {
+        Verdict::Violated(_) | Verdict::Reached(_) => was_promised(lockstep),
+        Verdict::Unknown(why) if why.is_limit() => was_promised(lockstep) && !was_interrupted,
+        _ => was_enough(lockstep),
+    };
+    if only_warns && lockstep.status.passes() && !fast.status.passes() {
+        (fast.status, fast.waiver) = (Status::Note, Some(Waiver::Lockstep));
+    }
 }

@@ -4,6 +4,7 @@
 //! failure into a warning, but never gives a proof. A file of the current format gets neither.
 
 mod annotations;
+pub(crate) mod changed_rules;
 mod local_reset;
 pub(crate) mod lockstep;
 pub(crate) mod waivers;

@@ -144,7 +144,6 @@ pub impl Job {
             any_clients: None,
             file: None,
             compare: None,
-            assumes_lockstep: false,
             method: Method::Ordinary,
             name: self.name.clone(),
             summary: self.summary.clone(),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::pace::has_fast_steps;
 use fencepost_search::{self as inner, Counterexample, Failure, Limits, Undecided};
 use fencepost_semantics::property::{Property, PropertyInfo};
@@ -9,7 +10,9 @@ use fencepost_trace::Trace;
 
 use super::job::{Job, JobExt};
 use super::search::{Engine, Outcome, Verdict, adapted, in_one_program};
+use crate::budget::Budget;
 use crate::evidence::Evidence;
+use crate::older_files::changed_rules;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::runtime_error::RuntimeError;
 use crate::search::{Local, Search, SearchExt};
@@ -71,6 +74,13 @@ impl Run {
         let mut result = CheckResult::new(&Arc::new(job.plan()), vec![search]);
         if let Some(both) = super::pace::add_counterexamples(&mut result, engine, limits)? {
             (job.model.program, found) = both;
+        }
+        let plan = Arc::clone(&result.plan);
+        if plan.has_older_format() {
+            changed_rules::waive(&plan, &mut result, |older| {
+                Budget::new(limits)
+                    .run_one(older, |query, limits| query.search(engine, limits).map(Ok))
+            })?;
         }
         let outcome = Outcome::of(&found);
         let row = |it: &PropertyResult| Row {
@@ -187,8 +197,16 @@ pub impl Run {
                 ..result.evidence()
             }
             .decide();
-            let is_fast = has_fast_steps(&self.job.model.program);
-            result.waiver = waiver.or((is_fast && !status.passes()).then_some(Waiver::Lockstep));
+            // Nor does it keep which meaning has changed.
+            let program = &self.job.model.program;
+            let changed = if has_fast_steps(program) {
+                Waiver::Lockstep
+            } else if lossy_calls(program).next().is_some() {
+                Waiver::LostCalls
+            } else {
+                Waiver::Refusals
+            };
+            result.waiver = waiver.or((!status.passes()).then_some(changed));
         }
         result
     }

@@ -4,13 +4,11 @@ mod kinds;
 
 use std::sync::Arc;
 
-use fencepost_language::pace::measures_time;
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Limit, Limits, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
-use fencepost_semantics::property::blind_writes::has_blind_write;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::PropertyId;
 
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::fix::Assessment;
@@ -24,7 +22,7 @@ use kinds::{Fault, Kind};
 /// Each search gets this many times the states of the check itself, within the limits below. With a limit of the user's,
 /// the faults share that instead.
 const GROWTH: usize = 12;
-const STATES: (usize, usize) = (25_000, 1_000_000);
+const STATES: (usize, usize) = (30_000, 1_000_000);
 const ZONES: (usize, usize) = (5_000, 50_000);
 
 /// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
@@ -78,7 +76,8 @@ fn assessment(row: &PropertyResult) -> Assessment {
 fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
     let plan = &base.plan;
     let file = plan.file.as_ref().ok_or("the model has no file")?;
-    let states = base.statistics().states.saturating_mul(GROWTH);
+    let faster = base.with_fast_steps().unwrap_or(base).statistics().states;
+    let states = base.statistics().states.max(faster).saturating_mul(GROWTH);
     let (least, most) = plan.model.program.timing.as_ref().map_or(STATES, |_| ZONES);
     let states = states.clamp(least, most);
     let faults = kinds::all(&plan.model.program, file.is_short());
@@ -134,19 +133,11 @@ fn with_fault(
         .properties
         .iter()
         .copied()
-        .filter(|it| plan.requires(*it));
-    let (excused, mut properties): (_, Vec<_>) =
+        .filter(|id| plan.can_fail_on(*id));
+    let (excused, properties): (_, Vec<_>) =
         required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
     if properties.is_empty() {
         return not_applicable("no design could keep a required property under it");
-    }
-    // Only the search tells whether two holders fail a check with blind writes.
-    let overlap = Property::BeliefOverlap.into();
-    if plan.properties.contains(&overlap)
-        && !plan.requires(overlap)
-        && has_blind_write(&plan.model.program)
-    {
-        properties.push(overlap);
     }
     Ok((CheckPlan { properties, ..plan }, excused))
 }
@@ -325,12 +316,6 @@ fn caveats(
         && service.state.iter().all(|it| it.survives)
     {
         notes.push("all its state is durable".to_owned());
-    }
-    if base.with_fast_steps.is_some()
-        && check.with_fast_steps.is_none()
-        && measures_time(&model.program)
-    {
-        notes.push("if a step takes at least one tick".to_owned());
     }
     let known = [base.bounds(), model.bounds()].concat();
     notes.extend(check.bounds().into_iter().filter(|it| !known.contains(it)));

@@ -78,6 +78,8 @@ pub struct System {
     pub tick: Vec<Procedure>,
     /// What the liveness properties need to know about each thread.
     pub threads: Vec<ThreadStatus>,
+    /// The fact that no handler is ready, and its condition, if fairness needs that.
+    pub(crate) idle_handlers: Option<(u64, Query)>,
     /// The receivers of [`Stmt::Observe`].
     pub monitors: Monitors,
     /// The monitors' part of the state vector.

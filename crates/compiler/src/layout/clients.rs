@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     Base, ClientId, Code, Domain, Expr, Instruction, Literal, Machine, Operation, PathStep, Pc,
@@ -123,7 +124,8 @@ impl Allocator<'_> {
             };
             let service = &self.program.services[usize::from(call.service)];
             let operation = self.program.callee(call);
-            if !operation.waits || self.program.network.delay(call.service).is_some() {
+            let can_wait = operation.waits || fails_at_any_time(self.program, call);
+            if !can_wait || self.program.network.delay(call.service).is_some() {
                 continue;
             }
             let callee = &self.program.codes[usize::from(operation.code)];

@@ -52,7 +52,6 @@ impl Builder<'_> {
             }
         });
         let body = self.procedure(|b| {
-            b.reset_ended_threads();
             body(b);
         });
         let index = self.out.commands.len();

@@ -206,10 +206,20 @@ impl<'a> Builder<'a> {
 
     /// Whether the replies that have arrived decide a call, as [`Call::is_decided_by`].
     pub(super) fn is_decided(&self, thread: ThreadId, call: &Call) -> Expr {
+        self.is_decided_with(thread, call, &[stage::NO])
+    }
+
+    /// Likewise, if lost messages count as refusals.
+    pub(super) fn is_decided_or_lost(&self, thread: ThreadId, call: &Call) -> Expr {
+        self.is_decided_with(thread, call, &[stage::NO, stage::LOST])
+    }
+
+    fn is_decided_with(&self, thread: ThreadId, call: &Call, negative: &[u16]) -> Expr {
         let positive = self.count_replies(thread, call, stage::YES);
-        let possible =
-            self.count_awaited(thread, call)
-                .minus(self.count_replies(thread, call, stage::NO));
+        let negative = negative
+            .iter()
+            .map(|stage| self.count_replies(thread, call, *stage));
+        let possible = self.count_awaited(thread, call).minus(sum(negative));
         match call.waits_for_all() {
             true => positive.lt(call.enough).not().or(possible.is(positive)),
             false => positive.lt(call.enough).not().or(possible.lt(call.enough)),

@@ -83,6 +83,7 @@ pub fn lower(
             .take(program.threads.len())
             .map(|it| builder.thread_status(it))
             .collect(),
+        idle_handlers: builder.idle_handlers(),
         derived: builder.derived_promises(&monitors),
         fresh_id: layout.shapes(&program).fresh_id(),
         key_strides: program

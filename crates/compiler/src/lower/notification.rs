@@ -7,6 +7,7 @@ use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
     ClientId, ClientKind, CodeId, Handler, Instruction, Machine, ThreadId,
 };
+use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -16,7 +17,7 @@ use super::command::Priority;
 use super::scope::{Actor, Address, Scope};
 use super::statement::Point;
 use super::value::Value;
-use crate::ir::{Expr, FALSE, Stmt, TRUE};
+use crate::ir::{Expr, FALSE, Query, Stmt, TRUE, any};
 use crate::layout::{Mailbox, mailbox};
 
 impl<'a> Builder<'a> {
@@ -127,6 +128,19 @@ impl<'a> Builder<'a> {
         let unpaused = self.none_paused(&self.program.pauses_of_client(client));
         self.has_notification(client, handler.notice)
             .and(self.all_hold(&unpaused))
+    }
+
+    pub(super) fn idle_handlers(&mut self) -> Option<(u64, Query)> {
+        let fact = idle_handlers_fact(self.program)?;
+        let query = self.query(|builder| {
+            let mut ready = Vec::new();
+            for client in (0..).take(builder.program.clients.len()) {
+                let handlers = builder.kind_of(client).handlers.iter();
+                ready.extend(handlers.map(|handler| builder.can_handle(client, handler)));
+            }
+            any(ready).not()
+        });
+        Some((fact, query))
     }
 
     pub(super) fn handler_commands(&mut self, client: ClientId) {

@@ -251,7 +251,9 @@ impl<'a> Builder<'a> {
         };
         let has_ended = outcome.lt(status::WAITING).or(!operation.waits);
         for &data in operation.can_read.iter().filter(is_here) {
-            let refuses_read = has_ended.and(self.flag(Flag::Read(data)).not());
+            let refuses_read = has_ended
+                .and(self.flag(Flag::Read(data)).not())
+                .or(&refuses_write);
             let refusal = Observation::ReadRefused(thread, data);
             self.when(refuses_read, |b| b.observe(refusal));
         }

@@ -359,6 +359,9 @@ impl<'a> Builder<'a> {
             else {
                 continue;
             };
+            if !program.callee(call).waits {
+                continue;
+            }
             for (server, state) in (0..).zip(states) {
                 let actor = callee(self.thread_actor(thread), call, server, Some(*pc));
                 let name = &program.codes[usize::from(state.code)].name;

@@ -221,7 +221,7 @@ impl<'a> Builder<'a> {
                 let other = self.sibling(actor, *other);
                 self.set_label(other, None);
                 self.signal(Signal::GivesUp(other));
-                self.cancel_thread(other);
+                self.stop_thread(other);
             }
             Instruction::Send(call) => {
                 let request = self.request(scope, call);

@@ -4,9 +4,10 @@
 //! once per tick, not counting a step that only tests, and a ready thread blocks the tick unless its pace is `any`.
 
 use fencepost_language::analysis::steps::Progress;
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::pace::{can_step_again, forgets_step};
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::properties::{outlives_thread, threads_reset_late};
+use fencepost_language::program::properties::outlives_thread;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -81,7 +82,10 @@ impl<'a> Builder<'a> {
                 label,
                 Priority::Normal,
                 equalities,
-                |b| b.can_leave(thread, location.pc),
+                |b| {
+                    b.can_leave(thread, location.pc)
+                        .or(b.can_fail_call(thread, location.pc))
+                },
                 |b| {
                     b.set(b.slots_of(thread).stepped, 1);
                     b.shared(&Key::Step(thread, location.pc), |b| {
@@ -133,7 +137,10 @@ impl<'a> Builder<'a> {
             | Instruction::Await {
                 within: Some(_), ..
             } => true,
-            Instruction::Call(call) => self.program.can_time_out(call),
+            Instruction::Call(call) => {
+                self.program.can_time_out(call)
+                    || call.within.is_some() && fails_at_any_time(self.program, call)
+            }
             _ => false,
         }
     }
@@ -156,12 +163,54 @@ impl<'a> Builder<'a> {
                 self.has_notification(self.program.client_of(thread), *notice)
             }
             (Instruction::Call(call), Some(states)) => {
-                let statuses: Vec<_> = states.iter().map(|it| self.get(it.stage)).collect();
-                statuses_decide(call, &statuses)
+                self.is_answered(call, &self.statuses(states))
             }
             (Instruction::Call(call), _) if self.is_delayed(call) => self.is_decided(thread, call),
             _ => TRUE,
         })
+    }
+
+    fn statuses(&self, states: &[Continuation]) -> Vec<Expr> {
+        states.iter().map(|state| self.get(state.stage)).collect()
+    }
+
+    /// Whether the caller knows its result, which it cannot tell from a lost answer.
+    fn is_answered(&self, call: &Call, statuses: &[Expr]) -> Expr {
+        if !fails_at_any_time(self.program, call) {
+            return statuses_decide(call, statuses);
+        }
+        let seen = |status: &Expr| status.is(status::SILENCE).if_else(status::WAITING, status);
+        statuses_decide(call, &Vec::from_iter(statuses.iter().map(seen)))
+    }
+
+    /// Whether a thread may end a lost call now, although it need not.
+    fn can_fail_call(&self, thread: ThreadId, pc: Pc) -> Expr {
+        match self.line_of(thread, pc) {
+            Instruction::Call(call) if fails_at_any_time(self.program, call) => {
+                match self.slots_of(thread).calls.get(&pc) {
+                    Some(states) => statuses_decide(call, &self.statuses(states)),
+                    None => self.is_decided_or_lost(thread, call),
+                }
+            }
+            _ => FALSE,
+        }
+    }
+
+    /// Whether the caller waits on the instant network. A lost call can also fail at once.
+    fn waits_for(&mut self, call: &Call, statuses: &[Expr]) -> Expr {
+        let can_end = statuses_decide(call, statuses);
+        if !fails_at_any_time(self.program, call) {
+            return can_end.not();
+        }
+        let choice = self.variable(0);
+        self.when(
+            can_end.and(self.is_answered(call, statuses).not()),
+            |builder| {
+                let chosen = builder.choose(2);
+                builder.assign(choice, &chosen);
+            },
+        );
+        can_end.not().or(choice.get().is(1))
     }
 
     /// Whether a thread's call to a service is over, and the thread may be delayed while further replies arrive.
@@ -324,9 +373,11 @@ impl<'a> Builder<'a> {
             b.signal_call(scope, point.pc);
             let request = b.request(scope, call);
             if let Some(states) = states {
-                let replies = b.invoke(scope, &request, Some(point.pc));
+                let line = b.program.callee(call).waits.then_some(point.pc);
+                let replies = b.invoke(scope, &request, line);
                 let statuses: Vec<_> = replies.iter().map(|it| it.status.clone()).collect();
-                b.when(statuses_decide(call, &statuses).not(), |b| {
+                let waits = b.waits_for(call, &statuses);
+                b.when(waits, |b| {
                     states
                         .iter()
                         .zip(&replies)
@@ -430,21 +481,6 @@ impl<'a> Builder<'a> {
         let locals = (0..).zip(&self.slots_of(thread).locals);
         let chosen = locals.filter(|it| outlives_thread(program, thread, it.0) == outliving);
         self.reset(chosen.flat_map(|it| it.1).flat_map(Storage::slots));
-    }
-
-    /// Begins a transition, for the [threads that are reset late](threads_reset_late).
-    pub(super) fn reset_ended_threads(&mut self) {
-        for thread in threads_reset_late(self.program) {
-            self.when(self.is_stopped(thread), |b| b.reset_locals(thread, true));
-        }
-    }
-
-    /// Stops a thread from outside.
-    pub(super) fn cancel_thread(&mut self, thread: ThreadId) {
-        self.stop_thread(thread);
-        if threads_reset_late(self.program).contains(&thread) {
-            self.reset_locals(thread, true);
-        }
     }
 
     /// Puts a thread's slots into the stopped state.

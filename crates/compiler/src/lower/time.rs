@@ -43,7 +43,6 @@ impl Builder<'_> {
         let mut update = |body: &dyn Fn(&mut Self)| updates.push(self.procedure(body));
         if !layout.statuses.is_empty() {
             update(&|b| {
-                b.reset_ended_threads();
                 b.check_response_deadlines();
             });
         }

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::collections::IntoTree;
+use crate::failed_calls::fails_at_any_time;
 use crate::program::clocks::ClockOwner;
 use crate::program::control_flow::successors;
 use crate::program::{
@@ -238,7 +239,13 @@ fn min_stay(program: &Program, thread: ThreadId, line: Option<&Instruction>) -> 
             if (1..=min_targets(program, call)).contains(&call.enough) =>
         {
             let delay = program.network.delay(call.service);
-            let travels = delay.map_or(0, |delay| 2 * delay.least);
+            // A call can fail as soon as its request is lost.
+            let legs = if fails_at_any_time(program, call) {
+                1
+            } else {
+                2
+            };
+            let travels = delay.map_or(0, |delay| legs * delay.least);
             travels.min(call.within.as_ref().map_or(travels, length))
         }
         _ => 0,

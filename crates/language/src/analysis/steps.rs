@@ -79,7 +79,7 @@ impl Program {
         ) > 0
     }
 
-    pub(crate) fn tests_time(&self, pc: Pc, line: &Instruction) -> bool {
+    fn tests_time(&self, pc: Pc, line: &Instruction) -> bool {
         let is_time = |expr: &Expr| match expr {
             Expr::Load(place) => self.holds_time(&place.ty),
             other => *other == Expr::Now,

@@ -47,6 +47,10 @@ pub struct Annotations {
     pub(crate) lockstep: BTreeSet<String>,
     /// Whether the threads of the other clients can take several steps in one tick. See [`crate::pace`].
     pub(crate) has_fast_steps: bool,
+    /// See [`crate::failed_calls::fix_failure_times`].
+    pub(crate) has_fixed_failure_times: bool,
+    /// See [`crate::failed_calls::ignore_refusals`].
+    pub(crate) ignores_refusals: bool,
     /// The body of each `action`. See [`crate::actions`].
     pub(crate) optional_actions: BTreeSet<CodeId>,
 }

@@ -9,7 +9,7 @@ use crate::collections::IntoTree;
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
     Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
-    ServiceId, ThreadId, Ticks, Type, Variable,
+    ServiceId, ThreadId, Ticks, Variable,
 };
 use crate::syntax::ast::Span;
 
@@ -284,8 +284,6 @@ impl Program {
 pub enum LocalReset {
     /// As it stops, like its other locals.
     AtStop,
-    /// If it has ended by itself, as the next transition begins. A condition thus sees the result of its last step.
-    AfterLastStep,
     /// When it is started again, or its client crashes.
     #[default]
     AtStart,
@@ -305,20 +303,7 @@ impl LocalReset {
         property
             .probes()
             .find(|it| matches!(it, Probe::Local(..)))?;
-        // A later reset would let a flag outlast the unlock that ends its thread, or miss a deadline.
-        let reads_lock = property.probes().any(|it| match *it {
-            Probe::Variable(owner, index) => {
-                let variable = &program.variables_of(owner)[usize::from(index)];
-                has_part(&variable.ty, |it| matches!(it, Type::Grant(_)))
-            }
-            _ => matches!(it, Probe::Ghost(Ghost::Holds(..))),
-        });
-        Some(
-            match reads_lock || matches!(property.kind, PropertyKind::Response(_)) {
-                true => LocalReset::AtStop,
-                false => LocalReset::AfterLastStep,
-            },
-        )
+        Some(LocalReset::AtStop)
     }
 
     /// Makes it the rule of a program.
@@ -336,35 +321,8 @@ pub fn outlives_thread(program: &Program, thread: ThreadId, local: u16) -> bool 
     program
         .selected_probes()
         .any(|it| *it == Probe::Local(thread, local))
-        && match LocalReset::of(program) {
-            LocalReset::AtStop => false,
-            // Its expiry could be the next transition.
-            LocalReset::AfterLastStep => !has_part(&code.locals[usize::from(local)].ty, |it| {
-                matches!(it, Type::Timer(_))
-            }),
-            LocalReset::AtStart => !code.lines.iter().any(times_hold),
-        }
-}
-
-fn has_part(ty: &Type, is_wanted: fn(&Type) -> bool) -> bool {
-    match ty {
-        Type::Queue(it, _) | Type::Set(it, _) | Type::Table(_, it) => has_part(it, is_wanted),
-        Type::Record(fields) => fields.iter().any(|it| has_part(&it.1, is_wanted)),
-        _ => is_wanted(ty),
-    }
-}
-
-/// The threads whose locals each transition first resets if they have ended. See [`LocalReset::AfterLastStep`].
-#[must_use]
-pub fn threads_reset_late(program: &Program) -> BTreeSet<ThreadId> {
-    if LocalReset::of(program) != LocalReset::AfterLastStep {
-        return BTreeSet::new();
-    }
-    let threads = program.selected_probes().filter_map(|it| match it {
-        Probe::Local(thread, _) => Some(*thread),
-        _ => None,
-    });
-    threads.into_set()
+        && LocalReset::of(program) == LocalReset::AtStart
+        && !code.lines.iter().any(times_hold)
 }
 
 impl Code {

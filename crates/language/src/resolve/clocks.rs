@@ -8,6 +8,7 @@ use super::number::to_id;
 use super::types::contains_timer;
 use crate::document::help::Help;
 use crate::document::wording::{listed, quoted};
+use crate::failed_calls::fails_at_any_time;
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::program::{
     Base, Code, CodeId, Expr, Instruction, Literal, Program, Ticks, Variable, service_codes,
@@ -307,7 +308,9 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
             most: max,
         } => !is_short(min) || max.as_ref().is_some_and(|max| !is_short(max)),
         Instruction::Await { within, .. } => within.is_some(),
-        Instruction::Call(call) => program.can_time_out(call),
+        Instruction::Call(call) => {
+            program.can_time_out(call) || call.within.is_some() && fails_at_any_time(program, call)
+        }
         _ => false,
     };
     let code = code(program, id);

@@ -13,6 +13,7 @@ use super::{adversary, paths, summary};
 use crate::collections::IntoTree;
 use crate::document::help::{Change, Help};
 use crate::document::wording::quoted;
+use crate::failed_calls::fails_at_any_time;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
@@ -70,7 +71,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         name: notice.name.clone(),
         value: notice.value.clone(),
     });
-    Program {
+    let mut program = Program {
         services,
         clients,
         kinds,
@@ -90,7 +91,11 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
             index_words: env.index_words.clone(),
             ..Default::default()
         },
+    };
+    if !report.quiet {
+        remove_instant_yield_points(&mut program);
     }
+    program
 }
 
 fn variable(variable: &VariableEnv) -> Variable {
@@ -569,19 +574,25 @@ impl ProgramBuilder<'_, '_, '_> {
                 sends_at_restart(code, services, &delays, self.report);
             }
         }
-        // A call is a yield point only if its operation can take time.
-        for code in &mut self.codes {
-            let first = code.rests_first();
-            let lines = &code.lines;
-            code.rests
-                .retain(|point| match &lines[usize::from(point.pc)] {
-                    Instruction::Call(call) if point.pc != first => {
-                        let service = &services[usize::from(call.service)];
-                        service.operations[usize::from(call.operation)].waits
-                    }
-                    _ => true,
-                });
-        }
+    }
+}
+
+/// A call is a yield point only if it can take time.
+fn remove_instant_yield_points(program: &mut Program) {
+    for index in 0..program.codes.len() {
+        let is_thread = program
+            .threads
+            .iter()
+            .any(|thread| usize::from(thread.code) == index);
+        let code = &program.codes[index];
+        let mut points = code.rests.clone();
+        points.retain(|point| match &code.lines[usize::from(point.pc)] {
+            Instruction::Call(call) if point.pc != code.rests_first() => {
+                program.callee(call).waits || is_thread && fails_at_any_time(program, call)
+            }
+            _ => true,
+        });
+        program.codes[index].rests = points;
     }
 }
 

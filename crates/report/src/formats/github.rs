@@ -11,13 +11,13 @@ use indexmap::IndexSet;
 
 use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
 use crate::warning::WarningText as _;
-use crate::{Invocation, InvocationExt, closing, explanation, harm, threads, warning};
+use crate::{Invocation, InvocationExt, closing, explanation, harm, pass, threads, warning};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
 
 /// Emits an error for each failure, and a warning for each unknown verdict and each warning of the checks. A model that
-/// passes, although every variant harms the data, gets a notice.
+/// passes, although every variant harms the data, gets a notice. So does each tolerated harm.
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
@@ -37,7 +37,15 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let all = errors.chain(empty).chain(rows).chain(warnings);
     let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
     let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
-    all.map(|it| it.render(base)).chain(notices).collect()
+    let tolerated = checks.iter().flat_map(pass::notices).map(|(row, message)| {
+        let title = title(&row.plan, &format!("{} is tolerated", row.name()));
+        let message = with_command(&message, Some(&invocation.recheck(&row.plan, row.id)));
+        workflow_command("notice", variant_place(&row.plan), &title, &message, base)
+    });
+    all.map(|it| it.render(base))
+        .chain(notices)
+        .chain(tolerated)
+        .collect()
 }
 
 fn harm_in_every_variant(

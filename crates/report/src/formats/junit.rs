@@ -11,7 +11,7 @@ use quick_junit::SerializeError;
 
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::warning::WarningText as _;
-use crate::{Invocation, closing, finding, warning, wrapped};
+use crate::{Invocation, closing, finding, pass, warning, wrapped};
 
 /// Renders the report, with a trailing newline.
 ///
@@ -81,6 +81,14 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
         cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
         cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
         cases.extend(warnings(check).map(|it| of_model(check, "warnings", it)));
+        cases.extend(pass::notices(check).map(|(row, message)| {
+            let name = format!("{} is tolerated", row.name());
+            of_model(
+                check,
+                &name,
+                Outcome::Passed(format!("notice: {message}\n")),
+            )
+        }));
     }
     for check in checks {
         cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));

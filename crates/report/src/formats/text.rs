@@ -13,7 +13,6 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
-use indexmap::IndexSet;
 
 use crate::answer::Answer;
 use crate::assumptions::Assumptions;
@@ -25,8 +24,8 @@ use crate::options::{ReportOptions, wrapped};
 use crate::outcome::tone_of_result;
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
-    clients, closing, coverage, pace, property_table, searches, variant_list, variant_table,
-    verdict, warning,
+    changed_meaning, clients, closing, coverage, pace, property_table, searches, variant_list,
+    variant_table, verdict, warning,
 };
 
 pub use super::summary::{summary, summary_in_detail};
@@ -122,19 +121,6 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
     if variants.iter().all(|it| it.passes_without_faults()) {
         result += ", without faults";
     }
-    let rows = variants.iter().flat_map(|it| it.rows());
-    let waived = IndexSet::<_>::from_iter(
-        rows.filter(|it| pace::is_waived_violation(it))
-            .map(PropertyResult::name),
-    );
-    if !waived.is_empty() {
-        let _ = write!(
-            result,
-            " ({}: {})",
-            pace::VIOLATED,
-            Vec::from_iter(waived).join(", ")
-        );
-    }
     let tones = variants.iter().map(|it| tone_of_result(it));
     (tones.fold(Tone::Good, Ord::max), result)
 }
@@ -146,6 +132,8 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint) -> Stri
     let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
     let (tone, expectations) = expectations(variants);
     let mut lines = Vec::new();
+    let older = changed_meaning::summary(variants);
+    let older = older.map(|text| format!(" ({text})")).unwrap_or_default();
     let summary = (!plan.summary.is_empty()).then(|| paragraph(&plan.summary));
     if variants
         .iter()
@@ -153,14 +141,17 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint) -> Stri
     {
         lines.push(painted(
             answer.tone,
-            &format!("{}: {}", plan.name, answer.headline),
+            &format!("{}: {}{older}", plan.name, answer.headline),
         ));
         lines.extend(answer.details.iter().map(|it| paragraph(it)));
         lines.push(String::new());
         lines.extend(summary);
         lines.push(painted(tone, &format!("The verdicts are {expectations}:")));
     } else {
-        lines.push(painted(tone, &format!("{}: {expectations}", plan.name)));
+        lines.push(painted(
+            tone,
+            &format!("{}: {expectations}{older}", plan.name),
+        ));
         lines.extend(summary);
     }
     lines.join("\n") + "\n"
@@ -224,7 +215,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
-        _ if pace::is_waived_violation(row) => Some(pace::VIOLATED),
+        _ if changed_meaning::label(row).is_some() => None,
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
@@ -233,6 +224,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
         (status, _) if status.is_failure() => Some(row.predicate()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
+    reasons.splice(..0, changed_meaning::summary(&[check]));
     reasons.extend(verdict::stopped(check));
     if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
         reasons.push(format!(
@@ -326,8 +318,9 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
             .rows()
             .filter_map(|row| unexpected_verdict(row, options)),
     );
-    let is_shown =
-        |row: &PropertyResult| row.status.is_failure() || row.waiver == Some(Waiver::Lockstep);
+    let is_shown = |row: &PropertyResult| {
+        row.status.is_failure() || row.waiver.is_some_and(Waiver::is_changed_meaning)
+    };
     text += &findings(check, is_shown, options, detail);
     text + &warning::section(check, options) + &missing_expectations(check, options)
 }

@@ -1,7 +1,8 @@
 //! Calls: target selection, execution and loss on the instant network, and aggregation of replies.
 
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::{
-    Call, CallTarget, CodeId, LossKind, Machine, ReplyMode, ServerId, ServiceId, ThreadId,
+    Call, CallTarget, CodeId, LossKind, Machine, Program, ReplyMode, ServerId, ServiceId, ThreadId,
 };
 
 use super::operation::Outcome;
@@ -365,11 +366,22 @@ impl CallState {
     }
 
     /// Whether the positive answers are enough, or the operations that still wait cannot change the result.
-    pub(super) fn is_decided(&self, call: &Call) -> bool {
-        let count = |is: fn(&Reply) -> bool| self.replies.iter().filter(|it| is(&it.1)).count();
-        let positive = count(|it| matches!(it, Reply::Yes(_)));
-        let waiting = count(|it| matches!(it, Reply::Waits(_)));
-        call.is_decided_by(positive, waiting)
+    pub(super) fn can_end(&self, call: &Call) -> bool {
+        self.is_decided_without(call, |reply| matches!(reply, Reply::Waits(_)))
+    }
+
+    /// Whether the caller knows its result, which it cannot tell from a lost answer.
+    pub(super) fn is_decided(&self, program: &Program, call: &Call) -> bool {
+        let is_missing = |reply: &Reply| matches!(reply, Reply::Waits(_) | Reply::Silence);
+        self.is_decided_without(call, is_missing)
+            || self.can_end(call) && !fails_at_any_time(program, call)
+    }
+
+    fn is_decided_without(&self, call: &Call, is_outstanding: fn(&Reply) -> bool) -> bool {
+        let replies = || self.replies.iter().map(|(_, reply)| reply);
+        let positive = replies().filter(|reply| matches!(reply, Reply::Yes(_)));
+        let outstanding = replies().filter(|reply| is_outstanding(reply));
+        call.is_decided_by(positive.count(), outstanding.count())
     }
 }
 

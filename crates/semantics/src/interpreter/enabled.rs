@@ -63,7 +63,7 @@ impl State {
             }
             Some(Instruction::Call(call)) if call.within.is_some() && thread.left == 0 => true,
             Some(Instruction::Call(call)) => match &thread.call {
-                Some(state) => state.is_decided(call),
+                Some(state) => state.is_decided(program, call),
                 None if self.is_in_flight(program, id, call) => {
                     self.is_call_decided(program, id, call)
                 }
@@ -71,6 +71,18 @@ impl State {
             },
             _ => thread.left == 0,
         }
+    }
+
+    /// Whether a thread may end a lost call now, although it need not.
+    pub(super) fn can_fail_call(&self, program: &Program, id: ThreadId) -> bool {
+        let Some(Instruction::Call(call)) = self.line(program, id) else {
+            return false;
+        };
+        self.is_awake(program, id)
+            && match &self.threads[usize::from(id)].call {
+                Some(state) => state.can_end(call),
+                None => self.is_call_lost(program, id, call),
+            }
     }
 
     /// Whether a thread is exempt from fairness: stopped, paused, at an unbounded wait, or blocked
@@ -89,7 +101,7 @@ impl State {
                 !has_arrived && within.is_none()
             }
             Some(Instruction::Call(call)) if call.within.is_none() => match &thread.call {
-                Some(state) => !state.is_decided(call),
+                Some(state) => !state.is_decided(program, call),
                 None => !self.is_call_decided(program, id, call),
             },
             _ => false,
@@ -174,6 +186,27 @@ impl State {
 
     pub(super) fn nobody_has_acted(&self) -> bool {
         self.threads.iter().all(|thread| !thread.acted)
+    }
+}
+
+/// Whether any handler can run.
+pub fn has_ready_handler(program: &Program, state: &State) -> bool {
+    (0..).zip(&program.clients).any(|(id, client)| {
+        let mut handlers = program.kinds[usize::from(client.kind)].handlers.iter();
+        handlers.any(|handler| state.can_handle(program, id, handler.notice))
+    })
+}
+
+/// Whether a thread waits for the timeout of a call that the instant network has lost.
+pub fn awaits_lost_call(program: &Program, state: &State, thread: ThreadId) -> bool {
+    match (
+        state.line(program, thread),
+        &state.threads[usize::from(thread)].call,
+    ) {
+        (Some(Instruction::Call(call)), Some(pending)) => {
+            pending.can_end(call) && !pending.is_decided(program, call)
+        }
+        _ => false,
     }
 }
 

@@ -8,7 +8,7 @@ use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId
 
 use super::Interpreter;
 use super::cutoff::Cutoffs;
-use super::enabled::pause_rule;
+use super::enabled::{has_ready_handler, pause_rule};
 use super::event::{Choices, Event};
 use super::execute::Workspace;
 use super::instance::{Instance, actions, faults};
@@ -217,7 +217,8 @@ impl<'a> EventList<'a> {
     }
 
     fn act(&mut self, thread: ThreadId) {
-        if self.state.can_act(self.program(), thread) {
+        let (program, state) = (self.program(), self.state);
+        if state.can_act(program, thread) || state.can_fail_call(program, thread) {
             let choices = Choices::new();
             self.with_choices(&Event::Act { thread, choices });
         }
@@ -431,14 +432,6 @@ impl<'a> EventList<'a> {
             let servers = call.map_or(0, |call| call.replies.len());
             (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
         });
-        let no_handler_is_ready = || {
-            (0..).zip(&program.clients).all(|(client, it)| {
-                let handlers = &program.kinds[usize::from(it.kind)].handlers;
-                handlers
-                    .iter()
-                    .all(|handler| !self.state.can_handle(program, client, handler.notice))
-            })
-        };
         let mut notices = self.state.clients.iter().flat_map(|it| &it.notices);
         let nothing_has_to_arrive = notices.all(|pending| {
             let late = pending.as_ref().and_then(|pending| pending.late);
@@ -448,7 +441,8 @@ impl<'a> EventList<'a> {
         let mut messages = links.flat_map(in_flight);
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
-        let no_handler_is_due = || program.annotations().has_slow_handlers || no_handler_is_ready();
+        let no_handler_is_due =
+            || program.annotations().has_slow_handlers || !has_ready_handler(program, self.state);
         // In continuous time, threads and handlers have deadlines instead.
         (program.timing.is_some() || nobody_is_due() && no_handler_is_due())
             && nothing_proceeds

@@ -160,7 +160,6 @@ impl Run<'_> {
 
     /// Executes an event without updating the beliefs and deadlines that follow from the state.
     pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
-        self.reset_ended_threads();
         match EventKind::of(event) {
             EventKind::Resume(of) => self.resume(of),
             EventKind::Act(thread) => self.act(thread)?,

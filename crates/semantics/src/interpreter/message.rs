@@ -7,6 +7,7 @@
 //! Observations identify a message as a pseudo-thread of its client (see
 //! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
 
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, Sender, ServerId, ThreadId, Ticks,
@@ -94,6 +95,19 @@ impl State {
             awaited().filter(|message| matches!(message.way, DeliveryStage::Answered(Some(_))));
         let open = awaited().filter(|message| message.is_open());
         call.is_decided_by(positive.count(), open.count())
+    }
+
+    /// Whether a call has lost messages, and may fail because the others cannot make up for them.
+    pub(super) fn is_call_lost(&self, program: &Program, thread: ThreadId, call: &Call) -> bool {
+        let (mut positive, mut outstanding, mut has_loss) = (0, 0, false);
+        for message in self.awaited(program, thread, call) {
+            match &message.way {
+                DeliveryStage::Answered(values) => positive += usize::from(values.is_some()),
+                DeliveryStage::Lost => has_loss = true,
+                _ => outstanding += 1,
+            }
+        }
+        has_loss && call.is_decided_by(positive, outstanding) && fails_at_any_time(program, call)
     }
 
     /// Whether a thread is at a call that has enough positive replies.

@@ -57,6 +57,7 @@ mod zeno;
 
 pub use clock_state::{ClockState, ClocksState};
 pub use context::Interpreter;
+pub use enabled::{awaits_lost_call, has_ready_handler};
 pub use event::{Choices, Event};
 pub use event_kind::{EventKind, TimeEvent, runs_action, runs_rule};
 pub use evidence::Evidence;

@@ -259,7 +259,7 @@ impl Run<'_> {
     }
 
     /// Emits a refusal for each value that the operation could have read here and did not. If it `refuses_write`,
-    /// also for each that it could have written.
+    /// also for each that it has read or could have written.
     fn refused(
         &mut self,
         service: ServiceId,
@@ -277,7 +277,7 @@ impl Run<'_> {
         let reads = it.can_read.iter().copied().filter(is_here);
         let writes = it.can_write.iter().copied().filter(is_here);
         let refusals: Vec<_> = reads
-            .filter(|it| !read.contains(it))
+            .filter(|data| refuses_write || !read.contains(data))
             .map(|it| Observation::ReadRefused(thread, it))
             .chain(
                 writes

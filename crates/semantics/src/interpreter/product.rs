@@ -12,6 +12,7 @@ use super::execute::Workspace;
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
+use crate::fairness::{IDLE_HANDLERS_BIT, idle_handlers_fact};
 use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
 use crate::property::{
     CheckId, Monitors, Property, PropertySet, carrier, marks, note_cutoffs, response_conditions,
@@ -428,7 +429,11 @@ impl Product {
         let idle = self
             .slow()
             .filter(|(thread, _, _)| node.state.has_nothing_to_do(program, *thread));
-        idle.fold(facts, |facts, (_, _, fact)| facts | fact)
+        let handled =
+            idle_handlers_fact(program).filter(|_| !super::has_ready_handler(program, &node.state));
+        idle.fold(facts | handled.unwrap_or(0), |facts, (_, _, fact)| {
+            facts | fact
+        })
     }
 
     /// The acceptance conditions, with weak fairness for `pace = "any"` threads.
@@ -439,6 +444,8 @@ impl Product {
         for endless in &mut loops {
             let fair = self.slow().map(|(_, mark, fact)| (mark, fact));
             endless.fair.extend(fair);
+            let handlers = idle_handlers_fact(&self.world.program);
+            endless.fair.extend(handlers.map(|fact| (0, fact)));
         }
         loops
     }
@@ -457,7 +464,9 @@ impl Product {
         // Most programs have no such thread, and so never need this.
         let first =
             std::iter::once_with(|| self.monitors.facts_used() + self.response_loops().len());
-        let facts = first.flat_map(|it| it..64).map(|bit| 1_u64 << bit);
+        let facts = first
+            .flat_map(|it| it..IDLE_HANDLERS_BIT)
+            .map(|bit| 1_u64 << bit);
         marked
             .zip(facts)
             .map(|((thread, mark), fact)| (thread, mark, fact))

@@ -2,9 +2,10 @@
 //! handler. Also resumes the blocked operations of instant calls.
 
 use fencepost_language::analysis::steps::Progress;
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::pace::forgets_step;
 use fencepost_language::program::{
-    Base, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
+    Base, Call, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
 
 use super::Observation;
@@ -166,11 +167,7 @@ impl Run<'_> {
                 }
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
-                let positive = outcomes.iter().filter(|it| matches!(it.1, Outcome::Yes(_)));
-                let waiting = outcomes
-                    .iter()
-                    .filter(|it| matches!(it.1, Outcome::Waits(_)));
-                if !call.is_decided_by(positive.count(), waiting.count()) {
+                if self.waits_for(call, &outcomes)? {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
                     return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
@@ -195,6 +192,23 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
         })
+    }
+
+    /// Whether the caller waits on the instant network. A lost call can also fail at once.
+    fn waits_for(&mut self, call: &Call, outcomes: &[(ServerId, Outcome)]) -> Fallible<bool> {
+        let count = |is_kind: fn(&Outcome) -> bool| {
+            outcomes
+                .iter()
+                .filter(|(_, outcome)| is_kind(outcome))
+                .count()
+        };
+        let positive = count(|outcome| matches!(outcome, Outcome::Yes(_)));
+        let waiting = count(|outcome| matches!(outcome, Outcome::Waits(_)));
+        let silent = count(|outcome| matches!(outcome, Outcome::Silence));
+        Ok(!call.is_decided_by(positive, waiting)
+            || !call.is_decided_by(positive, waiting + silent)
+                && fails_at_any_time(self.program(), call)
+                && self.choose(2)? == 1)
     }
 
     /// The countdown of a `within`; 0 if there is none.

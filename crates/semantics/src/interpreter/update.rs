@@ -2,7 +2,7 @@
 //! reads, writes, notifications and beliefs.
 
 use fencepost_language::pace::forgets_step;
-use fencepost_language::program::properties::{LocalReset, outlives_thread, threads_reset_late};
+use fencepost_language::program::properties::{LocalReset, outlives_thread};
 use fencepost_language::program::{
     Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
@@ -425,7 +425,7 @@ impl Run<'_> {
         (thread.pc, thread.left, thread.call) = (0, 0, None);
         let last = match LocalReset::of(program) {
             LocalReset::AtStart => std::mem::take(&mut thread.locals),
-            LocalReset::AtStop | LocalReset::AfterLastStep => Vec::new(),
+            LocalReset::AtStop => Vec::new(),
         };
         self.reset_locals(id, last);
         self.abandon_calls(id);
@@ -446,15 +446,6 @@ impl Run<'_> {
             }
         }
         self.state.threads[usize::from(id)].locals = locals;
-    }
-
-    /// Begins a transition under [`LocalReset::AfterLastStep`].
-    pub(super) fn reset_ended_threads(&mut self) {
-        for id in threads_reset_late(self.program()) {
-            if !self.state.threads[usize::from(id)].running {
-                self.reset_locals(id, Vec::new());
-            }
-        }
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {

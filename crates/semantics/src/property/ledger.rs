@@ -481,7 +481,7 @@ impl Ledger {
 }
 
 /// The lease that an observation releases or revokes, with the call, which may still be late.
-fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<ThreadId>)> {
+pub(super) fn ended(seen: &Observation) -> Option<(LockId, ServerId, ClientId, Option<ThreadId>)> {
     match *seen {
         Observation::GivenBack {
             lock,

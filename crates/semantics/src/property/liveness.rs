@@ -173,15 +173,46 @@ impl Liveness {
         self.mark(Event::Gets(party, lock))
     }
 
+    /// The mark of a new grant.
+    pub(super) fn is_granted(&self, client: ClientId, lock: LockId) -> u32 {
+        self.mark(Event::IsGranted(client.into(), lock))
+    }
+
+    /// For a refused read, each client and lock for which it has a mark, and that mark.
+    fn refused_reads(
+        &self,
+        ghost: &GhostState,
+        seen: &Observation,
+    ) -> impl Iterator<Item = (ClientId, LockId, u32)> {
+        self.marks
+            .iter()
+            .filter_map(move |(event, mark)| match (*event, seen) {
+                (
+                    Event::FailsToRead(party, lock, data),
+                    &Observation::ReadRefused(thread, read),
+                ) if data == read && ghost.client(thread) == party.client => {
+                    Some((party.client, lock, *mark))
+                }
+                _ => None,
+            })
+    }
+
     /// The other marks of an input, given the ghost state before it.
     pub(super) fn marks(&self, ghost: &GhostState, memory: &[u16], input: &Input<'_>) -> u32 {
         let granted = input.grant.map(|(lock, client)| {
-            marks::granted(lock).unwrap_or(0) | self.mark(Event::IsGranted(client.into(), lock))
+            marks::granted(lock).unwrap_or(0) | self.is_granted(client, lock)
         });
         let own = match (input.seen, belief_change(input.seen)) {
             (Observation::Ticked, _) => marks::TICK,
             (Observation::Wrote { data, .. }, _) => marks::WROTE | self.mark(Event::Wrote(*data)),
             (Observation::Wanted(..), _) => marks::WANTED,
+            (Observation::ReadRefused(..), _) => self
+                .refused_reads(ghost, input.seen)
+                .filter(|&(client, lock, _)| {
+                    ghost.beliefs.believes(memory, client, lock)
+                        && ghost.ledger.holds_quorum(memory, lock, client)
+                })
+                .fold(0, |all, (.., mark)| all | mark),
             (_, Some((client, lock, true))) => {
                 let begins = !ghost.beliefs.believes(memory, client, lock);
                 let lacks_quorum = !ghost.ledger.holds_quorum(memory, lock, client);
@@ -201,6 +232,9 @@ impl Liveness {
         input: &Input<'_>,
         footprint: &mut Footprint,
     ) {
+        for (client, lock, _) in self.refused_reads(ghost, input.seen) {
+            Fact::HasQuorum.add_reads(ghost, self.locks, client, lock, footprint);
+        }
         if let Some((client, lock, _)) = belief_change(input.seen) {
             if self.mark(Event::BeginsOrAsksAsHolder(client.into(), lock)) != 0 {
                 ghost.beliefs.add_reads(client, lock, footprint);
@@ -252,6 +286,10 @@ impl Liveness {
                     party.client == ghost.client_of(agent)
                         && self.work.contains(&(service, operation, lock))
                 }
+                (Event::Reads(party, _, service, operation), Signal::Acknowledged(call)) => {
+                    party.client == ghost.client(call.thread)
+                        && (service, operation) == (call.service, call.operation)
+                }
                 _ => false,
             });
         all.map(|(event, mark)| (*event, *mark))
@@ -267,9 +305,11 @@ impl Liveness {
             (Event::PassesMark(party, lock), &Signal::PassesMark(thread, pc)) => {
                 self.codes[usize::from(thread)].is_at_mark(ghost, memory, (thread, pc), party, lock)
             }
-            (Event::TriesWrite(Party { client, .. }, lock), _) => {
-                believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client)
-            }
+            (
+                Event::TriesWrite(Party { client, .. }, lock)
+                | Event::Reads(Party { client, .. }, lock, ..),
+                _,
+            ) => believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client),
             (Event::HoldsWithoutQuorum(Party { client, .. }, lock), _) => {
                 !ghost.ledger.holds_quorum(memory, lock, client)
             }
@@ -296,7 +336,12 @@ impl Liveness {
                 (Event::BeginsOrAsksAsHolder(Party { client, .. }, lock), _) => {
                     ghost.beliefs.add_reads(client, lock, footprint);
                 }
-                (Event::PassesMark(party, lock) | Event::TriesWrite(party, lock), _) => {
+                (
+                    Event::PassesMark(party, lock)
+                    | Event::TriesWrite(party, lock)
+                    | Event::Reads(party, lock, ..),
+                    _,
+                ) => {
                     Fact::StaysAtMark.add_reads(ghost, self.locks, party.client, lock, footprint);
                 }
                 (Event::HoldsWithoutQuorum(party, lock), _) => {

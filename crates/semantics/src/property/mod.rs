@@ -56,6 +56,7 @@ mod subjects;
 #[cfg(test)]
 mod tests;
 mod token_order;
+mod turnover;
 mod unlocked_write;
 mod uses;
 mod workers;

@@ -29,6 +29,7 @@ use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
 use super::subjects::Subjects;
 use super::token_order::TokenOrder;
+use super::turnover::Turnover;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property, PropertySet, carrier, ledger, older_files};
@@ -49,6 +50,7 @@ pub struct Monitors {
     pub(super) ghost: GhostState,
     monitors: Vec<(CheckId, Arc<dyn Monitor>)>,
     liveness: Liveness,
+    turnover: Turnover,
     subjects: Arc<Subjects>,
 
     parts: Vec<TickPart>,
@@ -125,6 +127,7 @@ impl Monitors {
                 Some((property, monitor(&mut layout, program, &uses, property)?))
             })
             .collect();
+        let turnover = Turnover::new(&mut layout, program, asked);
         let excess = layout.excess.take();
         if excess.is_some() && !is_empty {
             return Monitors {
@@ -151,6 +154,7 @@ impl Monitors {
                 .flat_map(|(_, monitor)| monitor.lists())
                 .collect(),
             ghost,
+            turnover,
             monitors,
         }
     }
@@ -369,6 +373,9 @@ impl Monitors {
         }
         output.violated = violated.into();
         self.subjects.record(&self.ghost, memory, &input);
+        if let Some((lock, client)) = self.turnover.record(&self.ghost.ledger, memory, seen) {
+            output.marks |= self.liveness.is_granted(client, lock);
+        }
         self.ghost.record(memory, &input);
         output.marks |= self.fulfil(memory, Acquisition::of(seen));
         output
@@ -397,6 +404,8 @@ impl Monitors {
         };
         let mut footprint = Footprint::default();
         self.ghost.add_footprint(&input, &mut footprint);
+        self.turnover
+            .add_footprint(&self.ghost.ledger, seen, &mut footprint);
         let acquisition = match *seen {
             // Whether the timer of a `hold` runs is only known in a state.
             Observation::Held { client, lock, .. } => Some(Acquisition::Hold(client.into(), lock)),

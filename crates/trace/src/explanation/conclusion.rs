@@ -141,7 +141,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.action(second, "write")
         ),
         Witness::FailingLeader(it) => format!(
-            "{} {} stays holder of {}, but its writes fail or hang for ever.",
+            "{} {} stays holder of {}, but its calls to the data fail or hang for ever.",
             context.loop_start(),
             context.name(it.client),
             phrase::lock(program, it.lock)

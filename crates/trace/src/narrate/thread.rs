@@ -2,7 +2,9 @@
 
 use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
-use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue, Reply};
+use fencepost_semantics::interpreter::{
+    DeliveryStage, Observation, ObservedValue, Reply, awaits_lost_call,
+};
 
 use super::action::Action;
 use super::request::finds_timeout;
@@ -240,10 +242,11 @@ impl Narrator<'_> {
             })
             .collect();
         if let Some(state) = &self.before.node.state.threads[usize::from(thread)].call
-            && state
+            && (state
                 .replies
                 .iter()
-                .any(|it| matches!(it.1, Reply::Waits(_)))
+                .any(|(_, reply)| matches!(reply, Reply::Waits(_)))
+                || awaits_lost_call(self.program, &self.before.node.state, thread))
         {
             answers.extend(state.replies.iter().map(|it| match it.1 {
                 Reply::Yes(_) => Some(true),

@@ -7,8 +7,8 @@ use super::supersedes::supersedes;
 use crate::program::control_flow::successors;
 use crate::program::operands::{Access, Operand};
 use crate::program::{
-    Base, Call, Code, DataId, Expr, Instruction, Literal, LockId, Machine, Pc, Place, Program,
-    ReplyMode, Snapshot,
+    Base, Call, Code, DataId, Expr, Instruction, Literal, LockId, Pc, Place, Program, ReplyMode,
+    Snapshot,
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -280,7 +280,7 @@ impl Flow<'_> {
         let has_delay = self.program.network.delay(call.service).is_some();
         let always = self.effect(call).always_positive
             && !has_delay
-            && !self.can_lose_reply(call)
+            && !crate::failed_calls::can_lose_reply(self.program, call)
             && call.enough <= crate::analysis::capacity::min_targets(self.program, call);
         let never = Live::default;
         let Some(positive_if) = self.tested(at, call) else {
@@ -320,24 +320,6 @@ impl Flow<'_> {
             return None;
         }
         value_on_success(condition, place, &call.answer)
-    }
-
-    /// Whether a fault can prevent the reply.
-    fn can_lose_reply(&self, call: &Call) -> bool {
-        let adversary = &self.program.adversary;
-        let is_lossy = adversary.losses.iter().any(|rule| {
-            rule.service == call.service
-                && rule.operation.is_none_or(|one| one == call.operation)
-                && rule.budget != Some(0)
-        });
-        let service = &self.program.services[usize::from(call.service)];
-        let waits = self.program.callee(call).waits;
-        let may_be_gone =
-            |server| adversary.can_be_down(server) || waits && adversary.can_restart(server);
-        let servers = (0..service.servers).map(|server| Machine::Server(call.service, server));
-        is_lossy
-            || servers.into_iter().any(may_be_gone)
-            || self.program.can_be_cut_off(call.service)
     }
 }
 

@@ -4,10 +4,11 @@
 //! order of their sending. Only the one that decides the call then has an arrival time that matters. That needs every
 //! reply of a call to be treated alike, so the conditions depend only on the call.
 //!
-//! This applies to a call that sees only how many servers have answered yes and no. The reduction is off if replies
+//! This applies to a call that sees only how many servers have answered yes and no. The reduction is off if messages
 //! can be lost, requests can be duplicated or the operation sends messages. `crates/oracle/src/tests/quorums.rs`
 //! compares the earliest and latest ends of random calls with the grid.
 
+use fencepost_language::failed_calls::fails_at_any_time;
 use fencepost_language::program::{Call, Instruction, LossKind, Program};
 
 use super::Site;
@@ -86,6 +87,7 @@ fn has_plain_replies(program: &Program, call: &Call) -> bool {
         .lines
         .iter();
     program.can_reach_several_servers(call)
+        && !fails_at_any_time(program, call)
         && !losses.any(|it| it.service == call.service && it.what != LossKind::Request)
         && !lines.any(|it| matches!(it, Instruction::Send(_) | Instruction::Call(_)))
 }

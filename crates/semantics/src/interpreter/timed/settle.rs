@@ -211,7 +211,7 @@ impl State {
                 && let Instruction::Call(call) =
                     &program.thread_code(id).lines[usize::from(thread.pc)]
                 && match &thread.call {
-                    Some(state) => state.is_decided(call),
+                    Some(state) => state.is_decided(program, call),
                     None => {
                         self.is_in_flight(program, id, call)
                             && self.is_call_decided(program, id, call)

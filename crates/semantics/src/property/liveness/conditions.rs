@@ -18,8 +18,9 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::collections::IntoTree;
+use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads};
 use fencepost_language::program::work::Change;
-use fencepost_language::program::{DataId, LockId, Program};
+use fencepost_language::program::{DataId, LockId, Program, ServiceId};
 
 use crate::property::attempts::Party;
 use crate::property::facts::{Fact, ThreadCode, work_data};
@@ -47,6 +48,10 @@ pub(crate) enum Event {
     HoldsWithoutQuorum(Party, LockId),
     /// It acts as holder with a quorum, and issues a write that counts as work.
     TriesWrite(Party, LockId),
+    /// Likewise, and an operation that it has called refuses, or omits, its read of such data.
+    FailsToRead(Party, LockId, DataId),
+    /// Likewise, and its call of this operation on such data succeeds.
+    Reads(Party, LockId, ServiceId, u8),
     Wrote(DataId),
 }
 
@@ -321,18 +326,44 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// Adds that a holder stays, and writes again and again or waits for a write, in vain.
+    /// Adds that a holder stays, and writes again and again or waits for a write, in vain. Or all
+    /// its reads are refused.
     fn add_failing_leader(&self, all: &mut Conditions, lock: LockId, idle: &Condition) {
         let [holders, marked] =
             [&self.holders, &self.marked].map(|it| select(it, |_, it| it == lock));
-        if !marked.is_empty() && !self.program.annotations().assumes_idle_leaders {
+        let needs_no_mark = counts_refusals(self.program);
+        if (needs_no_mark || !marked.is_empty()) && !self.program.annotations().assumes_idle_leaders
+        {
             let tries = events(Event::TriesWrite, &holders).or(facts(Fact::AwaitsWrite, &holders));
-            let fails = idle
-                .again_and_again(is_at_mark(&marked))
-                .again_and_again(tries);
-            all.relaxed.push(fails.clone());
-            all.exact.push(fails);
+            let stays = if needs_no_mark {
+                idle.clone()
+            } else {
+                idle.again_and_again(is_at_mark(&marked))
+            };
+            let mut fails = vec![stays.again_and_again(tries)];
+            if counts_refused_reads(self.program) {
+                fails.push(self.with_refused_reads(&stays, &holders));
+            }
+            all.relaxed.extend(fails.clone());
+            all.exact.extend(fails);
         }
+    }
+
+    fn with_refused_reads(&self, base: &Condition, holders: &Pairs) -> Condition {
+        let (mut refusals, mut reads) = (Any::default(), Any::default());
+        for &(party, lock) in holders {
+            for data in work_data(self.program, lock) {
+                refusals
+                    .events
+                    .insert(Event::FailsToRead(party, lock, data));
+                for (service, operation) in self.program.operations_with(data).into_keys() {
+                    reads
+                        .events
+                        .insert(Event::Reads(party, lock, service, operation));
+                }
+            }
+        }
+        base.never(reads).again_and_again(refusals)
     }
 
     /// Adds the ways in which a client keeps asking for a lock that nobody gets, and is not excused.

@@ -1,0 +1,90 @@
+//! The rules for calls that came with format 8 only warn in an older file.
+//!
+//! Every file is searched by the current rules. What fails is checked again without them, and is a
+//! warning if it then passes.
+
+use std::sync::Arc;
+
+use fencepost_language::failed_calls;
+use fencepost_loader::Model;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::plan::CheckPlan;
+use crate::result::{CheckResult, CheckResultExt};
+use crate::status::{Status, Waiver};
+
+/// `check` runs a further plan.
+pub(crate) fn waive<E>(
+    plan: &CheckPlan,
+    result: &mut CheckResult,
+    mut check: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
+) -> Result<(), E> {
+    let (program, work) = (&plan.model.program, Property::WorkDone.into());
+    if failures(result).contains(&work) && failed_calls::counts_refusals(program) {
+        let older = check(plan.rewritten(without_refusals, vec![work]))?;
+        waive_passing(result, &older, Waiver::Refusals);
+    }
+    if failed_calls::lossy_calls(program).next().is_none() {
+        return Ok(());
+    }
+    let mut failed = failures(result);
+    // Whether two holders fail a check depends on the other verdicts.
+    if result.error.is_some() || failed.contains(&Property::BeliefOverlap.into()) {
+        failed.clone_from(&plan.properties);
+    }
+    if failed.is_empty() {
+        return Ok(());
+    }
+    let older = check(plan.rewritten(as_in_format_7, failed))?;
+    if result.error.is_some() && older.error.is_none() {
+        *result = without_proofs(older);
+    } else {
+        waive_passing(result, &older, Waiver::LostCalls);
+    }
+    Ok(())
+}
+
+/// The properties that do not pass, although no limit has stopped their search.
+fn failures(result: &CheckResult) -> Vec<PropertyId> {
+    let failed = result.rows().filter(|row| {
+        !row.status.passes() && !matches!(row.verdict, Verdict::Unknown(why) if why.is_limit())
+    });
+    failed.map(|row| row.id).collect()
+}
+
+fn waive_passing(result: &mut CheckResult, older: &CheckResult, waiver: Waiver) {
+    for id in failures(result) {
+        if older
+            .properties
+            .get(&id)
+            .is_some_and(|row| row.status.passes())
+        {
+            let row = &mut result.properties[&id];
+            (row.status, row.waiver) = (Status::Note, Some(waiver));
+        }
+    }
+}
+
+/// For a check that ends in a model error by the current rules.
+fn without_proofs(mut older: CheckResult) -> CheckResult {
+    for row in older.properties.values_mut() {
+        if row.verdict.is_proof() && row.status.passes() {
+            *row = row.after_model_error();
+            (row.status, row.waiver) = (Status::Note, Some(Waiver::LostCalls));
+        }
+    }
+    older
+}
+
+fn without_refusals(model: &Model) -> Model {
+    let mut model = model.clone();
+    failed_calls::ignore_refusals(Arc::make_mut(&mut model.program));
+    model
+}
+
+fn as_in_format_7(model: &Model) -> Model {
+    let mut model = without_refusals(model);
+    failed_calls::fix_failure_times(Arc::make_mut(&mut model.program));
+    model
+}

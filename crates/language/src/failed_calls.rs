@@ -1,0 +1,78 @@
+//! When a call without an answer fails, and which refusals show that a holder does no work.
+//!
+//! A call is *lost* once it cannot be decided by the answers that may still come. It then fails at
+//! any time up to its `within`. Without one, it fails at once on the instant network, and at any
+//! time or never on a network with a delay.
+
+use crate::program::{Call, Instruction, LossKind, Machine, Program};
+
+/// Applies the rule of formats up to 7: a lost call fails at once on the instant network, and
+/// otherwise exactly at its timeout.
+pub fn fix_failure_times(program: &mut Program) {
+    program.properties.annotations.has_fixed_failure_times = true;
+}
+
+/// Applies the rule of formats up to 7: only a write that fails at a mark is failing work.
+pub fn ignore_refusals(program: &mut Program) {
+    program.properties.annotations.ignores_refusals = true;
+}
+
+/// Whether a leader's failing calls violate `work-done` even if they keep it from its mark.
+#[must_use]
+pub fn counts_refusals(program: &Program) -> bool {
+    let annotations = program.annotations();
+    !annotations.ignores_refusals && !annotations.indefinitely.is_empty()
+}
+
+/// Whether a leader whose reads are all refused violates `work-done`.
+#[must_use]
+pub fn counts_refused_reads(program: &Program) -> bool {
+    let mut operations = program
+        .services
+        .iter()
+        .flat_map(|service| &service.operations);
+    let refuses = |line: &Instruction| matches!(line, Instruction::Refuse | Instruction::NoAnswer);
+    counts_refusals(program)
+        && operations.any(|operation| {
+            let lines = &program.codes[usize::from(operation.code)].lines;
+            !operation.can_read.is_empty() && lines.iter().any(refuses)
+        })
+}
+
+/// Whether a thread's call can be lost, and the search then chooses when it fails.
+#[must_use]
+pub fn fails_at_any_time(program: &Program, call: &Call) -> bool {
+    let lines = &program.codes[usize::from(program.callee(call).code)].lines;
+    !program.annotations().has_fixed_failure_times
+        && (call.within.is_some() || program.network.delay(call.service).is_some())
+        && (can_lose_reply(program, call) || lines.contains(&Instruction::NoAnswer))
+}
+
+/// All calls that [fail at any time](fails_at_any_time).
+pub fn lossy_calls(program: &Program) -> impl Iterator<Item = &Call> {
+    let threads = (0..).take(program.threads.len());
+    let lines = threads.flat_map(|thread| &program.thread_code(thread).lines);
+    lines.filter_map(|line| match line {
+        Instruction::Call(call) if fails_at_any_time(program, call) => Some(call),
+        _ => None,
+    })
+}
+
+/// Whether a fault can prevent the reply.
+pub(crate) fn can_lose_reply(program: &Program, call: &Call) -> bool {
+    let adversary = &program.adversary;
+    let is_lossy = adversary.losses.iter().any(|rule| {
+        rule.service == call.service
+            && rule.operation.is_none_or(|one| one == call.operation)
+            && rule.what != LossKind::Nothing
+            && rule.budget != Some(0)
+    });
+    let waits = program.callee(call).waits;
+    let may_be_gone = |server| {
+        let server = Machine::Server(call.service, server);
+        adversary.can_be_down(server) || waits && adversary.can_restart(server)
+    };
+    is_lossy
+        || (0..program.services[usize::from(call.service)].servers).any(may_be_gone)
+        || program.can_be_cut_off(call.service)
+}

@@ -1,0 +1,46 @@
+//! The warning in the first line of a check that passes only because its file has an older format.
+
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, PropertyResult, Waiver};
+use fencepost_loader::FileFormat;
+use indexmap::{IndexMap, IndexSet};
+
+pub(super) const LOST_CALLS: &str = "if a lost call can fail early or late";
+pub(super) const REFUSALS: &str = "if all refused calls count";
+
+/// The verdict with the newer rule: "VIOLATED with faster steps".
+pub(super) fn label(row: &PropertyResult) -> Option<String> {
+    if row.relies_on_reset() {
+        return Some("relies on the reset of locals".to_owned());
+    }
+    let rule = match row.waiver? {
+        Waiver::Lockstep => "with faster steps",
+        Waiver::LostCalls => LOST_CALLS,
+        Waiver::Refusals => REFUSALS,
+        _ => return None,
+    };
+    Some(format!("{} {rule}", row.word().to_uppercase()))
+}
+
+/// Each rule with its properties, and the edit that enforces them.
+pub(super) fn summary(checks: &[&CheckResult]) -> Option<String> {
+    let mut groups = IndexMap::<String, IndexSet<&str>>::new();
+    for check in checks {
+        let model = &check.plan().model;
+        let required = model.listed_requirements().iter();
+        let unchecked = required
+            .filter(|id| model.why_inapplicable(**id).is_some())
+            .map(|id| ("required but NOT CHECKED".to_owned(), id.name()));
+        let changed = check
+            .rows_by_weight()
+            .filter_map(|row| Some((label(row)?, row.name())));
+        for (label, name) in changed.chain(unchecked) {
+            groups.entry(label).or_default().insert(name);
+        }
+    }
+    let rules = groups
+        .into_iter()
+        .map(|(label, names)| format!("{label}: {}; ", Vec::from_iter(names).join(", ")));
+    let rules = String::from_iter(rules);
+    (!rules.is_empty()).then(|| format!("{rules}`format = {}` enforces this", FileFormat::CURRENT))
+}
