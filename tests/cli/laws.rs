@@ -13,7 +13,7 @@ fn store_model(rng: &mut Rng) -> String {
     let read = rng.one(&["db.select", "if cached is over\n        db.select"]);
     let write = rng.one(&["db.update", "db.update within 2", "send db.update"]);
     let network = rng.one(&["", "", "[network.db]\ndelay = [1, 2]"]);
-    let (ttl, cache) = (rng.one(&[5, 6, 8]), rng.one(&[2, 3]));
+    let (ttl, cache) = (rng.one(&[5, 6, 8]), rng.one(&[4, 3]));
     let (state, start) = if read.contains("cached") {
         (
             "state\n  cached: timer\n",
