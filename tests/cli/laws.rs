@@ -8,12 +8,12 @@ use crate::process::{directory_with, outcome, run_in};
 
 const ONE_PAUSE: &str = "--set adversary.pauses={count=1,length=1}";
 
-/// A lease and a row. The clients may cache the row, time out, or not wait for their write.
-fn store_model(rng: &mut Rng) -> String {
+/// A lock and a row. The clients may cache the row, time out, or not wait for their write.
+fn store_model(rng: &mut Rng, leases: &[&str]) -> String {
     let read = rng.one(&["db.select", "if cached is over\n        db.select"]);
     let write = rng.one(&["db.update", "db.update within 2", "send db.update"]);
     let network = rng.one(&["", "", "[network.db]\ndelay = [1, 2]"]);
-    let (ttl, cache) = (rng.one(&[5, 6, 8]), rng.one(&[4, 3]));
+    let (lease, cache) = (rng.one(leases), rng.one(&[4, 3]));
     let (state, start) = if read.contains("cached") {
         (
             "state\n  cached: timer\n",
@@ -28,7 +28,7 @@ fn store_model(rng: &mut Rng) -> String {
     );
     format!(
         "{FORMAT}name = 'm'\nrequire = ['lost-update']\n\
-         [service.lock]\nuse = 'library/lock'\nttl = {ttl}\n\
+         [service.lock]\nuse = 'library/lock'\n{lease}\n\
          [service.db]\ncode = '''\nstate\n  row: data\n\
          operation select\n  read row\noperation update\n  write row\n'''\n\
          [client.app]\ncopies = 2\ncode = '''\n{state}loop\n  {}\n'''\n{network}\n",
@@ -83,7 +83,8 @@ fn more_faults_never_turn_a_violation_into_a_proof() {
     ];
     let mut compared = 0;
     for seed in seeds(4, 40) {
-        let text = store_model(&mut Rng::new(seed));
+        // A pause that outlasts a lease would lose an update in every model.
+        let text = store_model(&mut Rng::new(seed), &["expiry = 'never'"]);
         let without_faults = violates(&text, "lost-update", "");
         for settings in sequences {
             let mut was_violated = without_faults;
@@ -105,7 +106,7 @@ fn more_faults_never_turn_a_violation_into_a_proof() {
 fn margin_and_sweep_agree_with_check_on_both_sides_of_a_boundary() {
     let mut boundaries = 0;
     for seed in seeds(4, 40) {
-        let text = store_model(&mut Rng::new(seed));
+        let text = store_model(&mut Rng::new(seed), &["ttl = 5", "ttl = 6", "ttl = 8"]);
         let fails = |pause: &u8| violates(&text, "lost-update", &format!(" --set pause={pause}"));
         let first = (0..=9).find(fails).expect("a pause can outlast the lease");
         boundaries += usize::from(first > 0);
