@@ -1,7 +1,7 @@
 //! Checks the proofs again with steps that take less than a tick.
 //!
-//! A model in ticks is first searched in lockstep, which only finds counterexamples. A second check,
-//! of the [program without lockstep](pace::without_lockstep), decides each property that is left.
+//! A model in ticks is first searched in lockstep, which only finds counterexamples. A second
+//! check, of the [program without lockstep](pace::without_lockstep), decides all that is left.
 
 use fencepost_language::pace;
 use fencepost_search::Verdict;

@@ -137,7 +137,7 @@ impl CheckPlan {
         }
     }
 
-    /// Whether the property is `belief-overlap`, and nothing but the checks of the data can excuse it.
+    /// Whether the property is `belief-overlap`, and only the checks of the data can excuse it.
     pub(super) fn excuses_by_data(&self, id: PropertyId) -> bool {
         id == Property::BeliefOverlap.into()
             && !self.accepted.contains(&id)
