@@ -1,4 +1,4 @@
-//! The order of the searches of a check. Every command gets its verdicts from here.
+//! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
 //!
 //! 1. The plan's own queries run. In ticks they are in lockstep, which finds the simplest
 //!    counterexamples.
