@@ -1,7 +1,7 @@
 //! What a pass may claim about blind writes, and when they excuse two holders.
 
 use super::format_6::{assert_check, in_format, model};
-use crate::process::{check_text, shows};
+use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
 const FAILED: &str = "FAILED (violated: belief-overlap)";
 const NO_GRANT: &str = "the store accepts a blind write without a grant";
@@ -135,4 +135,15 @@ fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
             );
         }
     }
+}
+
+#[test]
+fn margin_and_sweep_do_not_excuse_it_either() {
+    let text = model("cli/models/fail-open");
+    let directory = directory_with(&[("m.toml", &text)]);
+    let sweep = run_in(&directory, "sweep m.toml client.job.copies=1..2");
+    shows(&sweep, 0, &["is violated: belief-overlap"]);
+    assert!(!stdout(&sweep).contains("tolerated"));
+    let margin = run_in(&directory, "margin m.toml pause");
+    shows(&margin, 0, &["At 0, belief-overlap fails"]);
 }

@@ -126,7 +126,45 @@ fn a_leader_that_retries_a_refused_call_for_ever_does_no_work() {
         );
         assert_check(&text, 1, &["FAILED work-done"]);
         assert_only_warns(&in_format(7, &text), "VIOLATED if all refused calls count");
+        assert_check(&text.replace(" indefinitely", ""), 1, &["FAILED work-done"]);
     }
+}
+
+/// A lock without durations. The holder's handler releases it when the server asks.
+const RECALLED: &str = "format = 8\nname = 'm'\n[service.lock]\ncode = '''\n\
+    state\n  owner: grant\noperation take\n  refuse unless owner is nobody\n  owner = caller\n  \
+    notify caller of recall\noperation free\n  if owner is caller\n    owner = nobody\n'''\n\
+    [client.app]\ncopies = 2\ncode = '''\n\
+    thread main\n  want\n  retry lock.take\n  hold\n\
+    on notice recall\n  drop\n  lock.free\n'''\n";
+
+#[test]
+fn a_handler_at_any_pace_runs_eventually() {
+    assert_check(RECALLED, 0, &["stuck-lock never", "handlers catch up"]);
+    let wrong = RECALLED.replace("if owner is caller", "if owner is not caller");
+    assert_check(&wrong, 1, &["stuck-lock violated"]);
+}
+
+#[test]
+fn a_handler_cannot_wait_for_a_lost_call() {
+    let text = RECALLED.replace("lock.free", "lock.free within 3");
+    assert_check(&text, 0, &[]);
+    for fault in ["lost-answers = 1", "lost-answers = 'any'"] {
+        let lossy = format!("{text}[network.lock.free]\n{fault}\n");
+        assert_check(&lossy, 2, &["a handler cannot wait for the timeout"]);
+        assert_only_warns(&in_format(7, &lossy), "NOT CHECKED: the timeout");
+    }
+}
+
+#[test]
+fn a_quorum_that_is_released_and_acquired_server_by_server_is_no_leak() {
+    let text = "format = 8\nname = 'm'\nrequire = ['leaked-lock']\n\
+        [service.lock]\nservers = 3\nquorum = 2\ncode = '''\nstate\n  owner: grant\n\
+        operation take\n  owner = caller\noperation free\n  owner = nobody\n'''\n\
+        [client.app]\ncode = '''\nloop\n  take: want\n  lock.take from all\n  hold\n  \
+        free: drop\n  send lock.free to all\n'''\n[network]\ndelay = 1\n";
+    assert_check(text, 0, &["leaked-lock never"]);
+    assert_check(&text.replace("to all", "to 1"), 1, &["FAILED leaked-lock"]);
 }
 
 #[test]

@@ -219,6 +219,16 @@ pub impl CheckPlan {
         self.requires(id) || self.excuses_by_data(id) && has_blind_write(&self.model.program)
     }
 
+    /// The same check, which also fails on these properties.
+    fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
+        self.properties.retain(|id| !ids.contains(id));
+        self.properties.extend(ids);
+        if let Criterion::Deciding(deciding) = &mut self.criterion {
+            deciding.extend(ids);
+        }
+        self
+    }
+
     /// The same check, for a caller to whom one violation is answer enough.
     fn refuting(self, hints: Hints) -> CheckPlan {
         CheckPlan {

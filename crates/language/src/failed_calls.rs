@@ -4,7 +4,7 @@
 //! any time up to its `within`. Without one, it fails at once on the instant network, and at any
 //! time or never on a network with a delay.
 
-use crate::program::{Call, Instruction, LossKind, Machine, Program};
+use crate::program::{Call, Code, Instruction, LossKind, Machine, Program};
 
 /// Applies the rule of formats up to 7: a lost call fails at once on the instant network, and
 /// otherwise exactly at its timeout.
@@ -20,8 +20,7 @@ pub fn ignore_refusals(program: &mut Program) {
 /// Whether a leader's failing calls violate `work-done` even if they keep it from its mark.
 #[must_use]
 pub fn counts_refusals(program: &Program) -> bool {
-    let annotations = program.annotations();
-    !annotations.ignores_refusals && !annotations.indefinitely.is_empty()
+    !program.annotations().ignores_refusals
 }
 
 /// Whether a leader whose reads are all refused violates `work-done`.
@@ -55,6 +54,18 @@ pub fn lossy_calls(program: &Program) -> impl Iterator<Item = &Call> {
     lines.filter_map(|line| match line {
         Instruction::Call(call) if fails_at_any_time(program, call) => Some(call),
         _ => None,
+    })
+}
+
+/// The first call of a handler that could last until its timeout, with the index of its line. A
+/// handler cannot wait, so the search would let that call fail at once.
+#[must_use]
+pub fn timeout_in_handler(program: &Program) -> Option<(&Code, usize)> {
+    let can_wait = |line: &Instruction| matches!(line, Instruction::Call(call) if fails_at_any_time(program, call));
+    let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
+    handlers.find_map(|handler| {
+        let code = &program.codes[usize::from(handler.code)];
+        Some((code, code.lines.iter().position(can_wait)?))
     })
 }
 

@@ -38,12 +38,13 @@ impl ModelBuilder {
     }
 
     fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
-        let model = match short::is_long(root) {
+        let mut model = match short::is_long(root) {
             true => self.long(root, self.directory.as_ref(), as_written)?,
             false => self.short(root)?,
         };
         model.check_marks().map_err(|error| vec![error])?;
         super::threads::check(&model)?;
+        model.check_handlers().map_err(|error| vec![error])?;
         let model = model.with_requirements(root).map_err(|error| vec![error])?;
         Ok(self.with_printed_lines(model, root))
     }

@@ -47,6 +47,7 @@ mod tests;
 pub mod threads;
 mod times;
 mod tunable;
+mod unchecked;
 mod variant;
 mod variant_kind;
 mod warning;

@@ -40,10 +40,8 @@ impl Model {
     pub fn select(&self, id: PropertyId) -> Option<Model> {
         let mut model = self.clone();
         model.program = id.select(&self.program)?;
-        if self.format.number <= LAST_FORMAT_WITH_RESET
-            && let Some(reset) = LocalReset::for_older_format(&model.program)
-        {
-            reset.apply(Arc::make_mut(&mut model.program));
+        if self.format.number <= LAST_FORMAT_WITH_RESET && LocalReset::matters(&model.program) {
+            LocalReset::AtStop.apply(Arc::make_mut(&mut model.program));
         }
         (model.expected, model.expected_unknown) = Default::default();
         Some(model)

@@ -2,6 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Waiver};
+use fencepost_language::failed_calls::timeout_in_handler;
 use fencepost_loader::FileFormat;
 use indexmap::{IndexMap, IndexSet};
 
@@ -34,7 +35,9 @@ pub(super) fn summary(checks: &[&CheckResult]) -> Option<String> {
         let changed = check
             .rows_by_weight()
             .filter_map(|row| Some((label(row)?, row.name())));
-        for (label, name) in changed.chain(unchecked) {
+        let timeout = timeout_in_handler(&model.program)
+            .map(|_| ("NOT CHECKED".to_owned(), "the timeout of a handler's call"));
+        for (label, name) in changed.chain(unchecked).chain(timeout) {
             groups.entry(label).or_default().insert(name);
         }
     }

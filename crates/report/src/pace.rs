@@ -6,6 +6,7 @@ use fencepost_language::document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_search::Verdict;
+use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
 /// For a sweep of a model that asks for lockstep.
@@ -32,6 +33,11 @@ pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
     }));
     if program.timing.is_none() && threads().any(|it| reacts_at_once(program, it)) {
         phrases.push("no delay after a wait".to_owned());
+    }
+    let proves_progress =
+        |row: &PropertyResult| row.check().is_liveness() && row.verdict.is_proof();
+    if idle_handlers_fact(program).is_some() && check.rows().any(proves_progress) {
+        phrases.push("for progress, handlers catch up with their notices".to_owned());
     }
     phrases
 }

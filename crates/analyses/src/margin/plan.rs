@@ -246,17 +246,10 @@ impl<'a> Plan<'a> {
         let mut whole = self.plan(overrides, &[])?;
         let mut ids = whole.properties.clone();
         ids.retain(|id| whole.can_fail_on(*id));
-        whole.properties.clone_from(&ids);
-        let is_further = |id: &&PropertyId| {
-            !whole.requires(**id) && whole.model.why_inapplicable(**id).is_none()
-        };
-        let further = Vec::from_iter(self.by_name.iter().filter(is_further));
-        if further.is_empty() {
-            return Ok(whole);
-        }
-        ids.retain(|id| whole.requires(*id));
-        ids.extend(further);
-        self.plan(overrides, &ids)
+        whole.properties = ids;
+        let mut named = self.by_name.to_vec();
+        named.retain(|id| whole.model.why_inapplicable(*id).is_none());
+        Ok(whole.also_requiring(&named))
     }
 
     fn plan(&self, overrides: &[Override], ids: &[PropertyId]) -> Result<CheckPlan, RequestError> {

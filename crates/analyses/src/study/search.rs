@@ -64,6 +64,10 @@ impl<'a> SearchOptions<'a> {
         }
     }
 
+    pub(super) fn states(&self) -> usize {
+        self.found.get()
+    }
+
     /// Every property is proved or violated in the result.
     pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
         let mut limits = self.limits.clone();

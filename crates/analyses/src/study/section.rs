@@ -112,7 +112,12 @@ impl GuideSection {
         options: &ReportOptions,
         searches: &SearchOptions<'_>,
     ) -> Result<Body, StudyError> {
-        (self.render)(options, searches)
+        let states_before = searches.states();
+        let mut body = (self.render)(options, searches)?;
+        if searches.states() > states_before {
+            body.text += "\nAs in the guide, these searches are in lockstep: one step per tick.\n";
+        }
+        Ok(body)
     }
 }
 

@@ -196,6 +196,7 @@ impl Grid {
         let tolerated = series.iter().filter(|it| {
             !plan.asked_by_name
                 && !plan.first.requires(it.id)
+                && !plan.first.is_note(it.id)
                 && (0..cells.len()).any(|cell| it.counts(cell) == Some(true))
         });
         Grid {

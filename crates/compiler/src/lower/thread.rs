@@ -196,8 +196,9 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Whether the caller waits on the instant network. A lost call can also fail at once.
-    fn waits_for(&mut self, call: &Call, statuses: &[Expr]) -> Expr {
+    /// Whether the caller waits on the instant network. A lost call can also fail at once, and
+    /// must if it has no tick left.
+    fn waits_for(&mut self, scope: &Scope, call: &Call, statuses: &[Expr]) -> Expr {
         let can_end = statuses_decide(call, statuses);
         if !fails_at_any_time(self.program, call) {
             return can_end.not();
@@ -206,8 +207,12 @@ impl<'a> Builder<'a> {
         self.when(
             can_end.and(self.is_answered(call, statuses).not()),
             |builder| {
-                let chosen = builder.choose(2);
-                builder.assign(choice, &chosen);
+                let timeout = call.within.as_ref();
+                let ticks = timeout.map_or(ZERO, |within| builder.duration(scope, within).expr);
+                builder.when(ticks.gt(0), |builder| {
+                    let chosen = builder.choose(2);
+                    builder.assign(choice, &chosen);
+                });
             },
         );
         can_end.not().or(choice.get().is(1))
@@ -376,7 +381,7 @@ impl<'a> Builder<'a> {
                 let line = b.program.callee(call).waits.then_some(point.pc);
                 let replies = b.invoke(scope, &request, line);
                 let statuses: Vec<_> = replies.iter().map(|it| it.status.clone()).collect();
-                let waits = b.waits_for(call, &statuses);
+                let waits = b.waits_for(scope, call, &statuses);
                 b.when(waits, |b| {
                     states
                         .iter()

@@ -296,14 +296,12 @@ impl LocalReset {
         program.properties.local_reset
     }
 
-    /// The rule for a selected property that may rely on [`LocalReset::AtStop`]; `None` if it reads no local.
+    /// Whether the selected property reads a local, and so may rely on [`LocalReset::AtStop`].
     #[must_use]
-    pub fn for_older_format(program: &Program) -> Option<LocalReset> {
-        let property = program.selected_property()?;
-        property
-            .probes()
-            .find(|it| matches!(it, Probe::Local(..)))?;
-        Some(LocalReset::AtStop)
+    pub fn matters(program: &Program) -> bool {
+        let is_local = |probe: &Probe| matches!(probe, Probe::Local(..));
+        let property = program.selected_property();
+        property.is_some_and(|property| property.probes().any(is_local))
     }
 
     /// Makes it the rule of a program.

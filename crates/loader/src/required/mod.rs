@@ -12,7 +12,7 @@ use fencepost_language::document::node::Node;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::model::Required;
-use crate::{Fencing, Model, Warning};
+use crate::{Fencing, Model};
 
 impl Model {
     /// The properties that show whether data or effects come to harm.
@@ -135,31 +135,10 @@ impl Model {
             return Err(error.help(["list a property that applies, or leave out `require`"]));
         }
         for (id, node) in listed.iter().zip(nodes) {
-            self.reject_unchecked(*id, node)?;
+            self.check_requirement(*id, node)?;
         }
         self.required = Required::Listed(listed);
         Ok(self)
-    }
-
-    /// A requirement that cannot be checked is not met. Before format 8, that is only a warning.
-    fn reject_unchecked(&mut self, id: PropertyId, node: &Node) -> Result<(), SpecError> {
-        let Some(reason) = self.why_inapplicable(id) else {
-            return Ok(());
-        };
-        let title = format!("`{id}` is required, but cannot be checked");
-        let remedy = "model what it is about, or remove it from `require`";
-        let error = SpecError::at(&node.place, &*title, &*reason);
-        if self.format.number >= 8 {
-            return Err(error.help([remedy, "a variant can `set` a `require` of its own"]));
-        }
-        let (line, column) = error.line_and_column().unwrap_or((1, 1));
-        self.warnings.push(Warning {
-            origin: node.place.text().origin.clone(),
-            line,
-            column,
-            message: format!("{title}: {reason}; {remedy}. Since format 8, this is an error"),
-        });
-        Ok(())
     }
 
     fn requirement(&self, node: &Node) -> Result<PropertyId, SpecError> {

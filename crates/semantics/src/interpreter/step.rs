@@ -167,7 +167,7 @@ impl Run<'_> {
                 }
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
-                if self.waits_for(call, &outcomes)? {
+                if self.waits_for(frame, call, &outcomes)? {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
                     return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
@@ -194,8 +194,14 @@ impl Run<'_> {
         })
     }
 
-    /// Whether the caller waits on the instant network. A lost call can also fail at once.
-    fn waits_for(&mut self, call: &Call, outcomes: &[(ServerId, Outcome)]) -> Fallible<bool> {
+    /// Whether the caller waits on the instant network. A lost call can also fail at once, and
+    /// must if it has no tick left.
+    fn waits_for(
+        &mut self,
+        frame: &mut Frame,
+        call: &Call,
+        outcomes: &[(ServerId, Outcome)],
+    ) -> Fallible<bool> {
         let count = |is_kind: fn(&Outcome) -> bool| {
             outcomes
                 .iter()
@@ -208,6 +214,8 @@ impl Run<'_> {
         Ok(!call.is_decided_by(positive, waiting)
             || !call.is_decided_by(positive, waiting + silent)
                 && fails_at_any_time(self.program(), call)
+                && (self.program().timing.is_some()
+                    || self.timeout(frame, call.within.as_ref())? > 0)
                 && self.choose(2)? == 1)
     }
 
