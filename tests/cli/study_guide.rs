@@ -600,7 +600,7 @@ fn the_faults_that_the_guide_leaves_out_break_the_lock_itself() {
         let text = shows(&run(&format!("study {section}")), 0, &rows);
         let (_, command) = text.rsplit_once("fencepost ").unwrap();
         // The limit ends the search for a fix.
-        let command = format!("{} --max-states 10000", command.trim());
+        let command = format!("{} --max-states 10000", command.lines().next().unwrap());
         shows(&run(&command), 1, &["counterexample"]);
     }
 }
