@@ -82,7 +82,15 @@ pub(super) fn declare<'p>(
         }
     }
     for service in &decl.services {
-        let text = source_scope(decl, service.source, &service.parameters, report);
+        let mut text = source_scope(decl, service.source, &service.parameters, report);
+        if service.lenient {
+            // The names in a library component must not clash with the model's parameters.
+            let step = decl
+                .parameters
+                .iter()
+                .filter(|known| known.name == crate::program::timing::STEP_KEY);
+            text.parameters = service.parameters.iter().chain(step).collect();
+        }
         env.services.push(ServiceEnv {
             name: &service.name,
             servers: service.servers.max(1),
