@@ -8,6 +8,7 @@ Wrong:
 Correct:
   guard        debits a charge only if its own UPDATE has marked it
   fence        takes a fencing token from the database, and checks it in each transaction
+  version      writes only if the account's version is still the one that it has read
   history      is `guard`, and logs each run, so correct runs can leave different data
 """
 
@@ -21,12 +22,12 @@ import redis
 from psycopg2.extensions import connection
 from redis.lock import Lock
 
-VERSIONS = ("plain", "recheck", "no-expiry", "two-commits", "guard", "fence", "history")
+VERSIONS = ("plain", "recheck", "no-expiry", "two-commits", "guard", "fence", "version", "history")
 
 
 def debit(version: str, db: connection, charge: int, amount: int) -> None:
     sql = db.cursor()
-    if version in ("plain", "recheck", "fence"):
+    if version in ("plain", "recheck", "fence", "version"):
         sql.execute("UPDATE charges SET billed = true WHERE id = %s", [charge])
     else:
         sql.execute("UPDATE charges SET billed = true WHERE id = %s AND NOT billed", [charge])
@@ -43,6 +44,9 @@ def bill(version: str, db: connection, lock: Lock) -> None:
     if version == "fence":
         sql.execute("UPDATE fence SET token = token + 1 RETURNING token")
         token = sql.fetchone()
+    if version == "version":
+        sql.execute("SELECT version FROM accounts")
+        seen = sql.fetchone()
     sql.execute("SELECT id, amount FROM charges WHERE NOT billed ORDER BY id")
     charges = sql.fetchall()
     if version == "history":
@@ -56,6 +60,12 @@ def bill(version: str, db: connection, lock: Lock) -> None:
         if version == "fence":
             sql.execute("SELECT token FROM fence FOR UPDATE")
             if sql.fetchone() != token:
+                db.rollback()
+                return
+        if version == "version":
+            sql.execute("UPDATE accounts SET version = version + 1 WHERE version = %s RETURNING version", seen)
+            seen = sql.fetchone()
+            if not seen:
                 db.rollback()
                 return
         debit(version, db, charge, amount)

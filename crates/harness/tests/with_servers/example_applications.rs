@@ -89,6 +89,12 @@ fn billing_passes_with_a_fence() {
 
 #[test]
 #[ignore = "needs servers and the built examples"]
+fn billing_passes_with_a_version_column() {
+    assert_billing("version", "A:8:pause", None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
 fn billing_passes_with_a_history_of_runs() {
     assert_billing("history", "A:8:pause", None);
 }
