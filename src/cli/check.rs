@@ -40,6 +40,7 @@ use crate::resolve::{self, Input, Skipped};
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
+  fencepost check LOCK --storage sql     a lock of the catalogue, with a row
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
   fencepost check                        every variant of the study guide
@@ -97,7 +98,7 @@ pub(super) struct Check {
     ///
     /// Comments and layout are kept. A file without variants gets one. An unknown verdict is never recorded.
     #[arg(long, conflicts_with_all = [
-        "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
+        "storage", "fencing", "clients", "set", "accept", "deny_warnings", "watch", "verbose",
         "format", "out", "trace_format", "trace_out", "report",
     ])]
     save_expect: bool,

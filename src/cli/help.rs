@@ -11,9 +11,9 @@ const EVERYDAY_COMMANDS: [&str; 8] = [
 const EVERYDAY_OPTIONS: [(&str, &str); 9] = [
     (
         "check",
-        "fencing clients set variant property try-faults verbose watch timeout format out",
+        "storage fencing clients set variant property try-faults verbose watch timeout format out",
     ),
-    ("explore", "fencing clients set variant addr open"),
+    ("explore", "storage fencing clients set variant addr open"),
     (
         "test",
         "accept verbose format out server lease fork kinds schedule fail-fast timeout",

@@ -1,10 +1,13 @@
-//! Shared options that select a model configuration: `--variant`, `--fencing`, `--clients` and `--set`.
+//! The shared options that select a configuration of a model.
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
+use fencepost_check::arguments::fencing_rules;
 use fencepost_language::document::client::MAX_CLIENTS;
 use fencepost_language::document::{Location, SourceText};
-use fencepost_loader::{CLIENT_COUNT, Fencing, Model, ModelFile, Override, broken_limits};
+use fencepost_loader::{
+    CLIENT_COUNT, FENCING, Model, ModelFile, Override, STORAGE, Storage, broken_limits,
+};
 use fencepost_report::warning;
 use fencepost_trace::escape::printable;
 
@@ -12,17 +15,26 @@ use super::CliError;
 use super::errors::{spec_error, spec_errors};
 use super::output::emit_stderr;
 
-/// The key that `--fencing` sets. Long-form models map it to a parameter.
-const FENCING: &str = "resource.fencing";
-
 #[derive(Args)]
 pub(super) struct OverrideArgs {
+    /// What the lock protects, in place of the model's own store
+    ///
+    /// sql: a row that is read and written back. s3: an object that is read and replaced. api: a
+    /// call to an outside service, made once for each job. Without --variant, the client is as it
+    /// ships, with real timeouts and one pause of any length. The keys work, pause and
+    /// storage-delay of --set mean "up to".
+    #[arg(long, value_name = "KIND", value_parser = Storage::ALL.map(Storage::name))]
+    storage: Option<String>,
+
     /// Fencing rule of the resource
     ///
     /// off: accept everything. on (or writes): refuse a write whose token is below the highest seen.
     /// reads: reads carry the token too. strict: refuse an equal token as well. cas: compare versions
     /// instead. owner: check the lock atomically with the write. ask: ask the lock service, then write.
-    #[arg(long, value_name = "RULE", value_parser = rules())]
+    ///
+    /// --storage sql takes on, reads, cas, and issued: a token from the database. s3 takes if-match
+    /// and if-match-nonce. api takes idempotency-key.
+    #[arg(long, value_name = "RULE", value_parser = PossibleValuesParser::new(fencing_rules()))]
     fencing: Option<String>,
 
     /// Number of identical clients; `check` also takes `any`
@@ -42,15 +54,6 @@ pub(super) struct ModelArgs {
     /// Model variant to use
     #[arg(long, value_name = "NAME")]
     pub(super) variant: Option<String>,
-}
-
-fn rules() -> PossibleValuesParser {
-    PossibleValuesParser::new(
-        Fencing::ALL
-            .iter()
-            .map(|rule| rule.name())
-            .chain(["writes"]),
-    )
 }
 
 fn client_count(text: &str) -> Result<String, String> {
@@ -88,8 +91,12 @@ impl OverrideArgs {
         }
     }
 
-    /// `--fencing`, then each `--set` in order, then `--clients`. Setting a key twice is an error.
+    /// `--storage`, `--fencing`, each `--set` in order, then `--clients`. Setting a key twice is an error.
     fn all(&self) -> Result<Vec<Override>, CliError> {
+        let storage = self
+            .storage
+            .iter()
+            .map(|kind| Ok(of_option("--storage", STORAGE, kind)));
         let fencing = self
             .fencing
             .iter()
@@ -99,7 +106,8 @@ impl OverrideArgs {
             .clients
             .iter()
             .map(|it| Ok(of_option("--clients", CLIENT_COUNT, it)));
-        let overrides: Vec<_> = fencing
+        let overrides: Vec<_> = storage
+            .chain(fencing)
             .chain(set)
             .chain(clients)
             .collect::<Result<_, _>>()

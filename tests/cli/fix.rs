@@ -13,7 +13,7 @@ use fencepost_test_support::manual;
 use crate::process::{check_text, field, run, run_in, shows, stdout, with_file, words};
 
 const FENCED: &str = "Turn on fenced: `--set fenced=true` (checked). With it, no write is stale and no update is lost. \
-                      Nothing gets worse.";
+                      Nothing gets worse. `fenced`: whether the store rejects stale tokens.";
 
 /// A job of 100 s. Its only variant has a lease that is long enough for a shorter job.
 const LONG_JOB: &str = r#"
@@ -110,7 +110,7 @@ fn a_stale_expectation_is_no_fix() {
 #[test]
 fn a_variant_with_fewer_faults_is_no_fix() {
     let model = unfenced("", r#"set = { ttl = 6, "adversary.pauses" = "none" }"#);
-    assert_eq!(fix(&model, "--set ttl=5"), None);
+    assert_eq!(fix(&model, "--set ttl=5").unwrap(), FENCED);
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn a_store_that_is_never_written_is_no_fix() {
         let model = model.replacen("store.write(token)", &guarded, 1);
         let idle = check(&model, "--variant other");
         assert!(idle.contains(evidence), "{idle}");
-        assert_eq!(fix(&model, "--set ttl=4"), None);
+        assert_eq!(fix(&model, "--set ttl=4").unwrap(), FENCED);
     }
 }
 
@@ -188,7 +188,8 @@ fn a_partial_fix_names_what_remains() {
     let fix = fix_of("check kafka-leader --variant unclean-election").unwrap();
     assert!(fix.contains("`--set unclean=false` (checked)"), "{fix}");
     assert!(
-        fix.ends_with("Not fixed: false-rejection and work-done."),
+        fix.contains("Not fixed: false-rejection and work-done.")
+            && fix.contains("work-done still fails the check. Its usual repair"),
         "{fix}"
     );
 }
@@ -200,10 +201,7 @@ fn a_fix_that_keeps_the_value_in_question_comes_first() {
         fix.contains("--set fence=true") && !fix.contains("longest"),
         "{fix}"
     );
-    assert!(
-        fix.ends_with("No longer checked: foreign-release."),
-        "{fix}"
-    );
+    assert!(fix.contains("No longer checked: foreign-release."), "{fix}");
 }
 
 #[test]
@@ -335,10 +333,15 @@ fn assert_repaired(configuration: &str, options: &str) {
     shows(&run(&format!("{command} {options}")), 0, &["PASSED"]);
 }
 
-const SQL_FENCE: &str = "--set sql-fence=true --accept false-rejection";
+const SQL_FENCE: &str = "--set sql-fence=true";
 
 #[test]
 fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
+    assert_repaired(
+        "tests/cli/released/format-7/models/redis-single.toml --variant as-documented",
+        &format!("{SQL_FENCE} --accept false-rejection"),
+    );
+    // Since format 8, that price is a note.
     assert_repaired("shedlock --variant pauses", SQL_FENCE);
 }
 
@@ -365,7 +368,9 @@ fn an_unchecked_candidate_accepts_the_price_that_its_variant_expects() {
 
 #[test]
 fn an_accepted_price_needs_no_fix_and_stays_accepted_in_the_explorer() {
-    let output = run(&format!("check shedlock --variant pauses {SQL_FENCE}"));
+    let output = run(&format!(
+        "check shedlock --variant pauses {SQL_FENCE} --accept false-rejection"
+    ));
     let explore =
         "explore shedlock --variant pauses --set 'sql-fence=true' --accept false-rejection";
     let text = shows(

@@ -45,7 +45,7 @@ fn an_unacknowledged_write_is_to_be_repeated() {
 
 #[test]
 fn a_follower_redirects_with_a_word() {
-    let model = model("follower-refusal");
+    let model = super::format_6::in_format(7, &model("follower-refusal"));
     assert_hint(
         &model,
         1,

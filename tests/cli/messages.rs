@@ -25,7 +25,7 @@ fn a_file_of_another_command_gets_one_error_with_that_command() {
 #[test]
 fn an_error_quotes_no_option_that_was_not_typed() {
     for (command, words) in [
-        ("check redis-single --fencing on", "try `--variant fenced`"),
+        ("check redis-single --fencing on", "name your storage too"),
         ("check --fencing of", "--fencing"),
         ("margin study-guide pauses", "for their length, use `pause`"),
     ] {

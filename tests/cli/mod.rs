@@ -57,6 +57,7 @@ mod shared_locks;
 mod short_form_faults;
 mod shrinking;
 mod stateright;
+mod storage;
 mod study_guide;
 mod sweep;
 #[cfg(target_os = "linux")]

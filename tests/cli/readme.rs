@@ -16,16 +16,20 @@ fn the_counterexample_is_quoted_exactly() {
     }
 }
 
-const UNSAFE: &[&str] = &["stale-overwrite", "lost-update"];
+const LOST: Option<&str> = Some("lost-update");
 
-/// Each suggested check, its exit code, and the violations that the README claims.
-const CLAIMS: [(&str, i32, &[&str]); 6] = [
-    ("check --fencing on", 0, &["lost-update"]),
-    ("check --fencing reads", 0, &[]),
-    ("check recheck --variant before-the-write", 1, UNSAFE),
-    ("check redis-single --variant as-documented", 1, UNSAFE),
-    ("check redlock --variant as-specified", 1, UNSAFE),
-    ("check kubernetes-lease --variant defaults-pause", 1, UNSAFE),
+/// For each suggested check: its exit code, the harm that the README claims, and its fix.
+const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
+    (1, LOST, Some("--fencing cas")),
+    (1, LOST, Some("--fencing if-match-nonce")),
+    (
+        1,
+        Some("duplicate-effect"),
+        Some("--fencing idempotency-key"),
+    ),
+    (1, LOST, Some("--fencing cas")),
+    (0, None, None),
+    (0, LOST, Some("--fencing reads")),
 ];
 
 #[test]
@@ -36,23 +40,23 @@ fn the_suggested_checks_run() {
         .filter(|it| it.starts_with("| `check"))
         .collect();
     assert_eq!(rows.len(), CLAIMS.len());
-    for (row, (line, code, violated)) in rows.into_iter().zip(CLAIMS) {
-        assert_eq!(row.split('`').nth(1), Some(line));
+    for (row, (code, harm, fix)) in rows.into_iter().zip(CLAIMS) {
+        let line = row.split('`').nth(1).unwrap();
         let output = run(&format!("{line} --format json"));
         assert_eq!(output.status.code(), Some(code), "{row}");
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-        if code == 1 && !line.contains("recheck") {
-            let fix = report["runs"][0]["fix"]["options"].as_str().expect(row);
+        assert_eq!(report["runs"][0]["fix"]["options"].as_str(), fix, "{row}");
+        if let Some(fix) = fix.filter(|_| code == 1) {
             assert!(
                 run(&format!("{line} {fix}")).status.success(),
                 "{line} {fix}"
             );
         }
         let properties = report["runs"][0]["properties"].as_array().unwrap();
-        for name in ["stale-overwrite", "lost-update", "stuck-lock"] {
+        for name in [harm.unwrap_or("lost-update"), "stuck-lock"] {
             let property = properties.iter().find(|it| it["name"] == name).expect(name);
             let verdict = property["verdict"].as_str().unwrap();
-            let expected = if violated.contains(&name) {
+            let expected = if harm == Some(name) {
                 "violated"
             } else {
                 "proved"

@@ -220,7 +220,7 @@ fn a_pass_without_faults_suggests_the_option() {
     );
     let text = stdout(&check_text(PLAIN, &["--set", "adversary.lock.restart=1"]));
     assert!(
-        !text.contains("without faults") && !text.contains("--try-faults"),
+        text.contains("without pauses") && text.contains("--try-faults"),
         "{text}"
     );
 }
@@ -330,7 +330,7 @@ fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
             shows(
                 &run(&format!("check {options} --property lost-update")),
                 0,
-                &["Lost updates cannot happen"],
+                &["updates cannot happen"],
             );
         }
     }

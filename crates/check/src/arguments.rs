@@ -2,7 +2,15 @@
 
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::for_a_shell;
-use fencepost_loader::CLIENT_COUNT;
+use fencepost_loader::{CLIENT_COUNT, FENCING, Fencing, STORAGE, Storage};
+use indexmap::IndexSet;
+
+/// Every value that `--fencing` takes.
+pub fn fencing_rules() -> IndexSet<&'static str> {
+    let of_storages = Storage::ALL.into_iter().flat_map(Storage::rules).copied();
+    let general = Fencing::ALL.into_iter().map(Fencing::name);
+    general.chain(["writes"]).chain(of_storages).collect()
+}
 
 /// "--fencing reads", or "--set ttl=4".
 pub(super) fn option(set: &Override) -> String {
@@ -20,7 +28,8 @@ pub(super) fn option(set: &Override) -> String {
 pub fn override_arguments(set: &Override) -> [String; 2] {
     let argument = set.argument();
     let flag = match set.key() {
-        "resource.fencing" => "--fencing",
+        STORAGE => "--storage",
+        FENCING => "--fencing",
         CLIENT_COUNT => "--clients",
         _ => return ["--set".to_string(), argument],
     };

@@ -15,7 +15,7 @@ use crate::older_files::changed_rules;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
-use crate::{any_clients, pace};
+use crate::{any_clients, harmless, pace};
 
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
@@ -34,6 +34,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
                 Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
             })?;
         }
+        harmless::turn_into_notes(result);
     }
     Ok(results)
 }

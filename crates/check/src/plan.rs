@@ -6,7 +6,8 @@ use std::sync::Arc;
 use fencepost_language::document::Override;
 use fencepost_language::pace::could_be_faster;
 use fencepost_loader::{
-    Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, SpecError, VariantKind,
+    Described, Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, SpecError,
+    VariantKind, described,
 };
 use fencepost_search::Hints;
 use fencepost_semantics::property::blind_writes::has_blind_write;
@@ -145,6 +146,22 @@ impl CheckPlan {
             && !self.model.format.predates_contenders()
     }
 
+    /// Whether neither the file nor the command says which properties must hold.
+    pub(super) fn has_default_requirements(&self) -> bool {
+        !self.asked_by_name && self.model.listed_requirements().is_empty()
+    }
+
+    /// The property whose proof makes a violation of this one [harmless](crate::harmless).
+    pub(super) fn harmless_if(&self, id: PropertyId) -> Option<PropertyId> {
+        match id.built_in().filter(|_| self.model.format.number >= 8)? {
+            Property::StaleOverwrite if !has_blind_write(&self.model.program) => {
+                Some(Property::LostUpdate.into())
+            }
+            Property::FalseRejection => Some(Property::WorkDone.into()),
+            _ => None,
+        }
+    }
+
     /// Whether the check needs a proof of a property that a variant need not mention.
     pub(super) fn must_hold(&self, id: PropertyId) -> bool {
         match self.expectation(id) {
@@ -209,6 +226,20 @@ pub impl CheckPlan {
         self.file()?.variant(self.variant.as_ref()?).ok()?.kind
     }
 
+    /// The parameters with their descriptions; empty without the file.
+    fn described(&self) -> Vec<Described> {
+        let of_file = |file| described(file, self.variant.as_deref(), &self.overrides);
+        self.file().map(of_file).unwrap_or_default()
+    }
+
+    /// Whether it has clients that hold a lock, are never paused, and have a bounded pace.
+    fn lacks_pauses(&self) -> bool {
+        let program = &self.model.program;
+        !self.model.has_pauses()
+            && !program.locks.is_empty()
+            && program.kinds.iter().any(|kind| !kind.any_pace)
+    }
+
     fn file(&self) -> Option<&ModelFile> {
         self.file.as_deref()
     }
@@ -223,10 +254,21 @@ pub impl CheckPlan {
     fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
         self.properties.retain(|id| !ids.contains(id));
         self.properties.extend(ids);
+        self.asked_by_name |= !ids.is_empty();
         if let Criterion::Deciding(deciding) = &mut self.criterion {
             deciding.extend(ids);
         }
         self
+    }
+
+    /// The properties that are enough to tell whether the check fails.
+    fn deciding_properties(&self) -> Vec<PropertyId> {
+        let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
+        let fails_with_another =
+            |id| self.has_default_requirements() && self.harmless_if(id).is_some_and(decides);
+        let all = self.properties.iter().copied();
+        all.filter(|id| decides(*id) && !fails_with_another(*id))
+            .collect()
     }
 
     /// The same check, for a caller to whom one violation is answer enough.

@@ -17,6 +17,7 @@ use super::file_format::FileFormat;
 use super::model::{Model, Required};
 use super::remarks;
 use super::short;
+use super::storage::{self, Storage};
 use super::{long, origin, overrides};
 
 #[derive(Debug)]
@@ -38,9 +39,10 @@ impl ModelBuilder {
     }
 
     fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
-        let mut model = match short::is_long(root) {
-            true => self.long(root, self.directory.as_ref(), as_written)?,
-            false => self.short(root)?,
+        let mut model = match storage::chosen(root) {
+            Some(chosen) => self.with_storage(root, chosen)?,
+            None if short::is_long(root) => self.long(root, self.directory.as_ref(), as_written)?,
+            None => self.short(root)?,
         };
         model.check_marks().map_err(|error| vec![error])?;
         super::threads::check(&model)?;
@@ -62,6 +64,22 @@ impl ModelBuilder {
             model.sources = model.sources.iter().map(moved).collect();
         }
         model
+    }
+
+    fn with_storage(&self, root: &Node, chosen: Storage) -> Result<Model, Vec<SpecError>> {
+        let mut root = root.clone();
+        storage::reject_own_switches(&root)
+            .and_then(|()| storage::token_settings(&root))
+            .and_then(|token| {
+                token
+                    .iter()
+                    .try_for_each(|entry| overrides::apply(&mut root, entry, 0))
+            })
+            .map_err(|error| vec![error])?;
+        let model = self.long(&root, self.directory.as_ref(), false)?;
+        model
+            .with_storage(chosen, &root)
+            .map_err(|error| vec![error])
     }
 
     fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
@@ -88,9 +106,22 @@ impl ModelBuilder {
         as_written: bool,
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
-        let read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
+        let without_work = storage::work::without_parameter(root);
+        let chosen = storage::branches::Chosen {
+            storage: storage::chosen(root),
+            has_unbounded_work: without_work.is_some(),
+        };
+        let root = without_work.as_ref().unwrap_or(root);
+        // A branch for another storage may be the only use of a parameter.
+        let as_written = as_written && root.get("storage").is_none();
+        let mut read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
         if read.has_invalid_durations {
             return Err(errors.sorted());
+        }
+        if root.get("storage").is_some() {
+            for source in &mut read.decl.sources {
+                storage::branches::select(&mut source.code, chosen);
+            }
         }
         let resolved = match &read.times.timing {
             Some(timing) => resolve_timed(&read.decl, &read.properties, timing),
@@ -128,10 +159,12 @@ impl ModelBuilder {
                 sources: read.sources.into(),
                 parameters: read.decl.parameters,
                 fencing: read.fencing,
-                required: Required::Default(match self.format.predates_require() {
-                    true => read.fencing,
-                    false => read.library_rule,
+                required: Required::Default(match self.format.number {
+                    ..=3 => read.fencing,
+                    4..=7 => read.library_rule,
+                    _ => None,
                 }),
+                storage: None,
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),

@@ -11,6 +11,9 @@ use crate::variant_kind::VariantKind;
 /// The key that `--clients` sets. `clients` means the same, unless a parameter has that name.
 pub const CLIENT_COUNT: &str = "client.count";
 
+/// The key that `--fencing` sets.
+pub const FENCING: &str = "resource.fencing";
+
 pub(super) const NAME: Key = key("name", r#""my-lock""#)
     .about("The name of the model.")
     .takes(kebab_case);

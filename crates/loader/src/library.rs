@@ -50,13 +50,15 @@ pub(super) const EXPIRY: ComponentParameter = ComponentParameter {
     default: Some("clock"),
 };
 
-const FENCING: ComponentParameter = ComponentParameter {
-    key: key("fencing", r#""on""#)
-        .about("The rule by which it refuses writes.")
-        .takes(words),
-    one_of: &["off", "on", "reads", "strict"],
-    default: None,
-};
+const fn fencing(one_of: &'static [&'static str]) -> ComponentParameter {
+    ComponentParameter {
+        key: key("fencing", r#""off""#)
+            .about("The rule by which it refuses writes.")
+            .takes(words),
+        one_of,
+        default: None,
+    }
+}
 
 macro_rules! component {
     ($name:literal, $parameters:expr, $fencing:expr) => {
@@ -70,15 +72,37 @@ macro_rules! component {
 }
 
 pub(super) const LOCK: &Component = &component!("lock", &[TTL, EXPIRY], None);
-pub(super) const STORE: &Component = &component!("store", &[FENCING], None);
+pub(super) const STORE: &Component =
+    &component!("store", &[fencing(&["off", "on", "reads", "strict"])], None);
 pub(super) const VERSIONED_STORE: &Component =
     &component!("versioned-store", &[], Some(Fencing::Cas));
 pub(super) const LOCK_AND_STORE: &Component =
     &component!("lock-and-store", &[TTL, EXPIRY], Some(Fencing::Owner));
 pub(super) const ASKING_STORE: &Component = &component!("asking-store", &[], Some(Fencing::Ask));
 
-pub(super) const COMPONENTS: [&Component; 5] =
-    [LOCK, STORE, VERSIONED_STORE, LOCK_AND_STORE, ASKING_STORE];
+pub(super) const SQL: &Component = &component!(
+    "sql",
+    &[fencing(&["off", "cas", "reads", "issued", "on"])],
+    None
+);
+pub(super) const S3: &Component = &component!(
+    "s3",
+    &[fencing(&["off", "if-match-nonce", "if-match"])],
+    None
+);
+pub(super) const API: &Component =
+    &component!("api", &[fencing(&["off", "idempotency-key"])], None);
+
+pub(super) const COMPONENTS: [&Component; 8] = [
+    LOCK,
+    STORE,
+    VERSIONED_STORE,
+    LOCK_AND_STORE,
+    ASKING_STORE,
+    SQL,
+    S3,
+    API,
+];
 
 /// Code templates for the steps of short-form clients.
 pub(super) const STEPS: &str = include_str!("../library/steps.lock");

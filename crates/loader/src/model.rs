@@ -11,6 +11,7 @@ use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::long::BrokenLimit;
 use super::short::shape::{Arrival, Short};
+use super::storage::kinds::Storage;
 use super::warning::Warning;
 
 /// A model that is ready to be checked.
@@ -24,6 +25,7 @@ pub struct Model {
     pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
     pub(super) bounds: Vec<String>,
     pub(super) fencing: Option<Fencing>,
+    pub(super) storage: Option<Storage>,
     pub(super) required: Required,
     pub(super) line: String,
     /// The phrases of that line that describe crashes, clocks and the network.

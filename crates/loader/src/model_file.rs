@@ -22,6 +22,7 @@ use super::formatted::Formatted;
 use super::model::Model;
 use super::origin::{in_full, is_built_in};
 use super::settings::Settings;
+use super::storage::{self, STORAGE};
 use super::variant::{self, Variant};
 use super::{client_count, form, overrides, short};
 
@@ -92,6 +93,7 @@ impl ModelFile {
                 .map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
+        storage::table::check(&document, builder.format.number, &mut errors);
         if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {
             errors.extend(failures);
         }
@@ -270,12 +272,9 @@ impl ModelFile {
         set: &[Entry],
         overrides: &[Override],
     ) -> Result<Model, Vec<SpecError>> {
-        let mut document = self.document.clone();
-        let mut entries = set.iter();
         let written = |it: &Entry| ("--set", format!("{}={}", it.key, it.node.value.written()));
         let flags = set.iter().map(written).chain(set_flags(overrides));
-        let set = entries.try_for_each(|entry| form::apply(&mut document, entry, SCHEDULE));
-        let changed = set.and_then(|()| overridden(document, overrides));
+        let changed = self.configured(None, set, overrides);
         let model = self.builder.model(&changed.map_err(|error| vec![error])?)?;
         Ok(self.with_commands(model, flags))
     }
@@ -328,7 +327,7 @@ impl ModelFile {
             "pauses" => "adversary.pauses.count",
             "drift" if overrides::range(&self.document, word).is_none() => "clock.drift",
             "offset" if overrides::range(&self.document, word).is_none() => "clock.offset",
-            word => word,
+            word => storage::table::parameter_for(&self.document, word).unwrap_or(word),
         };
         let key = key.to_string();
         let range = overrides::range(&self.document, &key)?;
@@ -374,16 +373,46 @@ impl ModelFile {
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Result<Node, SpecError> {
-        let mut document = self.document.clone();
-        if let Some(name) = variant {
-            self.variant(name)?.apply(&mut document)?;
-        }
-        overridden(document, overrides).map_err(|error| {
+        self.configured(variant, &[], overrides).map_err(|error| {
             let is_fenced = |it: &&Variant| it.name.split('-').any(|it| it == "fenced");
             let fenced = self.variants.iter().find(is_fenced);
             let help = fenced.filter(|_| error.suggests(super::overrides::NO_FENCING_RULE));
             error.help(help.map(|it| format!("try `--variant {}`", it.name)))
         })
+    }
+
+    /// Applies the layers. The storage is chosen first, since other keys refer to it.
+    fn configured(
+        &self,
+        variant: Option<&str>,
+        schedule: &[Entry],
+        overrides: &[Override],
+    ) -> Result<Node, SpecError> {
+        let of_schedule = schedule.iter().map(|entry| (SCHEDULE, entry));
+        let all = of_schedule.chain((FIRST_OVERRIDE..).zip(overrides.iter().map(Override::entry)));
+        let (storages, others): (Vec<_>, Vec<_>) = all.partition(|(_, entry)| entry.key == STORAGE);
+        let mut document = self.document.clone();
+        match (variant, storages.first()) {
+            (Some(name), _) => self.variant(name)?.apply(&mut document)?,
+            (None, Some((_, choice))) if !self.is_short() => {
+                self.as_shipped(&mut document, choice)?
+            }
+            (None, _) => {}
+        }
+        for (layer, entry) in storages.into_iter().chain(others) {
+            form::apply(&mut document, entry, layer)?;
+        }
+        Ok(document)
+    }
+
+    /// What `--storage` checks without a variant.
+    fn as_shipped(&self, document: &mut Node, choice: &Entry) -> Result<(), SpecError> {
+        if let Some(name) = storage::table::text(&self.document, "variant") {
+            self.variant(name)?.apply(document)?;
+        }
+        let settings = storage::table::settings(document, "set")?;
+        let mut all = [storage::default_pause(choice)].into_iter().chain(settings);
+        all.try_for_each(|entry| form::apply(document, &entry, variant::LAYER))
     }
 }
 
@@ -438,16 +467,10 @@ fn with_any_step(
 ) -> Result<Model, Vec<SpecError>> {
     match build(root) {
         Err(errors) if needs_step(&errors) => {
-            let timed = overridden(root.clone(), &[Override::new(STEP_KEY, "1ns")]);
-            timed.ok().and_then(|it| build(&it).ok()).ok_or(errors)
+            let (mut timed, step) = (root.clone(), Override::new(STEP_KEY, "1ns"));
+            let applied = form::apply(&mut timed, step.entry(), FIRST_OVERRIDE);
+            applied.ok().and_then(|()| build(&timed).ok()).ok_or(errors)
         }
         built => built,
     }
-}
-
-fn overridden(mut document: Node, overrides: &[Override]) -> Result<Node, SpecError> {
-    for (layer, change) in (FIRST_OVERRIDE..).zip(overrides) {
-        form::apply(&mut document, change.entry(), layer)?;
-    }
-    Ok(document)
 }

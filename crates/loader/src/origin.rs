@@ -14,7 +14,9 @@ pub fn path_of(origin: &str) -> &str {
     origin.strip_suffix(BUILT_IN).unwrap_or(origin)
 }
 
-pub(super) fn is_built_in(origin: &str) -> bool {
+/// Whether the text is part of Fencepost, and no file on disk.
+#[must_use]
+pub fn is_built_in(origin: &str) -> bool {
     origin.ends_with(BUILT_IN)
 }
 

@@ -14,12 +14,10 @@ use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::overrides::format_is_fixed;
 use fencepost_language::document::wording::{ask_if_meant, did_you_mean, listed, quoted};
 
+use super::common_keys::FENCING;
 use super::library::{Component, MAX_PARAMETER};
 use super::times::has_unit;
-use super::{faults, keys};
-
-/// What `--fencing` sets.
-const FENCING: &str = "resource.fencing";
+use super::{comments, faults, keys, storage};
 
 pub(super) const NO_FENCING_RULE: &str =
     "`--fencing` needs a model with a parameter `fencing`, or one that uses `library/store`";
@@ -35,6 +33,9 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     let mut entry = entry.clone().in_layer(layer);
     if entry.key == FENCING {
         fencing(root, &mut entry)?;
+    }
+    if let Some(name) = storage::table::parameter_for(root, &entry.key) {
+        entry.key = name.to_owned();
     }
     let parts: Vec<&str> = entry.key.split('.').collect();
     match parts[..] {
@@ -97,6 +98,9 @@ pub(super) fn settable(root: &Node) -> Vec<String> {
 
 /// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
+    if key == storage::DELAY && root.get("storage").is_some() {
+        return faults::numbers(storage::DELAY_IN_FULL);
+    }
     let is_number = || settable(root).iter().any(|known| known == key) && is_number(root, key);
     faults::numbers(key).or_else(|| is_number().then_some(0..=MAX_PARAMETER))
 }
@@ -125,7 +129,9 @@ fn is_number(root: &Node, key: &str) -> bool {
     let named = |service: &Entry| key.strip_suffix(last) == Some(&format!("{}.", service.key));
     let service = entries(root, "service").find(|service| named(service));
     match (parameter(root, key), service) {
-        (Some(parameter), _) => has_number(&parameter.node),
+        (Some(parameter), _) => {
+            has_number(&parameter.node) || storage::work::is_unbounded(root, key)
+        }
         (None, Some(service)) => names(keys::SERVICE)
             .chain(numeric_component_keys(&service.node))
             .any(|key| key == last),
@@ -183,6 +189,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
         .filter(|service| keys_of_service(service).contains(&"fencing"))
         .collect();
     entry.key = match (parameter(root, "fencing"), &stores[..]) {
+        _ if storage::chosen(root).is_some() => format!("{}.fencing", storage::SERVICE),
         (Some(_), _) => "fencing".into(),
         (None, [store]) => format!("{}.fencing", store.key),
         (None, []) => {
@@ -191,7 +198,16 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
                 "this model has no fencing rule",
                 "nothing to set",
             )
-            .help([NO_FENCING_RULE]));
+            .help([
+                match (
+                    root.get("storage"),
+                    storage::table::text(root, "not-separate"),
+                ) {
+                    (_, Some(reason)) => reason,
+                    (Some(_), None) => "name your storage too: `--storage sql`, `s3` or `api`",
+                    (None, None) => NO_FENCING_RULE,
+                },
+            ]));
         }
         (None, _) => {
             let names = stores.iter().map(|store| format!("{}.fencing", store.key));
@@ -435,7 +451,21 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
         .collect();
     let help =
         did_you_mean(&entry.key, all()).or_else(|| (!full.is_empty()).then(|| ask_if_meant(&full)));
-    SpecError::at(&entry.key_place, title, "unknown key")
+    let has_storage = storage::chosen(root).is_some();
+    let meanings = entries(root, "parameter")
+        .filter(|known| !(has_storage && storage::table::replaces(root, &known.key)))
+        .map(|known| (&*known.key, comments::beside(&known.key_place)))
+        .chain(has_storage.then_some((
+            storage::DELAY,
+            "the longest delay of a message to or from the storage",
+        )))
+        .filter(|(_, meaning)| !meaning.is_empty())
+        .map(|(key, meaning)| format!("`{key}`: {meaning}"));
+    meanings
+        .fold(
+            SpecError::at(&entry.key_place, title, "unknown key"),
+            SpecError::note,
+        )
         .note(format!("the keys are {}", listed(&settable, "and")))
         .note(format!(
             "the fault keys are {}; for a single target, for example `adversary.{}.crash`",

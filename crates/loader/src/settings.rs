@@ -38,8 +38,8 @@ impl fmt::Display for Change {
 pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     let mut leaves = Vec::new();
     let entries = root.entries().iter();
-    // `require` and `limit` change no verdict.
-    for entry in entries.filter(|entry| !["require", "limit"].contains(&&*entry.key)) {
+    // These change no verdict.
+    for entry in entries.filter(|entry| !["require", "limit", "storage"].contains(&&*entry.key)) {
         collect(vec![&entry.key], &entry.node, &mut leaves);
     }
     leaves

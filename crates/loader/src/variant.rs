@@ -17,7 +17,7 @@ use super::warning::Warning;
 use super::{FileFormat, form, keys, short};
 
 /// Variants override the model, and the command line overrides variants.
-const LAYER: usize = 1;
+pub(super) const LAYER: usize = 1;
 
 const MAX_NAME_LEN: usize = 60;
 

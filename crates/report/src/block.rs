@@ -13,6 +13,8 @@ use crate::terminal::{WIDTH, with_width};
 pub const MEASURED: &str = "MARGIN";
 
 const MAX_ROWS: usize = 18;
+/// The position of `Fix` among the fields.
+const FIX: usize = 2;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
 
@@ -174,11 +176,15 @@ fn rows(items: &[String]) -> Vec<String> {
 /// Each field keeps at least its first row, and says that it was cut.
 fn shorten(fields: &mut [Vec<String>], room: usize) {
     let mut heights = Vec::from_iter(fields.iter().map(|it| rows(it).len()));
-    while heights.iter().sum::<usize>() > room
+    // Half of a fix cannot be carried out.
+    let fix = std::mem::take(&mut heights[FIX]).min(MAX_ROWS / 2);
+    while heights.iter().sum::<usize>() + fix > room
         && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
     {
         *highest -= 1;
     }
+    let others: usize = heights.iter().sum();
+    heights[FIX] = room.saturating_sub(others).max(2);
     for (items, height) in fields.iter_mut().zip(heights) {
         if rows(items).len() > height {
             let mut left = height - 1;

@@ -82,6 +82,8 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
     let mut scope = Vec::new();
     let mut assumed = vec![assumptions::in_brief(check)];
     if has_bounds(check) {
+        scope.extend(pass::conditions(check));
+        scope.extend(pass::durations(check));
         scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
         assumed.extend(semantic_rules::annotated(&check.plan().model));
     } else if let Some(limit) = check.cut_off() {

@@ -3,9 +3,10 @@
 use fencepost_check::prelude::*;
 use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix, verdict_words};
 use fencepost_language::document::wording::joined;
-use fencepost_loader::{Change, Fencing};
-use fencepost_semantics::property::PropertyId;
+use fencepost_loader::origin::is_built_in;
+use fencepost_loader::{Change, Fencing, storage_of};
 use fencepost_semantics::property::blind_writes::Unfenced;
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::block::Block;
 use crate::command::Invocation;
@@ -22,12 +23,43 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
     if let Some(fix) = advice.fix.as_ref().filter(|it| is_about(&it.effect.proved)) {
         let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
         block.fix.push(format!("{action}: {checked}"));
+        block.fix.extend(instructions(check, &fix.candidate));
+        // A refused write is mended along with the progress that it prevents.
+        let failing = fix.effect.failing.iter().copied();
+        let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
+        block.fix.extend(first.map(|id| still_failing(check, id)));
     }
     if let Some(candidate) = &advice.unchecked {
         block.scope.push(format!(
             "Not checked within the limits: whether `{}` helps.",
             candidate.arguments()
         ));
+    }
+}
+
+/// What the changes mean for the application, in the model's words.
+fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
+    let described = check.plan().described();
+    let instruction = |Change { key, value }: &Change| {
+        let parameter = described.iter().find(|known| known.key == *key)?;
+        let summary = parameter.summary.trim_end_matches('.');
+        let summary = (!summary.is_empty()).then(|| format!("`{key}`: {summary}."));
+        let instruction = parameter
+            .instructions
+            .get(value.as_ref()?.trim_matches('"'));
+        summary
+            .into_iter()
+            .chain(instruction.cloned())
+            .reduce(|first, next| first + " " + &next)
+    };
+    candidate.changes.iter().filter_map(instruction).collect()
+}
+
+fn still_failing(check: &CheckResult, id: PropertyId) -> String {
+    let is_predefined = id.declaration(&check.plan().model.program).is_none();
+    match repair::usual(id.name()).filter(|_| is_predefined) {
+        Some(repair) => format!("{id} still fails the check. Its usual repair: {repair}"),
+        None => format!("{id} still fails the check."),
     }
 }
 
@@ -46,6 +78,15 @@ pub(super) fn missing(check: &CheckResult) -> Vec<String> {
     let mut variants = plan.file().into_iter().flat_map(|it| &it.variants);
     let reason = if advice.unchecked.is_some() {
         "the search for one reached its limit"
+    } else if storage_of(&plan.model).is_some() {
+        "no rule of this storage helps"
+    } else if !is_built_in(&plan.origin)
+        && plan
+            .described()
+            .iter()
+            .any(|known| !known.choices.is_empty())
+    {
+        "no single flag or choice helps, nor do the settings of a similar variant"
     } else if variants.any(|it| Some(&it.name) != plan.variant.as_ref()) {
         "the search tries only the settings of the model's most similar variants"
     } else {
@@ -111,9 +152,13 @@ fn action(candidate: &Candidate) -> String {
     let phrase = |Change { key, value }: &Change| {
         let value = value.as_deref().unwrap_or_default().trim_matches('"');
         // A parameter of the model's own means whatever its code says.
-        let rule = Fencing::named(value).filter(|_| key.ends_with(".fencing"));
+        let is_rule = key.ends_with(".fencing");
+        let rule = Fencing::named(value).filter(|_| is_rule);
         match (rule, value) {
             (Some(rule), _) => rule_in_words(rule).to_owned(),
+            (_, "issued") if is_rule => "let the database issue tokens".to_owned(),
+            (_, "idempotency-key") if is_rule => "make the call idempotent".to_owned(),
+            _ if is_rule => "make the write conditional".to_owned(),
             (_, "true") => format!("turn on {key}"),
             (_, "false") => format!("turn off {key}"),
             _ if value.starts_with('[') => format!("change {key}"),
@@ -161,6 +206,15 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     text += match effect.worse.is_empty() {
         true => ". Nothing gets worse.",
         false => ".",
+    };
+    text += match fix.with_pause {
+        Some(Assessment::Holds) if effect.proved.contains(&Property::LostUpdate.into()) => {
+            " One pause loses no update either."
+        }
+        Some(Assessment::Holds) => " One pause causes no harm either.",
+        Some(_) => " But one pause still causes harm.",
+        None if candidate.plan.lacks_pauses() => " Not checked with pauses.",
+        None => "",
     };
     for (label, properties) in [
         ("Not fixed", &effect.remaining),

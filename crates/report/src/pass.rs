@@ -1,9 +1,12 @@
 //! What a passing configuration shows: what cannot happen, what still can, and why that passes.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults};
+use fencepost_check::{
+    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harmless,
+};
+use fencepost_language::document::duration;
 use fencepost_language::document::wording::joined;
-use fencepost_loader::{Fencing, Tunable};
+use fencepost_loader::{Described, Fencing, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
@@ -13,13 +16,19 @@ use crate::{changed_meaning, harm};
 
 /// "Stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(super) fn result(check: &CheckResult) -> String {
-    let mut sentences = vec![match check.passes_without_faults() {
-        true if check.fault_table().is_some() => format!("Without faults, {}.", proved(check)),
-        true => format!("No faults were tried. Without them, {}.", proved(check)),
-        false => capital(&proved(check)) + ".",
+    let untried = untried(check);
+    let mut sentences = vec![match (untried, check.fault_table()) {
+        (Some(faults), Some(_)) => format!("Without {faults}, {}.", proved(check)),
+        (Some(faults), None) => format!("No {faults} were tried. Without them, {}.", proved(check)),
+        (None, _) => capital(&proved(check)) + ".",
     }];
     sentences.extend(tolerated_in_words(check));
-    sentences.extend(tolerated(check).first().and_then(|it| why_it_passes(it)));
+    sentences.extend(
+        tolerated(check)
+            .into_iter()
+            .min_by_key(|row| row.id != Property::LostUpdate.into())
+            .and_then(|row| why_it_passes(check, row)),
+    );
     let undecided = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
@@ -33,6 +42,44 @@ pub(super) fn result(check: &CheckResult) -> String {
         sentences.extend((!items.is_empty()).then(|| format!("{label}: {}.", items.join(", "))));
     }
     sentences.join(" ")
+}
+
+/// "faults" or "pauses", if the check passes without any.
+pub(crate) fn untried(check: &CheckResult) -> Option<&'static str> {
+    if check.passes_without_faults() {
+        return Some("faults");
+    }
+    (check.conclusion() == Conclusion::Holds && check.plan().lacks_pauses()).then_some("pauses")
+}
+
+/// The same, if it is true of every check.
+pub(crate) fn untried_in_all<'a>(
+    checks: impl Iterator<Item = &'a CheckResult>,
+) -> Option<&'static str> {
+    let each: Vec<_> = checks.map(untried).collect::<Option<_>>()?;
+    each.into_iter()
+        .reduce(|one, other| if one == other { one } else { "pauses" })
+}
+
+/// What the application must do for the proofs.
+pub(super) fn conditions(check: &CheckResult) -> Option<String> {
+    let described = check.plan().described();
+    let all = Vec::from_iter(described.iter().filter_map(Described::instruction));
+    (!all.is_empty()).then(|| format!("The proof needs this of your system: {}", all.join(" ")))
+}
+
+/// With `--storage`, the durations that the user has perhaps never seen.
+pub(super) fn durations(check: &CheckResult) -> Option<String> {
+    storage_of(&check.plan().model)?;
+    let mut all = check.plan().described();
+    all.retain(|known| {
+        known.value == "any" || duration::parse(&known.value).is_ok_and(|nanos| nanos > 0)
+    });
+    let all = Vec::from_iter(
+        all.iter()
+            .map(|known| format!("{}={}", known.key, known.value)),
+    );
+    (!all.is_empty()).then(|| format!("Durations: {}.", all.join(", ")))
 }
 
 fn proved(check: &CheckResult) -> String {
@@ -52,7 +99,10 @@ fn proved(check: &CheckResult) -> String {
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
     let rows = check.rows_by_weight();
-    rows.filter(|it| it.status == Status::Finding || is_harm(it))
+    let is_excused = |row: &PropertyResult| {
+        matches!(row.verdict, Verdict::Violated(_)) && is_harmless(check, row.id)
+    };
+    rows.filter(|row| row.status == Status::Finding || is_harm(row) || is_excused(row))
         .collect()
 }
 
@@ -70,7 +120,7 @@ pub(crate) fn notices(check: &CheckResult) -> impl Iterator<Item = (&PropertyRes
             let row = &check.properties()[&id];
             Some((
                 row,
-                format!("{} {}", still_possible(row), why_it_passes(row)?),
+                format!("{} {}", still_possible(row), why_it_passes(check, row)?),
             ))
         })
 }
@@ -87,7 +137,7 @@ fn still_possible(row: &PropertyResult) -> String {
 }
 
 /// `None` if a warning gives the reason.
-fn why_it_passes(row: &PropertyResult) -> Option<String> {
+fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     let (id, model) = (row.id, &row.plan.model);
     if row.plan.accepted().contains(&id) {
         let names = Vec::from_iter(row.plan.accepted().iter().map(|it| it.name())).join(",");
@@ -102,6 +152,10 @@ fn why_it_passes(row: &PropertyResult) -> Option<String> {
             "`--fencing {}` only claims to stop stale writes",
             rule.name()
         ),
+        _ if id == Property::StaleOverwrite.into() && is_harmless(check, id) => {
+            "each write builds on the one before".to_owned()
+        }
+        _ if is_harmless(check, id) => "the work still gets done".to_owned(),
         _ => format!("the model does not require {id}"),
     };
     Some(format!(
@@ -115,7 +169,7 @@ pub(super) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<Stri
     let mut tolerated = tolerated(check).into_iter();
     let unrequired = tolerated.find(|it| it.waiver.is_none() && !plan.accepted().contains(&it.id));
     let mut commands = Vec::from_iter(unrequired.map(|it| invocation.recheck(&it.plan, it.id)));
-    if check.passes_without_faults() && can_try_faults(check) {
+    if untried(check).is_some() && can_try_faults(check) {
         commands.extend(
             has_pause_margin(check)
                 .then(|| invocation.margin(plan, "pause", plan.named_properties())),

@@ -244,9 +244,7 @@ impl<'a> Plan<'a> {
     /// The check of the properties that the model requires, and of the named ones too.
     pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
         let mut whole = self.plan(overrides, &[])?;
-        let mut ids = whole.properties.clone();
-        ids.retain(|id| whole.can_fail_on(*id));
-        whole.properties = ids;
+        whole.properties = whole.deciding_properties();
         let mut named = self.by_name.to_vec();
         named.retain(|id| whole.model.why_inapplicable(*id).is_none());
         Ok(whole.also_requiring(&named))
@@ -303,7 +301,6 @@ fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {
     let is_left_out = |id: PropertyId| {
         model.format.predates_require() && (is_progress(id) || id.is_goal(&model.program))
     };
-    let all = plan.properties.iter().copied();
-    all.filter(|id| plan.can_fail_on(*id) && !is_left_out(*id))
-        .collect()
+    let all = plan.deciding_properties().into_iter();
+    all.filter(|id| !is_left_out(*id)).collect()
 }

@@ -25,6 +25,19 @@ pub struct Advice {
 pub struct CheckedFix {
     pub candidate: Candidate,
     pub effect: Effect,
+    /// In a configuration without pauses, whether the harms that it ends stay impossible with one.
+    pub with_pause: Option<Assessment>,
+}
+
+impl CheckedFix {
+    pub(super) fn is_broken_by_pause(&self) -> bool {
+        self.with_pause == Some(Assessment::Violated)
+    }
+
+    /// The lower, the better.
+    pub(super) fn rank(&self) -> (bool, bool) {
+        (self.is_broken_by_pause(), !self.effect.failing.is_empty())
+    }
 }
 
 /// The user's configuration with some settings changed.
@@ -66,12 +79,17 @@ pub struct Effect {
     pub remaining: Vec<PropertyId>,
     /// The violated properties that become vacuous or no longer apply.
     pub lapsed: Vec<PropertyId>,
+    /// The violations that fail the user's command with the fix.
+    pub failing: Vec<PropertyId>,
 }
 
 impl Effect {
-    pub(super) fn new_violations(&self) -> Vec<PropertyId> {
+    pub(super) fn new_failures(&self) -> Vec<PropertyId> {
         let violated = self.worse.iter().filter(|it| it.1 == Assessment::Violated);
-        violated.map(|it| it.0).collect()
+        violated
+            .map(|(id, _)| *id)
+            .filter(|id| self.failing.contains(id))
+            .collect()
     }
 
     pub(super) fn flaws(&self) -> usize {

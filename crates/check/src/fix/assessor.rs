@@ -17,6 +17,7 @@ pub(super) struct Assessor<'a> {
     /// By the settings, and whether any number of clients was asked for.
     done: Vec<((Settings, bool), Assessments)>,
     trials: Trials<'a, SearchError>,
+    has_begun_pauses: bool,
 }
 
 impl<'a> Assessor<'a> {
@@ -25,7 +26,18 @@ impl<'a> Assessor<'a> {
         let key = |plan: &CheckPlan| (plan.settings.clone(), plan.has_any_clients());
         let variants = checks.iter().filter(|it| it.plan.checks_expectations());
         let done = Vec::from_iter(variants.map(|it| (key(&it.plan), Assessments::of(it))));
-        Assessor { done, trials }
+        Assessor {
+            done,
+            trials,
+            has_begun_pauses: false,
+        }
+    }
+
+    /// Restores the whole effort, but only once.
+    pub(super) fn begin_pauses(&mut self) {
+        if !std::mem::replace(&mut self.has_begun_pauses, true) {
+            self.trials.begin_question();
+        }
     }
 
     /// The results for the plan's properties. `settings` are those of its configuration.

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use fencepost_language::collections::OrderBy;
 use fencepost_loader::{
-    CLIENT_COUNT, Change, Fencing, ModelFile, Override, Settings, Variant, VariantKind,
-    is_configurable,
+    CLIENT_COUNT, Change, FENCING, ModelFile, Override, STORAGE, Settings, Variant, VariantKind,
+    is_configurable, storage_of,
 };
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
@@ -15,6 +15,7 @@ use indexmap::IndexSet;
 use super::advice::{Assessment, Candidate};
 use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
+use crate::arguments::fencing_rules;
 use crate::plan::CheckPlanExt;
 use crate::{CheckResult, Request, faults};
 
@@ -26,9 +27,6 @@ const MAX_SOURCES: usize = 6;
 
 /// The keys that only describe a model.
 pub(crate) const DESCRIPTIONS: [&str; 4] = ["name", "summary", "source", "bounds"];
-
-/// What `--fencing` sets.
-const FENCING: &str = "resource.fencing";
 
 /// A variant that does not expect the violation.
 pub(super) struct Source<'a> {
@@ -97,6 +95,10 @@ impl<'a> Configuration<'a> {
             .settings
             .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
+        // The variants are about the model's own store.
+        if storage_of(&self.check.plan.model).is_some() {
+            return Vec::new();
+        }
         for (variant, settings, all) in &self.variants {
             if variant.kind == Some(VariantKind::Historical)
                 || self.expects_violation(variant, settings)
@@ -143,6 +145,31 @@ impl<'a> Configuration<'a> {
         let (sources, mut seen) = (self.sources().into_iter(), BTreeSet::new());
         let distinct = sources.filter(|it| it.is_eligible && seen.insert(it.changes.clone()));
         distinct.take(MAX_SOURCES).collect()
+    }
+
+    /// The flags and choices with which variants of the real system survive pauses of any length.
+    pub(super) fn defences_against_pauses(&self) -> Vec<Change> {
+        let (described, mut changes) = (self.check.plan.described(), Vec::new());
+        let is_switch = |key: &str| {
+            key == FENCING
+                || described
+                    .iter()
+                    .any(|known| known.key == key && !known.choices.is_empty())
+        };
+        for source in self.sources() {
+            let model = self.file.model(Some(&source.variant.name), &[]);
+            if !is_hypothetical(source.variant)
+                && model.is_ok_and(|model| model.program.has_unlimited_pauses())
+            {
+                let stated = source
+                    .changes
+                    .into_iter()
+                    .filter(|change| source.stated.contains(change));
+                changes.extend(stated.filter(|change| is_switch(&change.key)));
+            }
+        }
+        changes.order_by(|change| self.doubts(std::slice::from_ref(change)));
+        changes
     }
 
     fn expects_violation(&self, variant: &Variant, settings: &Settings) -> bool {
@@ -192,7 +219,13 @@ impl<'a> Configuration<'a> {
         let mut overrides = plan.overrides.clone();
         overrides.retain(|own| options.iter().all(|it| it.key() != own.key()));
         overrides.extend(options.iter().cloned());
-        overrides.order_by(|it| (it.key() != FENCING, it.key() == CLIENT_COUNT));
+        overrides.order_by(|it| {
+            (
+                it.key() != STORAGE,
+                it.key() != FENCING,
+                it.key() == CLIENT_COUNT,
+            )
+        });
         self.candidate(plan.variant.as_deref(), &overrides, options, changes)
     }
 
@@ -264,8 +297,12 @@ impl<'a> Configuration<'a> {
         let all = IndexSet::<_>::from_iter(plan.properties.iter().copied().chain(asked));
         plan.properties = all.into_iter().collect();
         let is_unreleased = |change: &Change| {
-            let mut sources = self.variants.iter().filter(|it| it.2.contains(change));
-            sources.all(|(variant, ..)| is_hypothetical(variant))
+            let mut sources = self
+                .variants
+                .iter()
+                .filter(|(.., all)| all.contains(change))
+                .peekable();
+            sources.peek().is_some() && sources.all(|(variant, ..)| is_hypothetical(variant))
         };
         Some(Candidate {
             plan: Arc::new(plan),
@@ -288,11 +325,11 @@ impl<'a> Configuration<'a> {
         }
         let (plan, rule) = (&self.check.plan, Override::new(FENCING, text));
         let with = |it: &Override| {
-            let (variant, overrides) = (plan.variant.as_deref(), std::slice::from_ref(it));
-            self.file.settings(variant, overrides).ok()
+            let overrides = [&plan.overrides, std::slice::from_ref(it)].concat();
+            self.file.settings(plan.variant.as_deref(), &overrides).ok()
         };
         // The user's `--set` would take precedence over `--fencing`.
-        if Fencing::named(text).is_some()
+        if fencing_rules().contains(text)
             && plan.overrides.iter().all(|it| it.key() != key)
             && with(&rule) == with(&option)
         {

@@ -1,15 +1,16 @@
 //! Compares the verdicts with and without a candidate: whether it is a fix, and what it costs.
 
 use fencepost_language::document::wording::counted;
-use fencepost_loader::Model;
+use fencepost_loader::{Model, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
 use super::advice::{Assessment, Effect};
 use super::is_harm;
+use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
-use crate::{CheckResult, PropertyResult};
+use crate::{CheckResult, PropertyResult, Status, is_harmless};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -32,6 +33,13 @@ impl Assessment {
     }
 }
 
+/// Whether it fails a check of this configuration alone, even if a variant expects it.
+fn would_fail(check: &CheckResult, row: &PropertyResult) -> bool {
+    let is_note = check.plan.has_default_requirements() && is_harmless(check, row.id);
+    row.status == Status::Violated
+        || check.plan.checks_expectations() && row.is_defect() && !is_note
+}
+
 /// The results of one check.
 #[derive(Clone, Debug)]
 pub(super) struct Assessments {
@@ -42,6 +50,7 @@ pub(super) struct Assessments {
     only_for: Vec<(PropertyId, usize)>,
     /// The note that fails the check because of blind writes.
     unfenced: Option<PropertyId>,
+    failing: Vec<PropertyId>,
 }
 
 impl Assessments {
@@ -56,6 +65,11 @@ impl Assessments {
         Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
+            failing: check
+                .rows()
+                .filter(|row| would_fail(check, row))
+                .map(|row| row.id)
+                .collect(),
             only_for: only_for.collect(),
             unfenced: check.rows().find_map(|row| row.unfenced().map(|_| row.id)),
         }
@@ -68,6 +82,7 @@ impl Assessments {
             bounds: Vec::new(),
             only_for: Vec::new(),
             unfenced: None,
+            failing: Vec::new(),
         }
     }
 
@@ -93,7 +108,7 @@ impl Assessments {
             .unwrap_or(&Assessment::Inapplicable)
     }
 
-    fn violated(&self) -> impl Iterator<Item = PropertyId> {
+    pub(super) fn violated(&self) -> impl Iterator<Item = PropertyId> {
         let all = self.by_property.keys().copied();
         all.filter(|id| self.get(*id) == Assessment::Violated)
     }
@@ -149,6 +164,9 @@ impl<'a> Goal<'a> {
     /// Whether a new violation of the property rules out a fix. A fix may cost progress. It may cost safety only if it
     /// ends a harm, and never causes one.
     pub(super) fn forbids(&self, id: PropertyId) -> bool {
+        if storage_of(self.model).is_some() && self.model.is_note(id) {
+            return false;
+        }
         let program = &self.model.program;
         let is_safety = !id.is_liveness(program)
             && !id.is_goal(program)
@@ -199,6 +217,7 @@ impl<'a> Goal<'a> {
             )
         };
         Effect {
+            failing: after.failing.clone(),
             lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),
             bounds,
             proved,

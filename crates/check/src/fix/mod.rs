@@ -1,7 +1,8 @@
 //! Searches for settings that fix a violation. Variants only supply candidates: each is checked in the user's own
 //! configuration.
 //!
-//! `candidates` says what to try, `trials` checks it within a count of states, and `effect` compares the verdicts.
+//! `candidates` and `switches` say what to try, `trials` checks it within a count of states,
+//! `effect` compares the verdicts, and `selection` chooses.
 //! `margin` adds durations as candidates. The catalogue's pages run no search, and use `expected` alone.
 
 mod advice;
@@ -9,10 +10,13 @@ mod assessor;
 mod candidates;
 mod effect;
 mod expected;
+mod pause;
+mod selection;
+mod switches;
 mod trials;
 
 use fencepost_language::pace::has_fast_steps;
-use fencepost_loader::{Model, Tunable};
+use fencepost_loader::{Model, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -22,6 +26,7 @@ use crate::session::Session;
 use crate::status::{Conclusion, Status, Waiver};
 use assessor::{Assessor, weight};
 use candidates::{Configuration, VariantSettings};
+use selection::Selection;
 
 pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub(crate) use candidates::DESCRIPTIONS;
@@ -37,6 +42,8 @@ const MAX_STATES: usize = 1_000_000;
 const MIN_STATES_AFTER_NAMED: usize = 500_000;
 /// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
 const MAX_ZONES_OF_CHECK: usize = 25_000;
+/// With `--storage`, the fix is the answer that the user waits for.
+const STATES_WITH_STORAGE: usize = 20_000_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
 const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
 
@@ -52,12 +59,6 @@ pub enum WantedFixes {
     OfOneModel,
     /// Likewise, for any number of models.
     All,
-}
-
-enum Trial {
-    Fixes(Box<CheckedFix>),
-    Refuted,
-    Unfinished(Box<Candidate>),
 }
 
 /// Gives the checks of one model their [`Advice`].
@@ -109,6 +110,9 @@ pub fn advise(
 
 /// A fence adds tokens to the state, so a fixed model is often several times as large.
 fn allowed_states(check: &CheckResult) -> usize {
+    if storage_of(&check.plan.model).is_some() {
+        return STATES_WITH_STORAGE;
+    }
     let states = check.statistics().states;
     let factor = match check.plan.model.program.timing {
         Some(_) if states > MAX_ZONES_OF_CHECK => return MIN_STATES,
@@ -168,12 +172,18 @@ fn advice(
     let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
         return Advice::default();
     };
-    let mut unchecked = None;
-    let mut search = |goal: &[PropertyId]| {
-        let own = Configuration::of(check, file, goal, known)?;
-        nearest_fix(&own, assessor, &mut unchecked)
-    };
-    match search(&violated).or_else(|| search(&without_stale_writes(&violated)?)) {
+    let mut selection = Selection::default();
+    for goal in [violated.clone()]
+        .into_iter()
+        .chain(without_stale_writes(&violated))
+    {
+        if selection.is_open()
+            && let Some(own) = Configuration::of(check, file, &goal, known)
+        {
+            selection.search(&own, assessor);
+        }
+    }
+    match selection.best {
         Some(fix) => Advice {
             fix: Some(fix),
             violated,
@@ -181,7 +191,7 @@ fn advice(
         },
         None => Advice {
             fix: None,
-            unchecked,
+            unchecked: selection.unchecked,
             margin_key: margin_key(check, violated[0]),
             violated,
         },
@@ -193,90 +203,6 @@ fn without_stale_writes(violated: &[PropertyId]) -> Option<Vec<PropertyId>> {
     let [stale, lost] = [Property::StaleOverwrite, Property::LostUpdate].map(PropertyId::from);
     let rest = violated.iter().copied().filter(|it| *it != stale);
     (violated.contains(&stale) && violated.contains(&lost)).then(|| rest.collect())
-}
-
-/// `unchecked` receives the first candidate whose check does not finish.
-fn nearest_fix(
-    own: &Configuration,
-    assessor: &mut Assessor,
-    unchecked: &mut Option<Candidate>,
-) -> Option<CheckedFix> {
-    for source in own.nearest_sources() {
-        let mut best: Option<CheckedFix> = None;
-        for candidate in own.candidates(&source) {
-            match trial(own, candidate, assessor) {
-                Trial::Fixes(fix) => {
-                    let both = best.into_iter().chain([*fix]);
-                    best = both.min_by_key(|it| it.effect.flaws());
-                }
-                Trial::Unfinished(mut candidate) if unchecked.is_none() => {
-                    own.accept_price(&source, &own.expected_price(&source), &mut candidate);
-                    *unchecked = Some(*candidate);
-                }
-                Trial::Unfinished(_) | Trial::Refuted => {}
-            }
-            if best.as_ref().is_some_and(|it| it.effect.flaws() == 0) {
-                break;
-            }
-        }
-        if let Some(fix) = best {
-            let mut fix = without_needless_settings(own, fix, assessor);
-            own.accept_price(&source, &fix.effect.new_violations(), &mut fix.candidate);
-            return Some(fix);
-        }
-    }
-    None
-}
-
-/// Drops each setting without which the fix is as good, the least promising first.
-fn without_needless_settings(
-    own: &Configuration,
-    mut fix: CheckedFix,
-    assessor: &mut Assessor,
-) -> CheckedFix {
-    for index in (0..fix.candidate.changes.len()).rev() {
-        let mut rest = fix.candidate.changes.clone();
-        rest.remove(index);
-        if let Some(candidate) = own.changed(&rest)
-            && let Trial::Fixes(smaller) = trial(own, candidate, assessor)
-            && smaller.effect.is_as_good_as(&fix.effect)
-        {
-            fix = *smaller;
-        }
-    }
-    fix
-}
-
-fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> Trial {
-    let (plan, goal) = (&candidate.plan, &own.goal);
-    if !goal.needed().all(|id| plan.properties.contains(&id)) {
-        return Trial::Refuted;
-    }
-    let after = assessor.check(plan, &candidate.settings);
-    let mut before = own.assessments.clone();
-    if goal.is_refuted(&before, &after) {
-        return Trial::Refuted;
-    }
-    if !after.is_complete() {
-        return Trial::Unfinished(Box::new(candidate));
-    }
-    // With `--property` or a limit, the check has not said what holds without the candidate.
-    let mut earlier = (*own.check.plan).clone();
-    earlier.properties = before.missing(&earlier.model, &after);
-    if !earlier.properties.is_empty() {
-        before.extend(
-            &assessor.check(&earlier, &own.settings),
-            &earlier.properties,
-        );
-        if goal.is_refuted(&before, &after) {
-            return Trial::Refuted;
-        }
-        if !before.missing(&earlier.model, &after).is_empty() {
-            return Trial::Unfinished(Box::new(candidate));
-        }
-    }
-    let effect = goal.effect(&before, &after, &plan.model);
-    Trial::Fixes(Box::new(CheckedFix { candidate, effect }))
 }
 
 /// The pause if the counterexample has one, or else the system's longest duration.

@@ -129,11 +129,17 @@ fn with_fault(
         _ => {}
     }
     plan.accept(&base.plan.accepted);
+    let deciding = plan.deciding_properties();
+    let is_proved = |id| {
+        base.properties
+            .get(&id)
+            .is_none_or(|row| row.verdict.is_proof())
+    };
     let required = plan
         .properties
         .iter()
         .copied()
-        .filter(|id| plan.can_fail_on(*id));
+        .filter(|id| deciding.contains(id) || plan.can_fail_on(*id) && is_proved(*id));
     let (excused, properties): (_, Vec<_>) =
         required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
     if properties.is_empty() {

@@ -218,13 +218,14 @@ fn component_argument(
         return Some(Constant::Number(i64::from(number)));
     }
     let given = field.node.text().unwrap_or_default();
+    let is_allowed = |word: &str| word == "writes" || words.contains(&word);
     let parameters = &mut reader.decl.parameters;
     let word = match parameters.iter_mut().find(|known| known.name == given) {
         Some(Parameter {
             value: Constant::Word(word),
             used,
             ..
-        }) => {
+        }) if !is_allowed(given) || is_allowed(word) => {
             *used = true;
             word.clone()
         }

@@ -11,6 +11,7 @@ use super::reader::Reader;
 use super::{parameter, program_text};
 use crate::keys;
 use crate::library::Component;
+use crate::storage::Storage;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("service")) else {
@@ -66,10 +67,14 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
     }
 }
 
+/// The rules of a storage are not those of [`Fencing`](crate::fencing::Fencing).
 fn rule(
     component: &Component,
     parameters: &[fencepost_language::resolve::declaration::Parameter],
 ) -> Option<crate::fencing::Fencing> {
+    if Storage::of_component(component.name).is_some() {
+        return None;
+    }
     let given = parameters.iter().find(|known| known.name == "fencing");
     given.and_then(super::reader::rule).or(component.fencing)
 }

@@ -11,7 +11,7 @@ use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{NUMERIC_KEYS, Override, SpecError};
 use fencepost_language::program::timing::MAX_DURATION;
 
-use crate::ModelFile;
+use crate::{ModelFile, storage};
 use configuration::Configuration;
 
 /// A numeric key of a configuration. Values are nanoseconds for a duration, parts per million for a fraction, and
@@ -97,6 +97,12 @@ impl Tunable {
 
     fn of(configuration: &Configuration, word: &str) -> Result<Tunable, SpecError> {
         let file = configuration.file;
+        let is_delay = word == storage::DELAY && configuration.model.storage.is_some();
+        let word = if is_delay {
+            storage::DELAY_IN_FULL
+        } else {
+            word
+        };
         let quantity = file.quantity(word).filter(|_| !word.contains('='));
         let quantity = quantity.ok_or_else(|| unknown(file, word))?;
         let (key, timing) = (quantity.key, &configuration.model.program.timing);

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use fencepost_catalogue::COMPARISON;
 use fencepost_language::document::wording::for_a_shell;
-use fencepost_loader::ModelFile;
+use fencepost_loader::{ModelFile, Storage};
 use serde::Deserialize;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
@@ -18,11 +18,19 @@ const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Each entry names a variant, and the system's page has the command that checks it. Most variants have two clients; \
     see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n";
 
+const STORAGES: &str = "## Your lock with your storage\n\n\
+    ```sh\nfencepost check LOCK --storage sql --fencing cas\n```\n\n\
+    These are the [rules](../docs/guides/storage.md) with which a check passes: the client as it \
+    ships, with one pause. Every other rule fails, `off` included, or needs a token that the lock \
+    lacks.\n\n| Lock | `sql` | `s3` | `api` |\n|---|---|---|---|\n";
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Row {
     model: String,
     system: String,
+    /// The rules that pass, of all storages. `tests/cli/storage.rs` verifies them.
+    passing_rules: Option<Vec<String>>,
     breaks: Vec<Claim>,
     pauses: Vec<Claim>,
     fixes: Vec<Claim>,
@@ -99,18 +107,32 @@ impl Row {
 }
 
 pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error> {
-    let mut text = wrapped(INTRODUCTION, "", "");
+    let (mut table, mut text) = (wrapped(STORAGES, "", ""), wrapped(INTRODUCTION, "", ""));
     for row in serde_json::from_str::<Vec<Row>>(COMPARISON)? {
         let Some(model) = models.iter().find(|it| it.name == row.model) else {
             continue;
         };
+        if let Some(passing) = &row.passing_rules {
+            let cells = Storage::ALL.map(|storage| {
+                let own = passing
+                    .iter()
+                    .filter(|rule| storage.rules().contains(&rule.as_str()));
+                Vec::from_iter(own.map(String::as_str)).join(", ")
+            });
+            let _ = writeln!(
+                table,
+                "| [{0}]({0}.md) | {1} |",
+                row.model,
+                cells.join(" | ")
+            );
+        }
         let _ = write!(text, "\n### [{}]({}.md)\n\n", row.system, row.model);
         for (heading, _, claims) in row.lists() {
             let _ = writeln!(text, "- {heading}:");
             text.extend(claims.iter().map(|it| item(1, &entry(model, it).0)));
         }
     }
-    Ok(text)
+    Ok(table + "\n" + &text)
 }
 
 /// The first sections of a system's page. Empty for a model that is not compared.

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Variant, path_of};
+use fencepost_loader::{ModelFile, Variant, described, path_of};
 
 use super::cell::{item, line, paragraph, wrapped};
 use super::{comparison, overview, replayed};
@@ -108,15 +108,30 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
 
 fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
     Ok(format!(
-        "{GENERATED}# {}\n\n{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
+        "{GENERATED}# {}\n\n{}{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
          [How to read the verdicts](README.md#reading-the-verdicts)\n",
         model.name,
         introduction(model, ""),
         comparison::claims(model)?,
+        instructions(model),
         overview::list(model),
         verdicts(model),
         replayed::paragraphs(&model.name)
     ))
+}
+
+/// Empty if no setting asks anything of the application.
+fn instructions(model: &ModelFile) -> String {
+    let mut list = String::new();
+    for parameter in described(model, None, &[]) {
+        for (value, text) in &parameter.instructions {
+            list += &item(0, &format!("`{}={value}`: {text}", parameter.key));
+        }
+    }
+    if list.is_empty() {
+        return list;
+    }
+    format!("## What a setting asks of you\n\n{list}\n")
 }
 
 fn group<'a>(models: &'a [ModelFile], path: &str) -> Vec<&'a ModelFile> {

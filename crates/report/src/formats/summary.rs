@@ -50,9 +50,8 @@ pub(crate) fn block(
         .iter()
         .all(|it| it.plan().origin == checks[0].plan().origin);
     let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
-    let is_untried = checks
-        .iter()
-        .all(|it| it.passes_without_faults() && it.fault_table().is_none());
+    let has_no_table = checks.iter().all(|check| check.fault_table().is_none());
+    let untried = crate::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
     let violations = of_data(&variants, is_one_model);
     let has_violations = !violations.is_empty();
     let sentences = of_configurations(&others)
@@ -60,7 +59,7 @@ pub(crate) fn block(
         .chain(of_expectations(&variants))
         .chain(is_denied.then(|| warning::denied(checks)))
         .chain(violations)
-        .chain(is_untried.then(|| "No faults were tried.".to_owned()));
+        .chain(untried.map(|faults| format!("No {faults} were tried.")));
     let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
     // `PASSED` would read as "safe".
     if has_violations && conclusion == Conclusion::Holds {
@@ -100,7 +99,7 @@ pub(crate) fn block(
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
-    if is_one_model && is_untried && checks.iter().any(can_try_faults) {
+    if is_one_model && untried.is_some() && checks.iter().any(can_try_faults) {
         let check = options
             .invocation
             .check_all(&checks[0].plan().argument, &checks[0].plan().overrides);

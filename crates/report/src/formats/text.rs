@@ -118,8 +118,8 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
         result_word(worst),
         counted(variants.len(), "variant")
     );
-    if variants.iter().all(|it| it.passes_without_faults()) {
-        result += ", without faults";
+    if let Some(faults) = crate::pass::untried_in_all(variants.iter().copied()) {
+        result += &format!(", without {faults}");
     }
     let tones = variants.iter().map(|it| tone_of_result(it));
     (tones.fold(Tone::Good, Ord::max), result)
@@ -210,8 +210,8 @@ pub(crate) fn result(check: &CheckResult) -> String {
     if has_passed && !check.bounds().is_empty() {
         text += " within bounds";
     }
-    if check.passes_without_faults() {
-        text += " without faults";
+    if let Some(faults) = crate::pass::untried(check) {
+        text += &format!(" without {faults}");
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
@@ -275,10 +275,13 @@ fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOption
 fn title(check: &CheckResult) -> String {
     let variant = check.plan().variant.as_ref();
     let variant = variant.map(|name| format!(", variant {name}"));
+    let storage = fencepost_loader::storage_of(&check.plan().model);
+    let storage = storage.map(|storage| format!(", storage {}", storage.name()));
     printable(&format!(
-        "{}{}",
+        "{}{}{}",
         check.plan().name,
-        variant.unwrap_or_default()
+        variant.unwrap_or_default(),
+        storage.unwrap_or_default()
     ))
 }
 

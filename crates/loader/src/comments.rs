@@ -1,0 +1,49 @@
+//! Reads the comments that describe a parameter.
+//!
+//! ```toml
+//! # true: Take the token from `lockAndGetToken()`.
+//! fenced = false  # the store compares tokens
+//! ```
+
+use std::collections::BTreeMap;
+
+use fencepost_language::document::Location;
+
+/// The comment at the end of a key's line; empty if there is none. No parameter contains `#`.
+pub(crate) fn beside(key: &Location) -> &str {
+    let line = key.text().content[key.span().end..].lines().next();
+    line.and_then(|line| line.split_once('#'))
+        .map_or("", |(_, comment)| comment.trim())
+}
+
+/// The comment lines directly above a key.
+pub(crate) fn above(key: &Location) -> Vec<&str> {
+    let earlier = key.text().content[..key.span().start].rsplit('\n').skip(1);
+    let mut lines = Vec::from_iter(
+        earlier
+            .map(str::trim)
+            .take_while(|line| line.starts_with('#')),
+    );
+    lines.reverse();
+    lines
+}
+
+/// The paragraphs `# VALUE, VALUE: TEXT`, by value. Indented lines continue one.
+pub(crate) fn instructions<'a>(
+    lines: impl IntoIterator<Item = &'a str>,
+) -> BTreeMap<String, String> {
+    let text = Vec::from_iter(lines).join("\n").replace("\n#  ", " ");
+    let mut by_value = BTreeMap::new();
+    for (values, text) in text
+        .lines()
+        .filter_map(|line| line.strip_prefix("# ")?.split_once(": "))
+    {
+        let text = Vec::from_iter(text.split_whitespace()).join(" ");
+        by_value.extend(
+            values
+                .split(", ")
+                .map(|value| (value.to_owned(), text.clone())),
+        );
+    }
+    by_value
+}

@@ -1,0 +1,86 @@
+//! Decides `if storage is …` before names are resolved, because each storage has other operations.
+//! Likewise `if work is unbounded`, since such work has no parameter.
+
+use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Stmt};
+
+use super::kinds::Storage;
+
+/// The word for the model's own store.
+const OWN: &str = "own";
+
+#[derive(Clone, Copy)]
+pub(crate) struct Chosen {
+    pub storage: Option<Storage>,
+    pub has_unbounded_work: bool,
+}
+
+/// Keeps only the branches that apply.
+pub(crate) fn select(code: &mut Code, chosen: Chosen) {
+    for item in &mut code.items {
+        if let Item::Thread { body, .. } | Item::Procedure { body, .. } = &mut item.node {
+            select_in(body, chosen);
+        }
+    }
+}
+
+fn select_in(block: &mut Block, chosen: Chosen) {
+    for mut statement in std::mem::take(block) {
+        for inner in blocks(&mut statement.node) {
+            select_in(inner, chosen);
+        }
+        if let Stmt::If { arms, otherwise } = &mut statement.node {
+            for (condition, body) in std::mem::take(arms) {
+                match decide(&condition.node, chosen) {
+                    None => arms.push((condition, body)),
+                    Some(false) => {}
+                    Some(true) => {
+                        *otherwise = Some(body);
+                        break;
+                    }
+                }
+            }
+            if arms.is_empty() {
+                block.extend(otherwise.take().unwrap_or_default());
+                continue;
+            }
+        }
+        block.push(statement);
+    }
+}
+
+fn blocks(statement: &mut Stmt) -> Vec<&mut Block> {
+    match statement {
+        Stmt::Label { body, .. } | Stmt::Loop(body) | Stmt::ForEach { body, .. } => vec![body],
+        Stmt::If { arms, otherwise } => arms
+            .iter_mut()
+            .map(|(_, body)| body)
+            .chain(otherwise)
+            .collect(),
+        Stmt::Repeat {
+            body, otherwise, ..
+        } => [body].into_iter().chain(otherwise).collect(),
+        Stmt::Either(bodies) => bodies.iter_mut().collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// `None` for any other condition. The resolver rejects one with a misspelt storage.
+fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
+    let Expr::Binary(left, operator, right) = condition else {
+        return None;
+    };
+    let (Expr::Name(name), Expr::Name(word)) = (&left.node, &right.node) else {
+        return None;
+    };
+    let is_known = word == OWN || Storage::ALL.iter().any(|known| known.name() == word);
+    let is_equal = match name.as_str() {
+        "storage" if is_known => word == chosen.storage.map_or(OWN, Storage::name),
+        "work" if word == "unbounded" => chosen.has_unbounded_work,
+        _ => return None,
+    };
+    match operator.node {
+        BinaryOp::Is => Some(is_equal),
+        BinaryOp::IsNot => Some(!is_equal),
+        _ => None,
+    }
+}

@@ -1,0 +1,165 @@
+//! `--storage`: a library component takes the place of a model's own store.
+//!
+//! The table `[storage]` says how that fits the lock. Choosing a storage rewrites the document, so
+//! that every command sees an ordinary model. The client's code has [branches] for the work.
+
+pub(crate) mod branches;
+pub(crate) mod kinds;
+pub(crate) mod table;
+pub(crate) mod work;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Node, Table, Value};
+use fencepost_language::document::wording::quoted;
+use fencepost_semantics::property::PropertyId;
+
+use crate::model::Model;
+pub use kinds::Storage;
+pub(crate) use kinds::needs_token;
+
+/// The key that `--storage` sets.
+pub const STORAGE: &str = "resource.storage";
+
+/// The longest delay of a message to or from the storage.
+pub(crate) const DELAY: &str = "storage-delay";
+pub(crate) const DELAY_IN_FULL: &str = "network.store.delay";
+
+/// The service of the component.
+pub(crate) const SERVICE: &str = "store";
+
+/// The storage that has replaced the model's own.
+pub(crate) fn chosen(root: &Node) -> Option<Storage> {
+    root.get("storage")?;
+    Storage::of_service(service(root)?)
+}
+
+/// The storage that has replaced the model's own.
+#[must_use]
+pub fn storage_of(model: &Model) -> Option<Storage> {
+    model.storage
+}
+
+fn service(root: &Node) -> Option<&Node> {
+    root.get("service")?.get(SERVICE)
+}
+
+/// Another setting with the same origin.
+fn derived(origin: &Entry, key: &str, value: Value) -> Entry {
+    let mut entry = origin.clone();
+    (entry.key, entry.node.value) = (key.to_owned(), value);
+    entry
+}
+
+/// Replaces the model's store by the one that the entry names, without fencing.
+pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
+    let field = Field {
+        path: "storage".into(),
+        node: &entry.node,
+    };
+    let storage = field.choice(&Storage::ALL.map(|storage| (storage.name(), storage)))?;
+    let refusal = |reason: &str| {
+        SpecError::at(
+            &entry.node.place,
+            "this model takes no other storage",
+            reason,
+        )
+    };
+    if root.get("storage").is_none() {
+        return Err(refusal("it has no `[storage]` table").help([
+            "name a lock of the catalogue, which `fencepost models` lists",
+            "in your own model, give a service `use = \"library/sql\"`, `s3` or `api`",
+        ]));
+    }
+    if let Some(reason) = table::text(root, "not-separate") {
+        return Err(refusal(reason).help(["leave out `--storage`"]));
+    }
+    let own = table::text(root, "service").map(str::to_owned);
+    let keys = [("use", storage.component().name), ("fencing", "off")];
+    let entries = keys
+        .map(|(key, word)| derived(entry, key, Value::Text(word.into())))
+        .into();
+    if let Some(services) = root.get_mut("service").and_then(Node::table_mut) {
+        services
+            .entries
+            .retain(|known| Some(&known.key) != own.as_ref());
+        services.put(derived(entry, SERVICE, Value::Table(Table { entries })));
+    }
+    Ok(())
+}
+
+/// One pause of any length, which outlasts every lease.
+pub(crate) fn default_pause(origin: &Entry) -> Entry {
+    let entries = vec![
+        derived(origin, "count", Value::Whole(1)),
+        derived(origin, "length", Value::Text("any".into())),
+    ];
+    derived(origin, "adversary.pauses", Value::Table(Table { entries }))
+}
+
+/// [`DELAY`] as a range under its full key.
+pub(crate) fn delay(longest: &Entry) -> Entry {
+    let from = |least| {
+        let least = derived(longest, "", Value::Whole(least));
+        Value::List(vec![least.node, longest.node.clone()])
+    };
+    let value = match (longest.node.whole(), longest.node.text()) {
+        (Some(0), _) => Value::Text("none".into()),
+        (Some(_), _) => from(1),
+        (None, Some("none" | "any")) => longest.node.value.clone(),
+        (None, _) => from(0),
+    };
+    derived(longest, DELAY_IN_FULL, value)
+}
+
+/// The settings with which the lock gives the token that the chosen rule needs.
+pub(crate) fn token_settings(root: &Node) -> Result<Vec<Entry>, SpecError> {
+    let rule = service(root).and_then(|service| service.get("fencing"));
+    let is_sql = chosen(root) == Some(Storage::Sql);
+    let Some(rule) = rule.filter(|rule| is_sql && rule.text().is_some_and(needs_token)) else {
+        return Ok(Vec::new());
+    };
+    match table::text(root, "no-token") {
+        Some(reason) => Err(SpecError::at(&rule.place, "this lock has no token", reason)
+            .help(["`--fencing cas` and `--fencing issued` need none"])),
+        None => table::settings(root, "token"),
+    }
+}
+
+/// A switch of the model's own store would have no effect.
+pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
+    for Entry { key, node, .. } in root.entries_of("parameter") {
+        let value = node.get("value").unwrap_or(node);
+        let is_on = match node.items_of("one-of").first() {
+            Some(first) => first.text() != value.text(),
+            None => matches!(value.value, Value::Flag(true)),
+        };
+        if is_on && table::replaces(root, key) {
+            let title = format!("{} belongs to the model's own store", quoted(key));
+            return Err(
+                SpecError::at(&value.place, title, "`--storage` replaces that store")
+                    .help(["choose a rule with `--fencing`, or leave out `--storage`"]),
+            );
+        }
+    }
+    Ok(())
+}
+
+impl Model {
+    /// By default, the data and the work decide the check, together with the model's own properties.
+    pub(crate) fn with_storage(
+        mut self,
+        storage: Storage,
+        root: &Node,
+    ) -> Result<Model, SpecError> {
+        (self.storage, self.fencing) = (Some(storage), None);
+        let required = storage.required().map(PropertyId::from);
+        for id in required {
+            self.check_requirement(id, service(root).unwrap_or(root))?;
+        }
+        let stated = PropertyId::stated_in(&self.program).into_iter();
+        let stated = stated.filter(|id| self.why_inapplicable(*id).is_none());
+        let required = Vec::from_iter(required.into_iter().chain(stated));
+        Ok(self.requiring(&required))
+    }
+}

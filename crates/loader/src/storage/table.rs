@@ -1,0 +1,104 @@
+//! Reads the table `[storage]`.
+
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Node};
+use fencepost_language::document::{Errors, SpecError, overrides};
+
+use crate::key::{Key, any_table, array, key, words};
+
+pub(crate) const KEYS: &[Key] = &[
+    key("variant", r#""defaults""#)
+        .about("The variant that `--storage` starts from, unless the user names one.")
+        .takes(words),
+    key("set", "{ listener = false }")
+        .about("Further settings for that case.")
+        .takes(any_table),
+    key("service", r#""db""#)
+        .about("The service to replace, if it is not called `store`.")
+        .takes(words),
+    key("work", r#""task""#)
+        .about("The parameter that the key `work` sets, if it has another name.")
+        .takes(words),
+    key("replaces", r#"["fenced"]"#)
+        .about("The switches of that service, which must stay off.")
+        .takes(|| array(words())),
+    key("token", "{ fenced = true }")
+        .about("The settings with which the lock gives a token.")
+        .takes(any_table),
+    key("no-token", r#""its owner values are random""#)
+        .about("Why the lock has no token.")
+        .takes(words),
+    key("not-separate", r#""its data is its own log""#)
+        .about("Why `--storage` does not apply.")
+        .takes(words),
+];
+
+/// Validates the table of a whole file. Its settings are validated when they apply.
+pub(crate) fn check(root: &Node, format: u16, errors: &mut Errors) {
+    let Some(entry) = root.entry("storage") else {
+        return;
+    };
+    if format < 8 {
+        let error = SpecError::at(&entry.key_place, "`[storage]` needs format 8", "");
+        errors.push(error.help(["put `format = 8` at the top of the file"]));
+    }
+    let Some(fields) = errors.fields("storage", "", &entry.node, KEYS) else {
+        return;
+    };
+    let variants = root.items_of("variant").iter();
+    let variants = Vec::from_iter(variants.filter_map(|variant| variant.get("name")?.text()));
+    let name_in = |table: &str, field: &Field<'_>| {
+        let name = field.text()?;
+        let exists = match table {
+            "variant" => variants.contains(&name),
+            _ => root.entries_of(table).iter().any(|known| known.key == name),
+        };
+        let error = || field.must_be(&format!("the name of a {table} of this model"));
+        exists.then_some(()).ok_or_else(error)
+    };
+    for Key { name, .. } in KEYS {
+        let Some(field) = fields.optional(name) else {
+            continue;
+        };
+        errors.take(match *name {
+            "variant" | "service" => name_in(name, &field),
+            "work" => name_in("parameter", &field),
+            "set" | "token" => overrides::settings(&field).map(drop),
+            "replaces" => field.list("parameters").and_then(|nodes| {
+                nodes.iter().try_for_each(|node| {
+                    let path = field.path.clone();
+                    name_in("parameter", &Field { path, node })
+                })
+            }),
+            _ => field.text().map(drop),
+        });
+    }
+}
+
+pub(crate) fn text<'a>(root: &'a Node, key: &str) -> Option<&'a str> {
+    root.get("storage")?.get(key)?.text()
+}
+
+/// The parameter that this key is another name for.
+pub(crate) fn parameter_for<'a>(root: &'a Node, key: &str) -> Option<&'a str> {
+    text(root, "work").filter(|_| key == "work")
+}
+
+pub(crate) fn settings(root: &Node, key: &str) -> Result<Vec<Entry>, SpecError> {
+    let (path, node) = (
+        key.to_owned(),
+        root.get("storage").and_then(|table| table.get(key)),
+    );
+    node.map_or(Ok(Vec::new()), |node| {
+        overrides::settings(&Field { path, node })
+    })
+}
+
+/// Whether the parameter is a switch of the model's own store.
+pub(crate) fn replaces(root: &Node, parameter: &str) -> bool {
+    let mut listed = root
+        .get("storage")
+        .into_iter()
+        .flat_map(|table| table.items_of("replaces"));
+    listed.any(|name| name.text() == Some(parameter))
+}

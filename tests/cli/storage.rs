@@ -1,0 +1,276 @@
+//! `--storage`: the catalogue's locks with the library's storages, and fixes that can be carried out.
+
+use std::process::Output;
+
+use fencepost::Checker;
+use serde_json::Value;
+
+use super::format_6::{assert_check, in_format, model};
+use crate::process::{check_text, directory_with, fencepost, run_in, shows, stdout, unwrapped};
+
+const RULES: [(&str, &[&str]); 3] = [
+    ("sql", &["off", "on", "reads", "cas", "issued"]),
+    ("s3", &["off", "if-match", "if-match-nonce"]),
+    ("api", &["off", "idempotency-key"]),
+];
+
+/// A lease, and a row of the library.
+const OWN_MODEL: &str = "format = 8\nname = 'm'\n[parameter]\nversion = 3\n\
+    [service.lock]\nuse = 'library/lock'\nttl = 'version'\n\
+    [service.db]\nuse = 'library/sql'\nfencing = 'off'\n\
+    [client.app]\ncopies = 2\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \
+    hold\n  load: loaded = db.read\n  save: db.write(loaded)\n  free: drop\n  lock.release\n'''\n\
+    [adversary]\npauses = { count = 1, length = 9 }\n";
+
+fn run(line: &str) -> Output {
+    fencepost(&Vec::from_iter(line.split(' ')))
+}
+
+#[test]
+fn each_storage_gets_a_fix_that_it_offers_and_that_passes() {
+    for (storage, harm, rule, advice) in [
+        ("sql", "lost-update", "cas", "AND version = :read"),
+        (
+            "s3",
+            "lost-update",
+            "if-match-nonce",
+            "Put a nonce in the content",
+        ),
+        ("api", "duplicate-effect", "idempotency-key", "the job's id"),
+    ] {
+        let command = format!("check redisson --storage {storage}");
+        let [failed, fix] = [
+            format!("FAILED {harm}"),
+            format!("`--fencing {rule}` (checked)"),
+        ];
+        shows(&run(&command), 1, &[&failed, &fix, advice]);
+        shows(&run(&format!("{command} --fencing {rule}")), 0, &[advice]);
+    }
+}
+
+#[test]
+fn a_proof_with_the_token_says_where_to_get_it() {
+    let output = run("check redisson --storage sql --fencing reads");
+    shows(&output, 0, &["token-order always", "lockAndGetToken()"]);
+}
+
+#[test]
+fn the_work_the_pause_and_the_delay_are_upper_bounds() {
+    let base = "check redis-single --storage sql --property lost-update --set";
+    shows(
+        &run(&format!("{base} pause=0")),
+        0,
+        &["No faults were tried", "ttl=30s", "work=5s"],
+    );
+    for (settings, code) in [
+        ("pause=20s", 0),
+        ("pause=26s", 1),
+        ("pause=0 --set work=45s", 1),
+        ("pause=0 --set work=any", 1),
+        ("pause=0 --set storage-delay=5s", 0),
+        ("pause=0 --set storage-delay=9s", 1),
+    ] {
+        shows(&run(&format!("{base} {settings}")), code, &[]);
+    }
+}
+
+#[test]
+fn the_margin_of_unbounded_work_starts_at_no_work() {
+    let output = run("margin redisson work --storage sql --set pause=0 --set watchdog=false");
+    shows(&output, 0, &["safe at 0 s, 29.979 s"]);
+}
+
+#[test]
+fn a_rule_can_have_the_name_of_a_parameter() {
+    let output = run("check etcd-mutex --storage sql --fencing reads --property lost-update");
+    shows(&output, 0, &["the create revision"]);
+}
+
+#[test]
+fn what_does_not_apply_is_an_error_with_its_reason() {
+    for (arguments, reason) in [
+        ("kafka-leader --storage sql", "the partition's own log"),
+        ("--storage sql", "name a lock of the catalogue"),
+        (
+            "redlock --storage sql --fencing reads",
+            "this lock has no token",
+        ),
+        ("redisson --storage s3 --fencing on", "`if-match`"),
+        ("redisson --fencing on", "name your storage too"),
+        (
+            "redisson --storage sql --set fenced=true",
+            "the model's own store",
+        ),
+        (
+            "redisson --storage sql --variant pauses-fenced",
+            "the model's own store",
+        ),
+        (
+            "redisson --storage sql --set job=45s",
+            "`work`: the longest time",
+        ),
+    ] {
+        let (code, text) = crate::process::outcome(&run(&format!("check {arguments}")));
+        assert!(code == 2 && text.contains(reason), "{arguments}: {text}");
+    }
+}
+
+#[test]
+fn the_library_takes_the_keys_in_any_order() {
+    for (rule, passes) in [("cas", true), ("on", false)] {
+        let checker = Checker::from_catalogue("redisson").unwrap();
+        let checker = checker
+            .set("resource.fencing", rule)
+            .set("resource.storage", "sql");
+        assert_eq!(checker.run().unwrap().passed(), passes);
+    }
+}
+
+#[test]
+fn a_saved_counterexample_keeps_its_storage() {
+    let directory = directory_with(&[]);
+    let save = "check redisson --storage api --property duplicate-effect --trace-out bug.toml";
+    shows(&run_in(&directory, save), 1, &[]);
+    shows(
+        &run_in(&directory, "run bug.toml"),
+        1,
+        &["duplicate-effect"],
+    );
+    shows(
+        &run_in(&directory, "run bug.toml --fencing idempotency-key"),
+        0,
+        &[],
+    );
+}
+
+#[test]
+fn a_version_column_passes_by_its_verdicts_since_format_8() {
+    assert_check(OWN_MODEL, 1, &["`--fencing cas` (checked)"]);
+    let text = OWN_MODEL.replace("'off'", "'cas'");
+    assert_check(
+        &text,
+        0,
+        &[
+            "stale-overwrite violated",
+            "each write builds on the one before",
+        ],
+    );
+    assert_check(&in_format(7, &text), 1, &["FAILED stale-overwrite"]);
+    assert_check(&format!("require = ['stale-overwrite']\n{text}"), 1, &[]);
+    shows(
+        &check_text(&text, &["--property", "lost-update,stale-overwrite"]),
+        1,
+        &[],
+    );
+    let directory = directory_with(&[("m.toml", &text)]);
+    let margin = stdout(&run_in(&directory, "margin m.toml pause"));
+    assert!(
+        margin.contains("MARGIN") && !margin.contains("violated from"),
+        "{margin}"
+    );
+}
+
+#[test]
+fn a_fix_tries_each_flag_and_choice_of_a_users_model() {
+    let text = model("cli/models/payment");
+    let described = text.replace(
+        "idempotent = false",
+        "# true: Send a key.\nidempotent = false",
+    );
+    assert_check(
+        &described,
+        1,
+        &["`--set idempotent=true` (checked).", "Send a key."],
+    );
+    let choice = text
+        .replace("= false", "= { value = 'a', one-of = ['a', 'b', 'c'] }")
+        .replace("if idempotent", "if idempotent is c");
+    assert_check(&choice, 1, &["`--set idempotent=c` (checked)."]);
+}
+
+#[test]
+fn a_pass_or_a_fix_without_pauses_says_so_beside_other_faults() {
+    let pass = run("check chubby --variant fail-over --property lost-update");
+    shows(
+        &pass,
+        0,
+        &["without pauses", "No pauses were tried", "Suspend the work"],
+    );
+    let fixed = run("check redisson --variant lease-time");
+    shows(
+        &fixed,
+        1,
+        &["--set fenced=true` (checked)", "One pause loses no update"],
+    );
+}
+
+#[test]
+fn redis_does_not_survive_a_restart() {
+    for lock in ["redis-single --variant no-pauses", "redisson"] {
+        let restart = "--set adversary.redis.restart=1 --property lost-update";
+        shows(&run(&format!("check {lock} {restart}")), 1, &[]);
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_kubernetes_leader_that_takes_back_a_released_lease_keeps_its_old_token() {
+    let output = run(
+        "check kubernetes-lease --variant pauses-fenced --set release=then-stop-the-work \
+        --property work-done",
+    );
+    shows(&output, 1, &["FAILED work-done"]);
+}
+
+/// Checks each rule of the catalogue's table, for the locks and storages that `is_meant` selects.
+fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
+    let rows: Vec<Value> =
+        serde_json::from_str(include_str!("../../models/comparison.json")).unwrap();
+    for row in rows {
+        let lock = row["model"].as_str().unwrap();
+        let passing = row["passing_rules"].as_array();
+        for (storage, rules) in RULES
+            .into_iter()
+            .filter(|(storage, _)| is_meant(lock, storage))
+        {
+            for rule in rules {
+                let command = format!("check {lock} --storage {storage} --fencing {rule}");
+                let output = run(&format!("{command} --deny-warnings"));
+                let (code, report) = unwrapped(&output);
+                let error = crate::process::stderr(&output);
+                let is_right = match passing {
+                    None => error.contains("takes no other storage"),
+                    Some(passing) if passing.contains(&(*rule).into()) => code == 0,
+                    Some(_) => {
+                        code == 1 && report.contains("(checked)") || error.contains("has no token")
+                    }
+                };
+                assert!(is_right, "{command}\n{report}{error}");
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_table_of_storages_is_right_for_one_redis_server() {
+    assert_table(|lock, _| lock == "redis-single");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_table_of_storages_is_right_for_sql() {
+    assert_table(|_, storage| storage == "sql");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_table_of_storages_is_right_for_s3() {
+    assert_table(|_, storage| storage == "s3");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_table_of_storages_is_right_for_api() {
+    assert_table(|_, storage| storage == "api");
+}
