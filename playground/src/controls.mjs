@@ -1,8 +1,11 @@
-// Fills the menus of models and variants, and the fields of the settings.
+// Fills the menus of models, variants, storages and rules, and the fields of the settings.
 
 /** @import { Catalogue, Input, Model } from "./protocol.mjs" */
 /** @import { Draft } from "./storage.mjs" */
 import { byId, element } from "./dom.mjs";
+
+export const STORAGE = "resource.storage";
+export const RULE = "resource.fencing";
 
 /** @type {Record<string, string>} */
 const GROUPS = {
@@ -53,6 +56,25 @@ export function showVariants({ variants }, { variant, set }, isBuiltIn) {
   byId("summary").textContent = isAsWritten ? (variants.find((it) => it.name === variant)?.summary ?? "") : "";
 }
 
+/**
+ * A menu without a choice is disabled.
+ * @param {Model} model
+ * @param {Input} input
+ */
+export function showStorages({ storages, rules }, { set }) {
+  const chosen = new Map(set);
+  /** @type {(id: string, first: string, words: string[], value?: string) => void} */
+  const fill = (id, first, words, value) => {
+    const all = new Set([...words, ...(value ? [value] : [])]);
+    byId(id).replaceChildren(new Option(first, ""), ...[...all].map((word) => new Option(word, word)));
+    byId(id).value = value ?? "";
+    byId(id).disabled = !all.size;
+  };
+  fill("storage", "(its own)", storages, chosen.get(STORAGE));
+  if (chosen.has(STORAGE)) fill("rule", "off", rules.slice(1), chosen.get(RULE));
+  else fill("rule", "(its own)", []);
+}
+
 const fields = () => [...byId("fields").querySelectorAll("input")];
 
 /**
@@ -61,16 +83,23 @@ const fields = () => [...byId("fields").querySelectorAll("input")];
  * @param {Input} input
  */
 export function showSettings({ settings }, { set, property, accept }) {
-  const [own, changed] = [new Map(settings), new Map(set)];
-  const keys = [...new Set([...own.keys(), ...changed.keys()])];
+  const [own, changed] = [new Map(settings.map((setting) => [setting.key, setting])), new Map(set)];
+  const inMenus = changed.has(STORAGE) ? [STORAGE, RULE] : [];
+  const keys = [...new Set([...own.keys(), ...changed.keys()])].filter((key) => !inMenus.includes(key));
   // New fields would lose the focus.
   if (JSON.stringify(keys) !== JSON.stringify(fields().map((it) => it.name))) {
-    /** @param {string} name */
-    const field = (name) => element("label", {}, name, element("input", { name, autocapitalize: "off", spellcheck: false }));
+    /** @type {(name: string, index: number) => HTMLElement} */
+    const field = (name, index) => {
+      const input = element("input", { name, autocapitalize: "off", spellcheck: false });
+      input.setAttribute("list", `choices-${index}`);
+      return element("label", {}, name, input, element("datalist", { id: `choices-${index}` }));
+    };
     byId("fields").replaceChildren(...keys.map(field));
   }
   for (const field of fields()) {
-    field.placeholder = own.get(field.name) ?? "";
+    const { value = "", about = "", choices = [] } = own.get(field.name) ?? {};
+    [field.placeholder, field.title] = [value, about];
+    field.list?.replaceChildren(...choices.map((word) => new Option(word)));
     field.value = changed.get(field.name) ?? "";
   }
   byId("property").value = property.join(", ");

@@ -2,7 +2,7 @@
 
 /** @import { Input, Model } from "./protocol.mjs" */
 import { call } from "./checker.mjs";
-import { showModels, showSettings, showVariants } from "./controls.mjs";
+import { RULE, STORAGE, showModels, showSettings, showStorages, showVariants } from "./controls.mjs";
 import { byId, element, messageOf } from "./dom.mjs";
 import { createEditor } from "./editor.mjs";
 import { decode, encode } from "./link.mjs";
@@ -23,7 +23,7 @@ const { models, keywords } = await call("catalogue", []).catch((error) => {
 /** @type {Input} */
 const FIRST = { text: models[0].text, variant: "unfenced", set: [], property: [], accept: [], tryFaults: false };
 /** @type {Model} */
-const NO_MODEL = { variants: [], settings: [] };
+const NO_MODEL = { variants: [], settings: [], storages: [], rules: [] };
 
 let input = FIRST;
 /** Of the last text without errors. */
@@ -42,6 +42,7 @@ const isBuiltIn = () => models.some((it) => it.text === input.text);
 function showControls() {
   showModels(models, drafts(), input.text);
   showVariants(model, input, isBuiltIn());
+  showStorages(model, input);
   showSettings(model, input);
 }
 
@@ -110,11 +111,24 @@ function check(changes = {}) {
  */
 async function open(opened, next) {
   if (isUnsaved && !confirm("Your edits are not saved. Replace them?")) return showControls();
+  const storage = byId("storage").value;
   [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text) }, NO_MODEL, false];
   byId("other").value = "";
   if (next === "check") check();
   else change({});
-  if ((await describe()) && next === "check the first variant") chooseVariant(model.variants[0]?.name ?? null);
+  if (!(await describe()) || next !== "check the first variant") return;
+  chooseStorage(model.storages.includes(storage) ? storage : "");
+}
+
+/**
+ * Checks the client as it ships, or without a storage the first variant.
+ * @param {string} storage
+ */
+function chooseStorage(storage) {
+  if (!storage) return chooseVariant(model.variants[0]?.name ?? null);
+  const kept = new Map(input.set).has(STORAGE) ? input.set.filter(([key]) => key !== STORAGE && key !== RULE) : [];
+  check({ ...FIRST, text: input.text, variant: null, set: [[STORAGE, storage], ...kept] });
+  void describe();
 }
 
 /**
@@ -176,6 +190,14 @@ byId("model").onchange = () => {
   void (draft ? open(draft.input, "check") : open({ ...FIRST, text, variant: null }, "check the first variant"));
 };
 byId("variant").onchange = () => chooseVariant(byId("variant").value || null);
+byId("storage").onchange = () => chooseStorage(byId("storage").value);
+byId("rule").onchange = () => {
+  set(RULE, byId("rule").value);
+  check({ tryFaults: false });
+};
+byId("settings").addEventListener("focusin", ({ target }) => {
+  byId("about").textContent = target instanceof HTMLInputElement ? target.title : "";
+});
 byId("fields").oninput = ({ target }) => target instanceof HTMLInputElement && set(target.name, target.value);
 for (const option of ["property", "accept"]) {
   byId(option).oninput = () => change({ [option]: byId(option).value.match(/[^\s,]+/g) ?? [] });

@@ -13,7 +13,9 @@
 
 /** @typedef {{ models: { name: string, path: string, text: string }[], keywords: string[] }} Catalogue */
 /** @typedef {{ from: number, to: number, message: string }} ModelError */
-/** @typedef {{ variants: { name: string, summary: string | null }[], settings: [key: string, value: string][] }} Model */
+/** @typedef {{ key: string, value: string, about: string, choices: string[] }} Setting */
+/** @typedef {{ name: string, summary: string | null }} Variant */
+/** @typedef {{ variants: Variant[], settings: Setting[], storages: string[], rules: string[] }} Model */
 /** @typedef {{ fileName: string, model: Model | null, errors: ModelError[] }} Description */
 /** @typedef {{ html: string, text: string, exitCode: number, reachedLimit: boolean, fixed: Input | null } | { error: string }} Reports */
 

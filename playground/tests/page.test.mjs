@@ -69,6 +69,18 @@ pageTest("a link within the report stays in the report", async (page) => {
   assert.equal(await page.frames()[1].evaluate("origin"), "null");
 });
 
+pageTest("menus choose the lock, the storage and the rule", async (page) => {
+  await open(page, builtIn("redisson", "defaults"));
+  await page.selectOption("#storage", "api");
+  await shows(page, "#text", /^FAILED +duplicate-effect/m);
+  await page.selectOption("#rule", "idempotency-key");
+  await shows(page, "#text", /^PASSED +Duplicate effects cannot/m);
+  await page.selectOption("#model", { label: "redis-single" });
+  await shows(page, "#text", /^redis-single, storage api: FAILED/);
+  await page.focus("[name=ttl][placeholder='30s']");
+  await shows(page, "#about", "PX of SET");
+});
+
 pageTest("it fits a phone", async (page) => {
   await page.goto(url);
   await shows(page.frameLocator("iframe"), "body", "Cause");

@@ -1,7 +1,10 @@
 //! What the page shows of a model while it is edited: its errors, its variants and its settings.
 
 use fencepost_language::document::harmless;
-use fencepost_loader::{CLIENT_COUNT, Change, ModelFile, Settings, SpecError, draft};
+use fencepost_loader::{
+    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, SpecError, Storage, described,
+    draft, takes_storage,
+};
 use serde_json::{Value, json};
 
 use crate::input::Input;
@@ -13,9 +16,18 @@ pub(crate) fn describe(input: &Input) -> Value {
                 .variants
                 .iter()
                 .map(|it| json!({ "name": it.name, "summary": it.summary }));
-            let settings = settings(&file, input.variant.as_deref());
+            let (variant, storage) = (input.variant.as_deref(), input.storage());
+            let parameters = described(&file, variant, &storage);
+            let settings = settings(&file, variant, &storage, &parameters);
+            let storages = Storage::ALL.map(Storage::name);
+            let rule = parameters.iter().find(|parameter| parameter.is_rule);
             (
-                json!({ "variants": Vec::from_iter(variants), "settings": settings }),
+                json!({
+                    "variants": Vec::from_iter(variants),
+                    "settings": settings,
+                    "storages": if takes_storage(&file) { &storages[..] } else { &[] },
+                    "rules": rule.map_or(&[][..], |rule| &rule.choices),
+                }),
                 Vec::new(),
             )
         }
@@ -26,11 +38,21 @@ pub(crate) fn describe(input: &Input) -> Value {
 }
 
 /// The keys that get a field, with their values in the variant: parameters, the number of clients, time and faults.
-fn settings(file: &ModelFile, variant: Option<&str>) -> Vec<(String, String)> {
+fn settings(
+    file: &ModelFile,
+    variant: Option<&str>,
+    storage: &[Override],
+    described: &[Described],
+) -> Vec<Value> {
     // A variant that does not exist is an error of the check.
-    let all = Settings::default().changes_to(&file.settings(variant, &[]).unwrap_or_default());
+    let all = Settings::default().changes_to(&file.settings(variant, storage).unwrap_or_default());
     let mut keys = file.parameters();
-    keys.retain(|key| !key.contains('.') || key.ends_with(".servers"));
+    let find = |key: &str| {
+        described
+            .iter()
+            .find(|known| known.key == key && !known.is_rule)
+    };
+    keys.retain(|key| find(key).is_some() || key.ends_with(".servers"));
     let parameters = keys
         .iter()
         .filter_map(|key| all.iter().find(|it| it.key == *key));
@@ -46,14 +68,27 @@ fn settings(file: &ModelFile, variant: Option<&str>) -> Vec<(String, String)> {
         (it.key.clone(), value.trim_matches('"').to_owned())
     };
     let mut fields = Vec::from_iter(parameters.chain(short).chain(faults).map(field));
-    if let Ok(program) = file.program(variant, &[]) {
-        let count = match file.asks_for_any_clients(variant, &[]) {
+    if let Ok(program) = file.program(variant, storage) {
+        let count = match file.asks_for_any_clients(variant, storage) {
             true => "any".to_owned(),
             false => program.clients.len().to_string(),
         };
         fields.push((CLIENT_COUNT.to_owned(), count));
     }
-    fields
+    let with_description = |(key, value): (String, String)| {
+        let about = find(&key).map(about).unwrap_or_default();
+        let choices = find(&key).map_or(&[][..], |known| &known.choices);
+        json!({ "key": key, "value": value, "about": about, "choices": choices })
+    };
+    fields.into_iter().map(with_description).collect()
+}
+
+fn about(parameter: &Described) -> String {
+    let instructions = parameter
+        .instructions
+        .iter()
+        .map(|(value, text)| format!("\n{value}: {text}"));
+    parameter.summary.clone() + &String::from_iter(instructions)
 }
 
 /// Offsets count UTF-16 code units. An error without a place in the text is at its start.

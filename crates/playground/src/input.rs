@@ -4,7 +4,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_language::document::wording::for_a_shell;
 use fencepost_language::document::{SourceText, toml};
-use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_loader::{ModelFile, Override, STORAGE, SpecError};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
@@ -45,6 +45,14 @@ impl Input {
             Some((name, text)) => fencepost_catalogue::parse(name, text),
             None => ModelFile::parse(&self.file_name(), &self.text),
         }
+    }
+
+    /// The setting of `--storage`, if there is one.
+    pub(crate) fn storage(&self) -> Vec<Override> {
+        let chosen = self.set.iter().filter(|(key, _)| key == STORAGE);
+        chosen
+            .map(|(key, value)| Override::new(key, value))
+            .collect()
     }
 
     pub(crate) fn options(&self) -> Result<Options, SpecError> {
