@@ -40,7 +40,6 @@ use crate::resolve::{self, Input, Skipped};
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
-  fencepost check LOCK --storage sql     a lock of the catalogue, with a row
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
   fencepost check                        every variant of the study guide

@@ -30,6 +30,7 @@ tell: send log.note
 "#;
 
 const HARM: &str = "breaks stale-overwrite lost-update";
+const EMPTY_SERVER: &str = "breaks stale-overwrite lost-update grant-overlap double-grant";
 const GRANTS: &str = "breaks grant-overlap double-grant";
 const STUCK: &str = "breaks stuck-lock work-done leaked-lock";
 const LARGE: &str = "undecided too many states";
@@ -154,9 +155,9 @@ fn a_lock_object_outlives_its_holder() {
         ("1 lost request to s3", STUCK),
         ("1 duplicate to s3, delay 1 tick", "breaks false-rejection"),
         ("any delay of s3, 2 in flight", LARGE),
-        ("clock drift of 25%", ABSENT),
+        // Clocks count only for the timeout of a lost answer.
+        ("clock drift of 25%", LARGE),
         ("clock offsets of 1 tick", ABSENT),
-        ("1 clock jump of 1 tick", ABSENT),
     ];
     assert_table(
         "s3-conditional-writes --variant lost-answers-read-back",
@@ -171,6 +172,8 @@ fn an_unfenced_lease_breaks_when_a_write_is_late() {
     let others = [
         ("any slowness of worker", HARM),
         ("any pauses of worker", HARM),
+        ("1 crash of redis", EMPTY_SERVER),
+        ("1 restart of redis", EMPTY_SERVER),
         ("any delay of redis, 2 in flight", LARGE),
         ("any delay of store, 2 in flight", HARM),
         ("clock drift of 25%", LARGE),

@@ -85,7 +85,7 @@ const TABLES: &[Key] = &[
         .about("Constants of a check: numbers, durations, yes or no, or one of several words.")
         .takes(|| named(parameter())),
     key("storage", "[storage]")
-        .about("How `--storage` replaces the model's own store. Needs `format = 8`.")
+        .about("How `--storage` replaces the model's own store.")
         .takes(|| table(crate::storage::table::KEYS, &[])),
     key("service", "[service.lock]")
         .about("Servers with the same state and operations.")

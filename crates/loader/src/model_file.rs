@@ -93,7 +93,7 @@ impl ModelFile {
                 .map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
-        storage::table::check(&document, builder.format.number, &mut errors);
+        storage::table::check(&document, &mut errors);
         if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {
             errors.extend(failures);
         }

@@ -37,7 +37,7 @@ pub use trials::{Effort, Searcher, Trials};
 /// The searches for a fix get a multiple of the states of the check itself, within these limits. The variants of a model
 /// share the lower one.
 const MIN_STATES: usize = 100_000;
-const MAX_STATES: usize = 1_000_000;
+const MAX_STATES: usize = 1_200_000;
 /// A check of named properties stops at their counterexamples, so its size says little about that of a proof.
 const MIN_STATES_AFTER_NAMED: usize = 500_000;
 /// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
@@ -45,7 +45,7 @@ const MAX_ZONES_OF_CHECK: usize = 25_000;
 /// With `--storage`, the fix is the answer that the user waits for.
 const STATES_WITH_STORAGE: usize = 20_000_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
-const MAX_STATES_WITH_FAST_STEPS: usize = 2_000_000;
+const MAX_STATES_WITH_FAST_STEPS: usize = 6_000_000;
 
 /// The fixes that the reports will print.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -120,10 +120,12 @@ fn allowed_states(check: &CheckResult) -> usize {
         None => 10,
     };
     let allowed = states.saturating_mul(factor * weight(&check.plan));
-    match check.plan.asked_by_name {
-        true => allowed.clamp(MIN_STATES_AFTER_NAMED, MAX_STATES),
-        false => allowed.clamp(MIN_STATES, MAX_STATES),
-    }
+    let least = match check.plan.model.program.timing {
+        _ if !check.plan.asked_by_name => MIN_STATES,
+        Some(_) => MIN_STATES_AFTER_NAMED,
+        None => MAX_STATES,
+    };
+    allowed.clamp(least, MAX_STATES)
 }
 
 fn is_as_expected(check: &CheckResult) -> bool {

@@ -34,14 +34,10 @@ pub(crate) const KEYS: &[Key] = &[
 ];
 
 /// Validates the table of a whole file. Its settings are validated when they apply.
-pub(crate) fn check(root: &Node, format: u16, errors: &mut Errors) {
+pub(crate) fn check(root: &Node, errors: &mut Errors) {
     let Some(entry) = root.entry("storage") else {
         return;
     };
-    if format < 8 {
-        let error = SpecError::at(&entry.key_place, "`[storage]` needs format 8", "");
-        errors.push(error.help(["put `format = 8` at the top of the file"]));
-    }
     let Some(fields) = errors.fields("storage", "", &entry.node, KEYS) else {
         return;
     };
