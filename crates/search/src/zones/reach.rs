@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
-use super::dbm::Zone;
+use super::dbm::{self, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
 use crate::Progress;
@@ -164,7 +164,7 @@ impl Reach {
     fn add_part(&mut self, automaton: &Automaton, at: LocationId, mut part: Part) {
         let windows = self.abstraction_of(&part).windows(automaton, at);
         let subsumes = |one: &Part, other: &Part| {
-            one.reference == other.reference && one.zone.subsumes(&other.zone, &windows)
+            one.reference == other.reference && dbm::subsumes(&one.zone, &other.zone, &windows)
         };
         let stored = self.stored.entry(at).or_insert_with(|| {
             let earlier = self.earlier.as_ref().and_then(|it| it.stored.get(&at));

@@ -14,7 +14,7 @@ use fencepost_semantics::interpreter::timed::Site;
 
 use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};
-use super::dbm::{Window, Zone};
+use super::dbm::{Window, Zone, subsumes};
 use super::edge::{EdgeId, LocationId};
 use super::label::Label;
 use super::paths::Paths;
@@ -186,7 +186,7 @@ impl Accelerated<'_> {
                 let mut windows = exact.windows(automaton, to).to_vec();
                 windows.push(absolute);
                 let recent = stored.entry((position, to)).or_default();
-                if !recent.iter().any(|it| it.subsumes(&zone, &windows)) {
+                if !recent.iter().any(|known| subsumes(known, &zone, &windows)) {
                     recent.truncate(RECENT - 1);
                     recent.insert(0, zone.clone());
                     positions.push(position);
