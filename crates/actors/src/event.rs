@@ -71,9 +71,15 @@ pub(crate) enum Kind {
     Renew(Limit<Duration>),
     Release,
     Token(u64),
-    Read,
-    Write,
+    Read(Option<u64>),
+    Write(Option<Versions>),
     BlindWrite,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Versions {
+    pub(crate) basis: u64,
+    pub(crate) new: u64,
 }
 
 impl Event {
@@ -108,19 +114,32 @@ impl Event {
 
     /// `resource` sends its value to `client`. The read counts when it arrives, unless the client ignores it.
     pub fn read(resource: Id, client: Id) -> Self {
-        Self::new(resource, client, Kind::Read)
+        Self::new(resource, client, Kind::Read(None))
     }
 
     /// `resource` accepts the write that it is receiving from `client`.
     ///
     /// The write is judged by the client's grant, and by what it had last read or written, when it sent the message.
     pub fn write(resource: Id, client: Id) -> Self {
-        Self::new(resource, client, Kind::Write)
+        Self::new(resource, client, Kind::Write(None))
     }
 
     /// Like [`write`](Self::write), for a value that depends on no earlier read. It never loses an update.
     pub fn blind_write(resource: Id, client: Id) -> Self {
         Self::new(resource, client, Kind::BlindWrite)
+    }
+
+    /// Like [`read`](Self::read), for a value with this version.
+    pub fn versioned_read(resource: Id, client: Id, version: u64) -> Self {
+        Self::new(resource, client, Kind::Read(Some(version)))
+    }
+
+    /// Like [`write`](Self::write), for a value that the client has computed from version `basis`.
+    ///
+    /// It is a `lost-update` unless `basis` is the current version. Take `basis` from what the
+    /// client has sent. The value gets the version `new`, which must be higher.
+    pub fn versioned_write(resource: Id, client: Id, basis: u64, new: u64) -> Self {
+        Self::new(resource, client, Kind::Write(Some(Versions { basis, new })))
     }
 
     fn new(actor: Id, client: Id, kind: Kind) -> Self {

@@ -78,7 +78,7 @@
 //! | `stale-overwrite` | A write is accepted under an older grant than an earlier write | `grant`, and `write` or `blind_write` |
 //! | `lost-update` | A write replaces a value that its client has not seen | `read`, `write` |
 //!
-//! [`System::invariant`] adds your own. Liveness is not offered.
+//! [`System::invariant`], [`System::never_longer_than`] and [`System::sometimes`] add your own.
 
 mod command;
 mod error;
@@ -99,6 +99,6 @@ pub use event::{Event, Observation};
 pub use limit::Limit;
 pub use model::Action;
 pub use report::{Report, Verdict};
-pub use semantics::handlers::Checkable;
+pub use semantics::reaction::Checkable;
 pub use state::State;
 pub use system::System;

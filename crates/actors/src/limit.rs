@@ -21,6 +21,13 @@ impl Limit<u32> {
         self == Limit::AtMost(0)
     }
 
+    pub(crate) fn is_at_least(self, other: Self) -> bool {
+        match (self, other) {
+            (Limit::AtMost(own), Limit::AtMost(other)) => own >= other,
+            _ => self == Limit::Unlimited,
+        }
+    }
+
     pub(crate) fn count_down(&mut self) {
         if let Limit::AtMost(left @ 1..) = self {
             *left -= 1;

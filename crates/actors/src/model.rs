@@ -4,41 +4,56 @@ use stateright::{Model, Path, Property};
 
 use crate::output::timeline::Timeline;
 use crate::output::{drawing, wording};
-use crate::semantics::handlers::Checkable;
+use crate::semantics::enabled::{can_wait, enabled, is_redundant, starts};
 use crate::semantics::property::Evidence;
-use crate::semantics::step::{Step, enabled};
+use crate::semantics::reaction::Checkable;
+use crate::semantics::step::Step;
 use crate::state::State;
 use crate::system::System;
 
 /// A step of a [`System`]: a delivery, a timeout, a random choice, a fault or a tick. `Model::format_action` describes it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Action(Step);
+pub struct Action(pub(crate) Step);
 
 /// For stateright's other checkers. The model has one property, `safe`: nothing is violated, panics or cannot be judged.
 ///
-/// Only [`System::check`] applies the limits, and tells a proof from a vacuous or unfinished search.
+/// Time passes tick by tick, so a drift must fit the tick. Only [`System::check`] uses zones and
+/// symmetry, judges `sometimes`, and tells a proof from a vacuous or unfinished search.
 impl<A: Checkable> Model for System<A> {
     type State = State<A>;
     type Action = Action;
 
     fn init_states(&self) -> Vec<State<A>> {
-        vec![State::new(self.plan.machine.start(&mut |_, _| {}))]
+        let machine = &self.plan.machine;
+        let started = |start| State::new(machine.next(&machine.before_start(), start));
+        let starts = starts(machine);
+        starts.iter().map(started).collect()
     }
 
-    fn actions(&self, state: &State<A>, actions: &mut Vec<Action>) {
-        let steps = enabled(&self.plan.machine.settings, &state.world);
+    fn actions(&self, State { world, .. }: &State<A>, actions: &mut Vec<Action>) {
+        let machine = &self.plan.machine;
+        let mut steps = enabled(machine, world);
+        steps.retain(|step| !is_redundant(machine, world, step));
+        steps.extend(can_wait(&machine.settings, world, 1).then_some(Step::Wait(1)));
         actions.extend(steps.into_iter().map(Action));
     }
 
     fn next_state(&self, state: &State<A>, Action(step): Action) -> Option<State<A>> {
-        let world = self.plan.machine.next(&state.world, &step, &mut |_, _| {});
-        Some(State::new(world))
+        Some(State::new(self.plan.machine.next(&state.world, &step)))
+    }
+
+    fn within_boundary(&self, state: &State<A>) -> bool {
+        self.plan.contains(&state.world) != Ok(false)
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
         vec![Property::<Self>::always("safe", |system, state| {
-            let mut evidence = system.plan.checked().map(|it| it.evidence(&state.world));
+            let mut evidence = system
+                .plan
+                .checked()
+                .map(|property| property.evidence(&system.plan.machine, &state.world));
             state.world.failure.is_none()
+                && system.plan.contains(&state.world).is_ok()
                 && evidence.all(|it| matches!(it, Ok(None | Some(Evidence::Held))))
         })]
     }
@@ -53,10 +68,14 @@ impl<A: Checkable> Model for System<A> {
     }
 
     fn as_svg(&self, path: Path<State<A>, Action>) -> Option<String> {
-        let mut timeline = Timeline::start(&self.plan);
-        for Action(step) in path.into_actions() {
-            timeline.take(&step);
-        }
-        Some(drawing::svg(&timeline))
+        let path = path.into_vec();
+        let (first, _) = path.first()?;
+        let start = self.init_states().iter().position(|state| state == first)?;
+        let mut steps = vec![starts(&self.plan.machine).swap_remove(start)];
+        steps.extend(
+            path.into_iter()
+                .filter_map(|(_, action)| action.map(|Action(step)| step)),
+        );
+        Some(drawing::svg(&Timeline::replay(&self.plan, &steps)))
     }
 }

@@ -1,13 +1,15 @@
 //! A system with its properties and the limits of its search.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_escape::printable;
 
 use crate::error::Error;
 use crate::limit::Limit;
-use crate::semantics::handlers::{Failure, catch_panic};
+use crate::semantics::condition::Condition;
+use crate::semantics::countdown::Countdown;
+use crate::semantics::failure::Failure;
+use crate::semantics::network::Message;
 use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::transition::Machine;
 use crate::semantics::world::World;
@@ -20,6 +22,10 @@ pub(crate) struct Plan {
     pub(crate) machine: Machine,
     pub(crate) properties: Vec<Property>,
     pub(crate) skipped: Vec<String>,
+    pub(crate) boundaries: Vec<Condition>,
+    pub(crate) tests_for_real_clock: bool,
+    /// In megabytes.
+    pub(crate) max_memory: Limit<usize>,
     pub(crate) max_states: Limit<usize>,
     pub(crate) max_in_flight: usize,
     pub(crate) timeout: Limit<Duration>,
@@ -28,14 +34,18 @@ pub(crate) struct Plan {
 #[derive(Clone)]
 pub(crate) enum Property {
     BuiltIn(BuiltIn),
-    Invariant(String, Arc<dyn Fn(&World) -> bool + Send + Sync>),
+    Invariant(Condition),
+    Sometimes(Condition),
+    NeverLongerThan(Condition, Duration),
 }
 
 impl Property {
     pub(crate) fn name(&self) -> &str {
         match self {
             Property::BuiltIn(it) => it.name(),
-            Property::Invariant(name, _) => name,
+            Property::Invariant(condition)
+            | Property::Sometimes(condition)
+            | Property::NeverLongerThan(condition, _) => &condition.name,
         }
     }
 
@@ -43,27 +53,107 @@ impl Property {
         matches!(self, Property::BuiltIn(_))
     }
 
+    pub(crate) fn violation(&self) -> String {
+        match self {
+            Property::BuiltIn(property) => property.violation().to_owned(),
+            Property::Invariant(_) => "it is false in a reachable state".to_owned(),
+            Property::Sometimes(_) => "no execution reaches it".to_owned(),
+            Property::NeverLongerThan(_, longest) => format!("it lasts longer than {longest:?}"),
+        }
+    }
+
+    pub(crate) fn vacuity(&self) -> &'static str {
+        match self {
+            Property::BuiltIn(property) => property.vacuity(),
+            _ => "its condition never holds",
+        }
+    }
+
     /// The worst that a state, or the step into it, shows.
-    pub(crate) fn evidence(&self, world: &World) -> Result<Option<Evidence>, Failure> {
+    pub(crate) fn evidence(
+        &self,
+        machine: &Machine,
+        world: &World,
+    ) -> Result<Option<Evidence>, Failure> {
         match self {
             _ if world.failure.is_some() => Ok(None),
             Property::BuiltIn(property) => {
                 let own = world.ledger.evidence.iter().filter(|it| it.0 == *property);
                 Ok(own.map(|it| it.1).max())
             }
-            Property::Invariant(_, holds) => match catch_panic(|| holds(world))? {
-                true => Ok(Some(Evidence::Held)),
-                false => Ok(Some(Evidence::Violated)),
-            },
+            Property::Invariant(condition) => {
+                let holds = condition.holds(&machine.settings, world)?;
+                Ok(Some(if holds {
+                    Evidence::Held
+                } else {
+                    Evidence::Violated
+                }))
+            }
+            Property::Sometimes(condition) => Ok(condition
+                .holds(&machine.settings, world)?
+                .then_some(Evidence::Held)),
+            Property::NeverLongerThan(own, _) => {
+                let index = machine
+                    .watchdogs
+                    .iter()
+                    .position(|(watched, _)| watched.name == own.name);
+                Ok(
+                    match world.watchdogs[index.expect("a checked limit has a watchdog")] {
+                        Countdown::Never => None,
+                        Countdown::ZERO => Some(Evidence::Violated),
+                        _ => Some(Evidence::Held),
+                    },
+                )
+            }
         }
     }
 }
 
 impl Plan {
+    /// Whether a state is within the boundaries. One that has failed is, so that it is reported.
+    pub(crate) fn contains(&self, world: &World) -> Result<bool, Failure> {
+        for boundary in &self.boundaries {
+            if world.failure.is_none() && !boundary.holds(&self.machine.settings, world)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// The first message of a link that has too many.
+    pub(crate) fn full_link<'a>(&self, world: &'a World) -> Option<&'a Message> {
+        world
+            .network
+            .links()
+            .find(|link| link.len() > self.max_in_flight)?
+            .first()
+    }
+
+    /// Follows each change of the checked properties.
+    pub(crate) fn update_watchdogs(&mut self) {
+        let limits = self.checked().filter_map(|property| match property {
+            Property::NeverLongerThan(condition, longest) => Some((condition.clone(), *longest)),
+            _ => None,
+        });
+        self.machine.watchdogs = limits.collect();
+    }
+
     pub(crate) fn checked(&self) -> impl Iterator<Item = &Property> {
         self.properties
             .iter()
             .filter(|it| !self.skipped.iter().any(|name| name == it.name()))
+    }
+
+    /// A drift is a whole percentage, so it fits after two of these steps at most.
+    pub(crate) fn shorten_tick(&mut self) -> Result<(), Error> {
+        let tick = self.machine.settings.duration(1);
+        if tick / 10 * 10 != tick {
+            return Err(Error(
+                "a drift needs a tick below one nanosecond; round the timers".to_owned(),
+            ));
+        }
+        self.machine.settings.tick = Some(tick / 10);
+        Ok(())
     }
 
     /// Checks these properties, and skips the others.
@@ -71,10 +161,14 @@ impl Plan {
         self.require_known(names)?;
         let all = self.properties.iter().map(|it| it.name().to_owned());
         self.skipped = all.filter(|it| !names.contains(it)).collect();
+        self.update_watchdogs();
         Ok(())
     }
 
     pub(crate) fn validate(&self) -> Result<(), Error> {
+        if let Err(Failure::Invalid(message)) = self.machine.validate() {
+            return Err(Error(message));
+        }
         if self.checked().next().is_none() {
             return Err(Error(
                 "there is no property to check; add `events` or an `invariant`".to_owned(),
@@ -84,7 +178,7 @@ impl Plan {
         for name in self.properties.iter().map(Property::name) {
             if taken.contains(&name) {
                 return Err(Error(format!(
-                    "the name {name:?} is taken; rename the invariant"
+                    "the name {name:?} is taken; rename the property"
                 )));
             }
             taken.push(name);

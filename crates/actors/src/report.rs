@@ -9,17 +9,20 @@ use crate::output::assumptions;
 use crate::output::timeline::Timeline;
 use crate::output::wording::count;
 use crate::plan::{PANIC, Plan, Property};
-use crate::search::{Findings, Path, search};
-use crate::semantics::handlers::Failure;
+use crate::search::findings::Findings;
+use crate::search::pass::{OnViolation, search};
+use crate::semantics::failure::Failure;
 use crate::semantics::property::Evidence;
+use crate::semantics::step::Path;
 
 /// The result for one property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Verdict {
     /// It holds in every execution of any length, within the bounds and assumptions that the report prints.
+    /// For a `sometimes` condition, an execution reaches it.
     Proved,
-    /// There is a counterexample.
+    /// There is a counterexample, or no execution reaches a `sometimes` condition.
     Violated,
     /// Its events never occur, so it says nothing about the system. This fails a check.
     Vacuous,
@@ -56,27 +59,51 @@ pub(crate) struct Entry {
     pub(crate) verdict: Verdict,
     /// The verdict with its reason.
     pub(crate) summary: String,
-    /// The counterexample, or the execution that prevents a proof, with its timeline.
-    pub(crate) execution: Option<(Path, String)>,
+    /// The counterexample, the example, or the execution that prevents a proof.
+    pub(crate) execution: Option<Execution>,
 }
 
-impl Report {
-    pub(crate) fn check(plan: &Plan) -> Result<Self, Error> {
-        if let Err(Failure::Invalid(message)) = plan.machine.settings.validate() {
-            return Err(Error(message));
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Execution {
+    steps: usize,
+    pub(crate) timeline: String,
+}
+
+impl Execution {
+    pub(crate) fn new(plan: &Plan, path: &Path) -> Self {
+        Execution {
+            steps: path.len() - 1,
+            timeline: Timeline::replay(plan, path).to_string(),
         }
-        plan.validate()?;
-        let findings = search(plan);
-        let entry = |name: &str, (verdict, reason, path): Decision<'_>| Entry {
-            name: name.to_owned(),
-            verdict,
-            summary: reason.map_or(verdict.to_string(), |it| {
-                format!("{verdict}: {}", printable(it))
-            }),
-            execution: path.map(|it| (it.clone(), Timeline::replay(plan, it).to_string())),
+    }
+
+    pub(crate) fn with_heading(&self, verdict: Verdict, names: &[&str]) -> String {
+        let heading = match verdict {
+            Verdict::Violated => "A counterexample to",
+            _ => "What prevents a proof of",
         };
-        let mut entries = Vec::new();
-        match &findings.failure {
+        let (names, steps) = (printable(&names.join(", ")), count(self.steps, "step"));
+        format!("{heading} {names} ({steps}):\n{}\n", self.timeline)
+    }
+}
+
+/// The path of each entry that has one. They contain the user's values, which a report must not.
+pub(crate) type Paths = Vec<Option<Path>>;
+
+impl Report {
+    /// Shortens the plan's tick if a drift needs that.
+    pub(crate) fn check(
+        plan: &mut Plan,
+        on_violation: OnViolation,
+    ) -> Result<(Self, Paths), Error> {
+        plan.validate()?;
+        let findings = search(plan, on_violation);
+        let mut decisions = Vec::new();
+        match &findings.confirmed.failure {
+            Some((Failure::DriftNeedsShorterTick, _)) => {
+                plan.shorten_tick()?;
+                return Self::check(plan, on_violation);
+            }
             Some((Failure::Invalid(message), path)) => {
                 return Err(Error(format!(
                     "{message}\n\n{}",
@@ -84,18 +111,52 @@ impl Report {
                 )));
             }
             Some((Failure::Panic(message), path)) => {
-                entries.push(entry(PANIC, (Verdict::Violated, Some(message), Some(path))));
+                decisions.push((PANIC, (Verdict::Violated, message.clone(), Some(path))));
+            }
+            None if findings.is_complete && findings.states == 0 => {
+                return Err(Error(
+                    "the actors start outside the boundary; widen it".to_owned(),
+                ));
             }
             None => {}
         }
         for (index, property) in plan.checked().enumerate() {
-            entries.push(entry(property.name(), decide(&findings, index, property)));
+            decisions.push((property.name(), decide(plan, &findings, index, property)));
         }
-        Ok(Report {
+        let entries = decisions
+            .into_iter()
+            .map(|(name, (verdict, reason, path))| {
+                let entry = Entry {
+                    name: name.to_owned(),
+                    verdict,
+                    summary: format!("{verdict}: {}", printable(&reason)),
+                    execution: path.map(|path| Execution::new(plan, path)),
+                };
+                (entry, path.cloned())
+            });
+        let (entries, paths) = entries.unzip();
+        let report = Report {
             entries,
             assumptions: assumptions::describe(plan),
             states: findings.states,
-        })
+        };
+        if plan.tests_for_real_clock && (findings.is_complete || report.has(Verdict::Proved)) {
+            plan.machine
+                .handlers
+                .require_no_real_clock(&plan.machine.settings)
+                .map_err(Error)?;
+        }
+        Ok((report, paths))
+    }
+
+    /// Leaves out the counterexamples that `on_violation` has been told.
+    pub(crate) fn without_counterexamples(mut self) -> Self {
+        for entry in &mut self.entries {
+            entry
+                .execution
+                .take_if(|_| entry.verdict == Verdict::Violated && entry.name != PANIC);
+        }
+        self
     }
 
     /// The verdict on a property, or `None` if it was not checked.
@@ -108,7 +169,7 @@ impl Report {
         self.entries.iter().map(|it| (it.name.as_str(), it.verdict))
     }
 
-    /// The number of distinct states that the search visited.
+    /// The number of states that the search visited. Each stands for a range of times.
     pub fn states(&self) -> usize {
         self.states
     }
@@ -162,23 +223,75 @@ impl Report {
 }
 
 /// A verdict, its reason, and the execution that shows it.
-type Decision<'a> = (Verdict, Option<&'a str>, Option<&'a Path>);
+type Decision<'a> = (Verdict, String, Option<&'a Path>);
 
 /// No other code decides that a property is proved.
-fn decide<'a>(findings: &'a Findings, index: usize, property: &Property) -> Decision<'a> {
-    let (violation, vacuity) = match property {
-        Property::BuiltIn(it) => (Some(it.violation()), Some(it.vacuity())),
-        Property::Invariant(..) => (None, None),
-    };
-    match (&findings.evidence[index], &findings.cutoff) {
-        (Some((Evidence::Violated, path)), _) => (Verdict::Violated, violation, Some(path)),
-        (Some((Evidence::Unclear(reason), path)), _) => {
-            (Verdict::Unknown, Some(reason), Some(path))
+fn decide<'a>(
+    plan: &Plan,
+    findings: &'a Findings,
+    index: usize,
+    property: &Property,
+) -> Decision<'a> {
+    let is_sometimes = matches!(property, Property::Sometimes(_));
+    match (
+        &findings.confirmed.evidence[index],
+        obstacle(plan, findings, index),
+    ) {
+        (Some((Evidence::Violated, path)), _) => {
+            (Verdict::Violated, property.violation(), Some(path))
         }
-        (_, Some((reason, path))) => (Verdict::Unknown, Some(reason), path.as_ref()),
-        _ if !findings.is_complete => (Verdict::Unknown, Some("a panic stopped the search"), None),
-        (Some((Evidence::Held, _)), None) => (Verdict::Proved, Some("never violated"), None),
-        (None, None) => (Verdict::Vacuous, vacuity, None),
+        (Some((Evidence::Unclear(reason), path)), _) => {
+            (Verdict::Unknown, (*reason).to_owned(), Some(path))
+        }
+        (Some((Evidence::Held, path)), _) if is_sometimes => {
+            let reason = format!("reached in {}", count(path.len() - 1, "step"));
+            (Verdict::Proved, reason, Some(path))
+        }
+        (_, Some((reason, path))) => (Verdict::Unknown, reason, path),
+        (Some((Evidence::Held, _)), None) => (Verdict::Proved, "never violated".to_owned(), None),
+        (None, None) if is_sometimes => (Verdict::Violated, property.violation(), None),
+        (None, None) => (Verdict::Vacuous, property.vacuity().to_owned(), None),
+    }
+}
+
+/// Why the search says nothing about the executions that it has not shown.
+fn obstacle<'a>(
+    plan: &Plan,
+    findings: &'a Findings,
+    property: usize,
+) -> Option<(String, Option<&'a Path>)> {
+    if let Some(path) = &findings.confirmed.stopped_clock {
+        let reason = "steps can repeat for ever and keep time from passing; set a `delay`, or \
+                      retry on a timer";
+        Some((reason.to_owned(), Some(path)))
+    } else if let Some(path) = &findings.confirmed.full_link {
+        let machine = &plan.machine;
+        let last = path.iter().fold(machine.before_start(), |world, step| {
+            machine.next(&world, step)
+        });
+        let message = plan.full_link(&last).expect("the fact has replayed");
+        let names = &machine.settings.names;
+        let reason = format!(
+            "over {} messages from {} wait for {}; bound the pauses and the delay, or raise \
+             `max_in_flight`",
+            plan.max_in_flight, names[message.src], names[message.dst]
+        );
+        Some((reason, Some(path)))
+    } else if let Some(limit) = &findings.limit {
+        Some((limit.clone(), None))
+    } else if !findings.is_complete || findings.confirmed.failure.is_some() {
+        Some(("a panic stopped the search".to_owned(), None))
+    } else if findings.is_in_doubt(property) {
+        let why = findings
+            .exact_limit
+            .as_deref()
+            .unwrap_or("found no execution that replays");
+        Some((
+            format!("merged states leave it open, and the exact search {why}"),
+            None,
+        ))
+    } else {
+        None
     }
 }
 
@@ -187,25 +300,13 @@ impl fmt::Display for Report {
         for (index, entry) in self.entries.iter().enumerate() {
             let is_same =
                 |it: &Entry| (it.verdict, &it.execution) == (entry.verdict, &entry.execution);
-            if let Some((path, timeline)) = &entry.execution
+            if let Some(execution) = &entry.execution
+                && entry.verdict != Verdict::Proved
                 && !self.entries[..index].iter().any(is_same)
             {
-                let names: Vec<_> = self
-                    .entries
-                    .iter()
-                    .filter(|it| is_same(it))
-                    .map(|it| printable(&it.name))
-                    .collect();
-                let heading = match entry.verdict {
-                    Verdict::Violated => "A shortest counterexample to",
-                    _ => "What prevents a proof of",
-                };
-                writeln!(
-                    f,
-                    "{heading} {} ({}):\n{timeline}",
-                    names.join(", "),
-                    count(path.len(), "step")
-                )?;
+                let same = self.entries.iter().filter(|other| is_same(other));
+                let names = Vec::from_iter(same.map(|other| other.name.as_str()));
+                f.write_str(&execution.with_heading(entry.verdict, &names))?;
             }
         }
         let status = match self.exit_code() {
@@ -226,7 +327,7 @@ impl fmt::Display for Report {
         if self.has(Verdict::Vacuous) {
             writeln!(
                 f,
-                "Map the events of a vacuous property, or `skip` it if it does not apply."
+                "Correct the events or the condition of a vacuous property, or `skip` it."
             )?;
         }
         write!(f, "\n{}", self.assumptions)

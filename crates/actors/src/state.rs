@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 
 use stateright::actor::Id;
 
-use crate::semantics::handlers::Checkable;
+use crate::semantics::reaction::Checkable;
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 

@@ -12,11 +12,13 @@ use crate::event::{Event, Observation};
 use crate::limit::Limit;
 use crate::plan::{Plan, Property};
 use crate::report::Report;
-use crate::semantics::handlers::{Checkable, Handlers, Mapping};
+use crate::semantics::condition::Condition;
+use crate::semantics::handlers::Handlers;
 use crate::semantics::property::BuiltIn;
+use crate::semantics::reaction::{Checkable, Mapping};
 use crate::semantics::settings::{Fault, FaultKind, Settings};
 use crate::semantics::transition::Machine;
-use crate::semantics::world::World;
+use crate::semantics::world::{Process, World};
 use crate::state::State;
 
 /// Actors with a clock, faults and properties. The [crate's documentation](crate) has an example.
@@ -32,6 +34,7 @@ pub struct System<A: Checkable> {
 /// # Actors and time
 impl<A: Checkable> System<A> {
     /// A system whose time passes in steps of `tick`, which must divide every duration.
+    /// A shorter tick does not slow [`check`](Self::check) down.
     ///
     /// A timer fires at any tick of its range, including the end. One that is set to stateright's `model_timeout()`,
     /// the range from zero to zero, fires at any time or never. So does a random choice.
@@ -39,7 +42,9 @@ impl<A: Checkable> System<A> {
         Self::with(Settings::new(Some(tick)))
     }
 
-    /// A system without a clock, like stateright's `ActorModel`: timers and messages take any time.
+    /// A system without a clock, in which timers and messages take any time.
+    ///
+    /// Unlike in stateright's default `ActorModel`, messages keep their order and arrive once.
     pub fn untimed() -> Self {
         Self::with(Settings::new(None))
     }
@@ -48,7 +53,16 @@ impl<A: Checkable> System<A> {
         let mapping: Mapping<A> = Arc::new(|_, _| {});
         let handlers = Arc::new(Handlers::new(Vec::new(), mapping.clone()));
         let plan = Plan {
-            machine: Machine { settings, handlers },
+            machine: Machine {
+                settings,
+                handlers,
+                deadlines: Vec::new(),
+                watchdogs: Vec::new(),
+                folds_resends: false,
+            },
+            boundaries: Vec::new(),
+            tests_for_real_clock: true,
+            max_memory: Limit::AtMost(4096),
             properties: Vec::new(),
             skipped: Vec::new(),
             max_states: Limit::AtMost(2_000_000),
@@ -76,6 +90,28 @@ impl<A: Checkable> System<A> {
             });
         self.plan.machine.settings.names = distinct.collect();
         self.with_new_handlers()
+    }
+
+    /// Names the timers that stand for a comparison with the clock, such as `now() < valid_until`.
+    ///
+    /// A deadline fires on time even during a pause, so no later handler misses it. Only the
+    /// actor's state changes then: its messages, new timers, saves and events wait for the pause.
+    pub fn deadlines(
+        mut self,
+        is_deadline: impl Fn(&A::Timer) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.plan
+            .machine
+            .deadlines
+            .push(Arc::new(move |timer| is_deadline(timer.get())));
+        self
+    }
+
+    /// Leaves out the test for handlers that read the real clock, which delays a proof by up to a
+    /// second. The report says so.
+    pub fn assume_no_real_clock(mut self) -> Self {
+        self.plan.tests_for_real_clock = false;
+        self
     }
 
     fn with_new_handlers(mut self) -> Self {
@@ -138,7 +174,14 @@ impl<A: Checkable> System<A> {
         self.fault(FaultKind::Crash(indices(actors)), count.into())
     }
 
-    /// Lets each timer of these actors fire early or late, by up to `percent` of its duration. That must fit the tick.
+    /// Lets the [crashes](Self::crashes) also happen within a handler, just before each `save` that
+    /// follows a `send`. Without this, such a handler gets a warning.
+    pub fn crashes_before_saves(mut self) -> Self {
+        self.plan.machine.settings.crashes_before_saves = true;
+        self
+    }
+
+    /// Lets each timer of these actors fire early or late, by up to `percent` of its duration.
     pub fn drift(mut self, actors: impl IntoIterator<Item = impl Into<Id>>, percent: u32) -> Self {
         self.plan
             .machine
@@ -172,7 +215,8 @@ impl<A: Checkable> System<A> {
             earlier(seen, events);
             events.extend(mapping(seen));
         });
-        if !self.plan.properties.iter().any(Property::is_built_in) {
+        if !self.plan.machine.settings.has_events {
+            self.plan.machine.settings.has_events = true;
             self.plan
                 .properties
                 .extend(BuiltIn::ALL.map(Property::BuiltIn));
@@ -188,14 +232,36 @@ impl<A: Checkable> System<A> {
 
     /// Adds a condition that must hold in every state.
     pub fn invariant(
-        mut self,
+        self,
         name: &str,
         holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        let holds = Arc::new(move |world: &World| holds(&State::new(world.clone())));
-        self.plan
-            .properties
-            .push(Property::Invariant(name.to_owned(), holds));
+        self.property(Property::Invariant(condition(name, holds)))
+    }
+
+    /// Adds a condition that must never hold for longer than `longest` without a break, such as
+    /// "A waits for the lock". It is vacuous if the condition never holds.
+    pub fn never_longer_than(
+        self,
+        name: &str,
+        longest: Duration,
+        holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.property(Property::NeverLongerThan(condition(name, holds), longest))
+    }
+
+    /// Adds a condition that must hold in some state of some execution, as in stateright.
+    pub fn sometimes(
+        self,
+        name: &str,
+        holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.property(Property::Sometimes(condition(name, holds)))
+    }
+
+    fn property(mut self, property: Property) -> Self {
+        self.plan.properties.push(property);
+        self.plan.update_watchdogs();
         self
     }
 
@@ -204,6 +270,7 @@ impl<A: Checkable> System<A> {
         self.plan
             .skipped
             .extend(properties.into_iter().map(str::to_owned));
+        self.plan.update_watchdogs();
         self
     }
 }
@@ -212,6 +279,28 @@ impl<A: Checkable> System<A> {
 ///
 /// If the search reaches a limit, each property without a counterexample is *unknown*.
 impl<A: Checkable> System<A> {
+    /// Searches only the states in which `holds` is true, like stateright's `within_boundary`.
+    ///
+    /// The report prints `description` among its bounds. A further call adds a boundary.
+    pub fn boundary(
+        mut self,
+        description: &str,
+        holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.plan.boundaries.push(condition(description, holds));
+        self
+    }
+
+    /// Declares that these servers differ only in their ids, which saves states and hides nothing.
+    ///
+    /// [`check`](Self::check) gives an error if a handler, an event, a fault or a condition tells
+    /// them apart. So no state or message may contain their ids. A further call adds to the group.
+    pub fn interchangeable(mut self, servers: impl IntoIterator<Item = impl Into<Id>>) -> Self {
+        let group = &mut self.plan.machine.settings.interchangeable;
+        *group = indices(group.iter().copied().chain(indices(servers)));
+        self.with_new_handlers()
+    }
+
     /// Assumes that these servers act as one: equal messages to or from them, and equal timeouts, are a single step.
     ///
     /// Five servers then take no more states than one. This **hides split votes**, and the report says so. Also check
@@ -224,6 +313,12 @@ impl<A: Checkable> System<A> {
     /// Limits the number of states. The default is two million.
     pub fn max_states(mut self, states: impl Into<Limit<usize>>) -> Self {
         self.plan.max_states = states.into();
+        self
+    }
+
+    /// Limits the resident memory of the whole process, in megabytes. The default is 4096.
+    pub fn max_memory(mut self, megabytes: impl Into<Limit<usize>>) -> Self {
+        self.plan.max_memory = megabytes.into();
         self
     }
 
@@ -244,8 +339,21 @@ impl<A: Checkable> System<A> {
     /// # Errors
     /// If the system is described wrongly. A violation is not an error, but a verdict in the report.
     pub fn check(&self) -> Result<Report, Error> {
-        Report::check(&self.plan)
+        Report::check(&mut self.plan.clone(), |_, _, _| {}).map(|(report, _)| report)
     }
+}
+
+fn condition<A: Checkable>(
+    name: &str,
+    holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
+) -> Condition {
+    let predicate = move |actors: &[Process]| {
+        holds(&State::new(World {
+            actors: actors.to_vec(),
+            ..World::default()
+        }))
+    };
+    Condition::new(name, Arc::new(predicate))
 }
 
 fn indices(actors: impl IntoIterator<Item = impl Into<Id>>) -> Vec<usize> {

@@ -1,11 +1,17 @@
 //! Shows a checked system in stateright's Explorer.
 
+use std::collections::{BTreeSet, HashMap};
+
 use fencepost_escape::markup;
 use stateright::{Model, Path, Property};
 
 use crate::model::Action;
-use crate::report::{Entry, Report};
-use crate::semantics::handlers::Checkable;
+use crate::report::{Entry, Paths, Report};
+use crate::semantics::countdown::Countdown;
+use crate::semantics::enabled::{can_wait, enabled, starts};
+use crate::semantics::reaction::Checkable;
+use crate::semantics::step::Step;
+use crate::semantics::world::World;
 use crate::state::State;
 use crate::system::System;
 
@@ -14,23 +20,73 @@ use crate::system::System;
 pub(super) struct Viewer<A: Checkable> {
     system: System<A>,
     report: Report,
+    /// The waits of the report's executions, by the state in which they begin.
+    waits: HashMap<World, BTreeSet<u32>>,
+    /// For each entry, the fragment of the address at which the Explorer shows its execution.
+    links: Vec<Option<String>>,
 }
 
 /// Hides the status and the properties of the Explorer's own search, which does not run.
 const STYLE: &str = "<style>.main-flex-left > :not(h2, h2 ~ *) { display: none }</style>";
 
-/// The fragment of the address at which the Explorer shows the entry's execution.
-pub(super) fn link(entry: &Entry) -> Option<String> {
-    let (path, _) = entry.execution.as_ref()?;
-    Some(
-        path.iter()
-            .fold("#/steps/0".to_owned(), |link, it| format!("{link}/{it}")),
-    )
-}
-
 impl<A: Checkable> Viewer<A> {
-    pub(super) fn new(system: System<A>, report: Report) -> Self {
-        Viewer { system, report }
+    pub(super) fn new(system: System<A>, report: Report, paths: &Paths) -> Self {
+        let machine = &system.plan.machine;
+        let mut waits = HashMap::<_, BTreeSet<_>>::new();
+        for path in paths.iter().flatten() {
+            let mut world = machine.before_start();
+            for step in path {
+                if let Step::Wait(ticks) = step {
+                    waits.entry(world.clone()).or_default().insert(*ticks);
+                }
+                world = machine.next(&world, step);
+            }
+        }
+        let mut viewer = Viewer {
+            system,
+            report,
+            waits,
+            links: Vec::new(),
+        };
+        viewer.links = paths
+            .iter()
+            .map(|path| Some(viewer.link(path.as_ref()?)))
+            .collect();
+        viewer
+    }
+
+    pub(super) fn entries(&self) -> impl Iterator<Item = (&Entry, &Option<String>)> {
+        self.report.entries.iter().zip(&self.links)
+    }
+
+    fn link(&self, path: &[Step]) -> String {
+        let machine = &self.system.plan.machine;
+        let (mut world, mut choices) = (machine.before_start(), starts(machine));
+        let mut link = "#/steps".to_owned();
+        for step in path {
+            let index = choices.iter().position(|choice| choice == step);
+            link += &format!("/{}", index.expect("the execution has replayed"));
+            world = machine.next(&world, step);
+            choices = self.choices(&world);
+        }
+        link
+    }
+
+    /// The moves, and a few waits: one tick, until each change, and as in the report.
+    fn choices(&self, world: &World) -> Vec<Step> {
+        let machine = &self.system.plan.machine;
+        let mut waits = self.waits.get(world).cloned().unwrap_or_default();
+        waits.insert(1);
+        waits.extend(
+            world
+                .expiring()
+                .filter_map(Countdown::ticks)
+                .chain(world.longest_wait()),
+        );
+        waits.retain(|&ticks| ticks > 0 && can_wait(&machine.settings, world, ticks));
+        let mut steps = enabled(machine, world);
+        steps.extend(waits.into_iter().map(Step::Wait));
+        steps
     }
 }
 
@@ -43,7 +99,7 @@ impl<A: Checkable> Model for Viewer<A> {
     }
 
     fn actions(&self, state: &State<A>, actions: &mut Vec<Action>) {
-        self.system.actions(state, actions);
+        actions.extend(self.choices(&state.world).into_iter().map(Action));
     }
 
     fn next_state(&self, state: &State<A>, action: Action) -> Option<State<A>> {
@@ -68,9 +124,9 @@ impl<A: Checkable> Model for Viewer<A> {
 
     fn as_svg(&self, path: Path<State<A>, Action>) -> Option<String> {
         let mut html = STYLE.to_owned();
-        for entry in &self.report.entries {
+        for (entry, link) in self.entries() {
             let text = format!("<b>{}</b> {}", markup(&entry.name), markup(&entry.summary));
-            html += &match link(entry) {
+            html += &match link {
                 Some(link) => format!("<div><a href='{link}'><u>{text}</u></a></div>"),
                 None => format!("<div>{text}</div>"),
             };

@@ -46,7 +46,10 @@ fn cases(result: &Result<Report, Error>) -> Vec<Case<'_>> {
         }
     };
     let cases = report.entries.iter().map(|entry| {
-        let timeline = entry.execution.as_ref().map_or("", |it| &it.1);
+        let timeline = entry
+            .execution
+            .as_ref()
+            .map_or("", |execution| &execution.timeline);
         Case {
             name: &entry.name,
             element: match entry.verdict {

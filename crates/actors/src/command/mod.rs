@@ -7,6 +7,7 @@
 
 mod explorer;
 mod junit;
+mod memory;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -22,8 +23,8 @@ use stateright::Model;
 use crate::error::Error;
 use crate::limit::Limit;
 use crate::plan::Plan;
-use crate::report::Report;
-use crate::semantics::handlers::Checkable;
+use crate::report::{Execution, Paths, Report, Verdict};
+use crate::semantics::reaction::Checkable;
 use crate::system::System;
 
 /// The subcommands `check` and `explore`, with your own options `O`. Without options, use [`System::main`].
@@ -87,18 +88,27 @@ struct SearchOptions {
     /// Stop after this time, such as 30s
     #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
     timeout: Option<Duration>,
+    #[command(flatten)]
+    max_memory: memory::MaxMemory,
 }
 
 impl SearchOptions {
-    fn check(&self, plan: &mut Plan) -> Result<Report, Error> {
+    fn check(&self, plan: &mut Plan) -> Result<(Report, Paths), Error> {
         if !self.property.is_empty() {
             plan.select(&self.property)?;
         }
         plan.max_states = self.max_states.map_or(plan.max_states, Limit::AtMost);
         plan.timeout = self.timeout.map_or(plan.timeout, Limit::AtMost);
-        let report = Report::check(plan)?;
-        print(&report.to_string())?;
-        Ok(report)
+        plan.max_memory = self
+            .max_memory
+            .megabytes
+            .map_or(plan.max_memory, Limit::AtMost);
+        let (report, paths) = Report::check(plan, |plan, names, path| {
+            // If printing fails, it fails again for the verdicts below.
+            _ = print(&Execution::new(plan, path).with_heading(Verdict::Violated, names));
+        })?;
+        print(&report.clone().without_counterexamples().to_string())?;
+        Ok((report, paths))
     }
 }
 
@@ -136,7 +146,7 @@ impl<O: Args> Command<O> {
 }
 
 fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Result<u8, Error> {
-    let result = search.check(&mut plan);
+    let result = search.check(&mut plan).map(|(report, _)| report);
     if let Some(file) = junit {
         let program = PathBuf::from(env::args_os().next().unwrap_or_default());
         let suite = program.file_stem().unwrap_or_default().to_string_lossy();
@@ -163,19 +173,18 @@ fn explore<A: Checkable>(
             return Ok(1);
         }
     };
-    let report = search.check(&mut system.plan)?;
+    let (report, paths) = search.check(&mut system.plan)?;
     drop(reservation);
 
     let mut text = format!("\nThe Explorer is at http://{address}/#/steps/0 until Ctrl-C.\n");
-    for entry in &report.entries {
-        if let Some(link) = explorer::link(entry) {
+    let viewer = explorer::Viewer::new(system, report, &paths);
+    for (entry, link) in viewer.entries() {
+        if let Some(link) = link {
             text += &format!("  {}: http://{address}/{link}\n", printable(&entry.name));
         }
     }
     print(&text)?;
-    explorer::Viewer::new(system, report)
-        .checker()
-        .serve(address);
+    viewer.checker().serve(address);
     Ok(0)
 }
 

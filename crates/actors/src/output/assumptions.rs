@@ -18,12 +18,20 @@ pub(crate) fn describe(plan: &Plan) -> String {
         count(settings.names.len(), "actor"),
         settings.names.join(", ")
     );
-    let mut unchecked = vec!["liveness, which is not offered for actors".to_owned()];
+    let mut unchecked = vec!["liveness without a time limit".to_owned()];
     if !plan.skipped.is_empty() {
         unchecked.push(plan.skipped.join(", "));
     }
+    let boundaries = plan
+        .boundaries
+        .iter()
+        .map(|boundary| format!("boundary: {}", boundary.name));
     let sections = [
-        ("Bounds", [vec![actors], faults].concat()),
+        ("Warning", warnings(plan)),
+        (
+            "Bounds",
+            [vec![actors], faults, boundaries.collect()].concat(),
+        ),
         ("Assumed", assumed(plan, &absent)),
         ("Not checked", unchecked),
     ];
@@ -35,6 +43,28 @@ pub(crate) fn describe(plan: &Plan) -> String {
         }
     }
     text
+}
+
+fn warnings(plan: &Plan) -> Vec<String> {
+    let settings = &plan.machine.settings;
+    let mut senders = Vec::from_iter(plan.machine.handlers.early_senders());
+    senders.retain(|actor| {
+        settings
+            .faults
+            .iter()
+            .any(|fault| fault.crashes(*actor) && !fault.count.is_zero())
+    });
+    if senders.is_empty() || settings.crashes_before_saves {
+        return Vec::new();
+    }
+    vec![
+        format!(
+            "a handler of {} sends before it saves",
+            settings.list(&senders)
+        ),
+        "no crash between the two was searched; save first, or add `crashes_before_saves`"
+            .to_owned(),
+    ]
 }
 
 /// A line for each fault that can happen, and the names of the others.
@@ -81,7 +111,7 @@ fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
             FaultKind::Duplicate => add("duplicates", times),
         }
     }
-    for (actors, percent) in &settings.drifts {
+    for (actors, percent) in settings.drifts.iter().filter(|(_, percent)| *percent > 0) {
         add(
             "drift",
             format!(
@@ -95,12 +125,26 @@ fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
 
 fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     let settings = &plan.machine.settings;
+    let atomic = if settings.crashes_before_saves {
+        "can crash before a save"
+    } else {
+        "is atomic"
+    };
     let mut lines = vec![match settings.tick {
         Some(tick) => format!(
-            "a tick is {tick:?}; all actors start at tick 0; a handler is atomic and takes no time"
+            "a tick is {tick:?}; all actors start together; a handler {atomic} and takes no time"
         ),
-        None => "a timer can fire at any time; a handler is atomic".to_owned(),
+        None => format!("a timer can fire at any time; a handler {atomic}"),
     }];
+    let untested = if plan.tests_for_real_clock {
+        ""
+    } else {
+        " (not tested)"
+    };
+    lines.push(format!("no handler reads the real clock{untested}"));
+    if !plan.machine.deadlines.is_empty() {
+        lines.push("an actor sees that a deadline has passed, even during a pause".to_owned());
+    }
     if !absent_faults.is_empty() {
         lines.push(format!("no {}", absent_faults.join(", no ")));
     }
@@ -121,7 +165,8 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
         .any(|it| matches!(it, Property::BuiltIn(BuiltIn::LostUpdate)))
     {
         lines.push(
-            "each resource keeps one value; a write builds on its client's last read or write"
+            "each resource keeps one value; a write builds on its version, or else its \
+             client's last access"
                 .to_owned(),
         );
     }

@@ -7,7 +7,7 @@ use crate::semantics::step::Input;
 
 const ROW: usize = 22;
 const CHARACTER: usize = 7;
-const MARGIN: usize = 44;
+const MARGIN: usize = 72;
 const INK: &str = "#1c2733";
 const LEASE: &str = "#2e9e6b";
 const PAUSED: &str = "#f0b429";
@@ -15,7 +15,7 @@ const DOWN: &str = "#9aa5b1";
 const VIOLATION: &str = "#c81e1e";
 
 pub(crate) fn svg(timeline: &Timeline<'_>) -> String {
-    let mut body = text(6, ROW, INK, "tick");
+    let mut body = text(6, ROW, INK, "time");
     let bottom = (timeline.rows.len() + 2) * ROW;
     let (mut lanes, mut left) = (Vec::new(), MARGIN);
     for name in &timeline.plan.machine.settings.names {
@@ -31,7 +31,7 @@ pub(crate) fn svg(timeline: &Timeline<'_>) -> String {
         let colour = if row.is_violation { VIOLATION } else { INK };
         body += &bars(row, &lanes, y);
         body += &arrows(row, &lanes, y);
-        body += &text(6, y, INK, &row.tick);
+        body += &text(6, y, INK, &row.time);
         body += &text(left + 8, y, colour, &row.text);
     }
     let legend = [(LEASE, "has a lease"), (PAUSED, "paused"), (DOWN, "down")];

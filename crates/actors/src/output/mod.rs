@@ -2,5 +2,6 @@
 
 pub(crate) mod assumptions;
 pub(crate) mod drawing;
+mod repeats;
 pub(crate) mod timeline;
 pub(crate) mod wording;

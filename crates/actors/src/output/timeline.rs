@@ -1,30 +1,32 @@
 //! Replays an execution with absolute times.
 
 use std::fmt;
+use std::time::Duration;
 
 use fencepost_escape::printable;
 
-use super::wording::{Made, count, sentences};
-use crate::limit::Limit::{AtMost, Unlimited};
+use super::repeats::{self, Repeat};
+use super::wording::{self, Made, actor_state, count, sentences};
 use crate::plan::{Plan, Property};
-use crate::semantics::handlers::Failure;
+use crate::semantics::failure::Failure;
 use crate::semantics::ledger::Lease;
 use crate::semantics::property::Evidence;
-use crate::semantics::step::{Move, Step, enabled};
+use crate::semantics::step::{Input, Move, Step};
 use crate::semantics::world::World;
 
 pub(crate) struct Timeline<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) rows: Vec<Row>,
     world: World,
-    now: usize,
+    now: Duration,
     /// The ticks that the last row stands for.
-    idle_ticks: usize,
+    idle_ticks: u32,
+    violated: Vec<&'a str>,
 }
 
 pub(crate) struct Row {
     /// Empty while time passes.
-    pub(crate) tick: String,
+    pub(crate) time: String,
     pub(crate) text: String,
     pub(crate) is_violation: bool,
     pub(crate) moves: Vec<Move>,
@@ -34,106 +36,139 @@ pub(crate) struct Row {
 }
 
 impl<'a> Timeline<'a> {
-    pub(crate) fn start(plan: &'a Plan) -> Self {
-        let mut made = Vec::new();
-        let world = plan
-            .machine
-            .start(&mut |it, events| made.push((it.clone(), events.to_vec())));
-        // A start is worth a row only if it has events, or fails.
-        let failed = made.pop_if(|_| world.failure.is_some());
-        made.retain(|(_, events)| !events.is_empty());
-        made.extend(failed);
+    pub(crate) fn replay(plan: &'a Plan, path: &[Step]) -> Self {
         let mut timeline = Timeline {
             plan,
             rows: Vec::new(),
-            world,
-            now: 0,
+            world: plan.machine.before_start(),
+            now: Duration::ZERO,
             idle_ticks: 0,
+            violated: Vec::new(),
         };
-        timeline.add_moves(&made);
-        timeline
-    }
-
-    pub(crate) fn replay(plan: &'a Plan, path: &[usize]) -> Self {
-        let mut timeline = Self::start(plan);
-        for index in path {
-            timeline.take(&enabled(&plan.machine.settings, &timeline.world)[*index]);
+        for step in path {
+            match step {
+                Step::Wait(ticks) => timeline.add_wait(*ticks),
+                Step::Moves(_) => timeline.add_moves(step),
+            }
+            timeline.add_violations();
         }
+        timeline.fold_repeats();
         timeline
     }
 
-    pub(crate) fn take(&mut self, step: &Step) {
-        let mut made = Vec::new();
-        let next = self
+    /// One row for the wait, and one for each expiry in it.
+    fn add_wait(&mut self, mut ticks: u32) {
+        let settings = &self.plan.machine.settings;
+        let joined = self.idle_ticks.checked_add(ticks).unwrap_or(ticks);
+        self.rows.pop_if(|_| joined > ticks);
+        self.add(wording::step(settings, &Step::Wait(joined)))
+            .time
+            .clear();
+        self.idle_ticks = joined;
+        while ticks > 0 {
+            let before = self.world.ledger.clone();
+            let left = |lease: &Lease| lease.ticks_left.ticks();
+            let part = before.leases.iter().filter_map(left).fold(ticks, u32::min);
+            self.world = self.plan.machine.next(&self.world, &Step::Wait(part));
+            self.now = self.now.saturating_add(settings.duration(part));
+            ticks -= part;
+            for leases in before.leases_by_client() {
+                let name = &settings.names[leases[0].client];
+                match leases
+                    .iter()
+                    .filter(|lease| left(lease) == Some(part))
+                    .count()
+                {
+                    0 => continue,
+                    1 => self.add(format!("{name}'s lease expires")),
+                    servers => self.add(format!("{name}'s lease expires on {servers} servers")),
+                };
+            }
+        }
+    }
+
+    fn add_moves(&mut self, step: &Step) {
+        let mut made: Vec<Made> = Vec::new();
+        self.world = self
             .plan
             .machine
-            .next(&self.world, step, &mut |it, events| {
-                made.push((it.clone(), events.to_vec()));
+            .next_with(&self.world, step, &mut |next, events| {
+                made.push((next.clone(), events.to_vec()));
             });
-        if *step == Step::Tick {
-            self.add_tick(next);
-        } else {
-            self.world = next;
-            self.add_moves(&made);
-        }
-    }
-
-    fn add_tick(&mut self, next: World) {
-        let ticks = self.idle_ticks + 1;
-        self.rows.pop_if(|_| ticks > 1);
-        let verb = if ticks == 1 { "passes" } else { "pass" };
-        self.add(format!("{} {verb}", count(ticks, "tick")))
-            .tick
-            .clear();
-        self.idle_ticks = ticks;
-
-        let before = std::mem::replace(&mut self.world, next);
-        self.now += 1;
-        for leases in before.ledger.leases_by_client() {
-            let name = &self.plan.machine.settings.names[leases[0].client];
-            match leases
-                .iter()
-                .filter(|it| it.ticks_left == AtMost(1))
-                .count()
-            {
-                0 => continue,
-                1 => self.add(format!("{name}'s lease expires")),
-                servers => self.add(format!("{name}'s lease expires on {servers} servers")),
-            };
-        }
-    }
-
-    fn add_moves(&mut self, made: &[Made]) {
-        let sentences = sentences(&self.plan.machine.settings, made);
+        // A start is worth a row only if it has events, crashes or fails.
+        let failed = made.pop_if(|_| self.world.failure.is_some());
+        made.retain(|(next, events)| {
+            next.input != Input::Start || next.crash.is_some() || !events.is_empty()
+        });
+        made.extend(failed);
+        let sentences = sentences(&self.plan.machine.settings, &made);
         let moves_per_row = if sentences.len() == 1 { made.len() } else { 1 };
         for (text, moves) in sentences.into_iter().zip(made.chunks(moves_per_row)) {
-            self.add(text).moves = moves.iter().map(|it| it.0.clone()).collect();
+            self.add(text).moves = moves.iter().map(|(next, _)| next.clone()).collect();
         }
-        let is_violated = |it: &&Property| it.evidence(&self.world) == Ok(Some(Evidence::Violated));
-        let violated: Vec<_> = self
+    }
+
+    fn is_violated(&self, property: &Property) -> bool {
+        property.evidence(&self.plan.machine, &self.world) == Ok(Some(Evidence::Violated))
+    }
+
+    /// A violation that lasts is marked only where it begins.
+    fn add_violations(&mut self) {
+        let all = self
             .plan
             .checked()
-            .filter(is_violated)
-            .map(Property::name)
-            .collect();
+            .filter(|property| self.is_violated(property));
+        let all = Vec::from_iter(all.map(Property::name));
+        let mut violated = all.clone();
+        violated.retain(|name| !self.violated.contains(name));
+        self.violated = all;
         let text = match &self.world.failure {
             Some(Failure::Panic(_)) => "^ panics".to_owned(),
-            Some(Failure::Invalid(_)) => "^ error".to_owned(),
+            Some(_) => "^ error".to_owned(),
             None if violated.is_empty() => return,
             None => format!("^ violates {}", violated.join(", ")),
         };
         let row = self.add(text);
         row.is_violation = true;
-        row.tick.clear();
+        row.time.clear();
         row.status.clear();
+    }
+
+    /// Replaces the repeats of a block by one row. The waits between its steps may differ.
+    fn fold_repeats(&mut self) {
+        let is_step = |row: &Row| row.is_violation || !row.time.is_empty();
+        let steps = Vec::from_iter((0..self.rows.len()).filter(|row| is_step(&self.rows[*row])));
+        // The step before a violation stays visible.
+        let is_cause = |row: usize| self.rows.get(row + 1).is_some_and(|next| next.is_violation);
+        let texts = steps
+            .iter()
+            .map(|&row| (&self.rows[row].text, is_cause(row).then_some(row)));
+        let found = repeats::find(&Vec::from_iter(texts));
+        for Repeat {
+            start,
+            length,
+            times,
+        } in found.into_iter().rev()
+        {
+            let first = steps[start + length - 1] + 1;
+            let last = steps[start + length * (times + 1) - 1];
+            let block = if length == 1 {
+                "step repeats".to_owned()
+            } else {
+                format!("{length} steps repeat")
+            };
+            self.rows[last].text = format!("(the last {block} {})", count(times, "more time"));
+            self.rows[last].moves.clear();
+            self.rows.drain(first..last);
+        }
     }
 
     fn add(&mut self, text: String) -> &mut Row {
         self.idle_ticks = 0;
         let has_clock = self.plan.machine.settings.tick.is_some();
         self.rows.push(Row {
-            tick: if has_clock {
-                self.now.to_string()
+            time: if has_clock {
+                time(self.now)
             } else {
                 "-".to_owned()
             },
@@ -152,9 +187,12 @@ impl<'a> Timeline<'a> {
         let mut parts = Vec::new();
         for leases in self.world.ledger.leases.chunk_by(is_alike) {
             let name = &names[leases[0].client];
-            let end = match leases[0].ticks_left {
-                AtMost(ticks) => (self.now + ticks as usize).to_string(),
-                Unlimited => "released".to_owned(),
+            let end = match leases[0].ticks_left.ticks() {
+                Some(ticks) => time(
+                    self.now
+                        .saturating_add(self.plan.machine.settings.duration(ticks)),
+                ),
+                None => "released".to_owned(),
             };
             parts.push(match leases.len() {
                 1 => format!("{name} until {end}"),
@@ -172,10 +210,22 @@ impl<'a> Timeline<'a> {
     }
 }
 
+fn time(since_start: Duration) -> String {
+    if since_start.is_zero() {
+        "0s".to_owned()
+    } else {
+        format!("{since_start:?}")
+    }
+}
+
 impl fmt::Display for Timeline<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut lines = vec![["tick", "step", "leases and pauses"]];
-        lines.extend(self.rows.iter().map(|it| [&*it.tick, &it.text, &it.status]));
+        let mut lines = vec![["time", "step", "leases and pauses"]];
+        lines.extend(
+            self.rows
+                .iter()
+                .map(|row| [&*row.time, &row.text, &row.status]),
+        );
         let width = lines
             .iter()
             .map(|it| it[1].chars().count())
@@ -183,12 +233,38 @@ impl fmt::Display for Timeline<'_> {
             .unwrap_or(0);
         // One long message must not push every status off the screen.
         let width = width.min(80);
-        for [tick, text, status] in lines {
+        let time_width = lines
+            .iter()
+            .map(|[time, ..]| time.chars().count())
+            .fold(0, usize::max);
+        for [time, text, status] in lines {
             writeln!(
                 f,
                 "{}",
-                format!("{tick:>4}  {text:width$}  {status}").trim_end()
+                format!("{time:>time_width$}  {text:width$}  {status}").trim_end()
             )?;
+        }
+        if self
+            .plan
+            .checked()
+            .any(|property| !property.is_built_in() && self.is_violated(property))
+        {
+            writeln!(f, "The actors' states at the end:")?;
+            for (name, process) in self
+                .plan
+                .machine
+                .settings
+                .names
+                .iter()
+                .zip(&self.world.actors)
+            {
+                let saved = process
+                    .storage
+                    .as_ref()
+                    .map(|saved| format!(", saved {saved:?}"));
+                let line = actor_state(name, process) + &saved.unwrap_or_default();
+                writeln!(f, "  {}", printable(&line))?;
+            }
         }
         Ok(())
     }

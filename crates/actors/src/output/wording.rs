@@ -4,9 +4,10 @@ use fencepost_escape::printable;
 
 use crate::event::{Event, Kind};
 use crate::limit::Limit::{AtMost, Unlimited};
+use crate::semantics::countdown::Countdown;
 use crate::semantics::settings::Settings;
 use crate::semantics::step::{Input, Move, Step};
-use crate::semantics::world::World;
+use crate::semantics::world::{Process, World};
 
 /// A move with its events.
 pub(crate) type Made = (Move, Vec<Event>);
@@ -16,10 +17,10 @@ pub(crate) fn count(number: usize, noun: &str) -> String {
 }
 
 pub(crate) fn step(settings: &Settings, step: &Step) -> String {
-    let Step::Moves(moves) = step else {
-        return "a tick passes".to_owned();
-    };
-    let made: Vec<_> = moves.iter().map(|it| (it.clone(), Vec::new())).collect();
+    if let Step::Wait(ticks) = step {
+        return format!("time passes: {:?}", settings.duration(*ticks));
+    }
+    let made = Vec::from_iter(step.moves().iter().map(|made| (made.clone(), Vec::new())));
     sentences(settings, &made).join("; ")
 }
 
@@ -74,41 +75,57 @@ fn sentence(names: &[&str], (made, events): &Made) -> String {
             Kind::Renew(_) => format!(", renews {client}'s lease"),
             Kind::Release => format!(", releases {client}"),
             Kind::Token(token) => format!(", takes token {token}"),
-            Kind::Read => ", sends its value".to_owned(),
-            Kind::Write | Kind::BlindWrite => ", accepts the write".to_owned(),
+            Kind::Read(Some(version)) => format!(", sends version {version}"),
+            Kind::Write(Some(versions)) => {
+                format!(", accepts the write from version {}", versions.basis)
+            }
+            Kind::Read(None) => ", sends its value".to_owned(),
+            Kind::Write(None) | Kind::BlindWrite => ", accepts the write".to_owned(),
         };
+    }
+    if made.crash.is_some() {
+        text += ", sends, and crashes before it saves";
     }
     printable(&text)
 }
 
+pub(crate) fn actor_state(name: &str, process: &Process) -> String {
+    match &process.state {
+        Some(state) if process.pause.is_some() => format!("{name} (paused): {state:?}"),
+        Some(state) => format!("{name}: {state:?}"),
+        None => format!("{name} is down"),
+    }
+}
+
 /// Each actor with its storage, its timers, and the messages on their way to it.
 pub(crate) fn state(settings: &Settings, world: &World) -> String {
-    let within = |deadline| match deadline {
-        AtMost::<u32>(ticks) => format!("within {}", count(ticks as usize, "tick")),
-        Unlimited => "at any time".to_owned(),
+    let within = |latest: Countdown| match latest.ticks() {
+        Some(0) => "now".to_owned(),
+        Some(ticks) => format!("within {:?}", settings.duration(ticks)),
+        None => "at any time".to_owned(),
     };
     let mut lines = Vec::from_iter(world.failure.iter().map(|it| format!("{it:?}")));
     for (actor, process) in world.actors.iter().enumerate() {
-        let name = &settings.names[actor];
-        lines.push(match &process.state {
-            Some(state) if process.pause.is_some() => format!("{name} (paused): {state:?}"),
-            Some(state) => format!("{name}: {state:?}"),
-            None => format!("{name} is down"),
-        });
+        lines.push(actor_state(&settings.names[actor], process));
         lines.extend(process.storage.iter().map(|it| format!("  saved {it:?}")));
-        for it in world.timers.iter().filter(|it| it.actor == actor) {
+        for set in world.timers.iter().filter(|set| set.actor == actor) {
             lines.push(format!(
                 "  timer {:?} is due {}",
-                it.timer,
-                within(it.deadline)
+                set.timer,
+                within(set.window.latest)
             ));
         }
-        for it in world.network.messages.iter().filter(|it| it.dst == actor) {
+        for sent in world
+            .network
+            .messages
+            .iter()
+            .filter(|sent| sent.dst == actor)
+        {
             lines.push(format!(
                 "  {:?} from {} arrives {}",
-                it.msg,
-                settings.names[it.src],
-                within(it.deadline)
+                sent.msg,
+                settings.names[sent.src],
+                within(sent.latest)
             ));
         }
     }

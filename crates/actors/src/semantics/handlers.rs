@@ -1,104 +1,33 @@
-//! Calls the user's actors and event mapping, and caches the results.
+//! Caches the reactions of the actors, and checks that they are deterministic and symmetric.
 
-use std::borrow::Cow;
-use std::collections::{BTreeMap, HashMap};
-use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::collections::{BTreeSet, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+use std::{iter, thread};
 
 use foldhash::fast::FixedState;
-use stateright::actor::{Actor, Command, Id, Out};
 
-use super::value::{Interner, Value};
-use crate::event::{Event, Observation};
+use super::failure::{Failure, asymmetric, catch_panic, invalid};
+use super::reaction::{Call, Checkable, Mapping, Reaction, react};
+use super::settings::Settings;
+use super::value::Interner;
+use crate::event::Kind;
 
-/// An [`Actor`] whose types can be shared with the thread of the search. Every such actor implements this trait.
-pub trait Checkable:
-    Actor<
-        Msg: Send + Sync,
-        State: Send + Sync,
-        Timer: Send + Sync,
-        Random: Send + Sync,
-        Storage: Send + Sync,
-    > + Send
-    + Sync
-    + 'static
-{
-}
+/// Long enough for a clock that counts whole seconds to advance.
+const CLOCK_TEST_GAP: Duration = Duration::from_millis(1020);
 
-impl<A> Checkable for A
-where
-    A: Actor + Send + Sync + 'static,
-    A::Msg: Send + Sync,
-    A::State: Send + Sync,
-    A::Timer: Send + Sync,
-    A::Random: Send + Sync,
-    A::Storage: Send + Sync,
-{
-}
-
-/// Why an execution cannot go on.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Failure {
-    Panic(String),
-    /// The system is described wrongly.
-    Invalid(String),
-}
-
-/// Runs the user's code.
-pub(crate) fn catch_panic<T>(code: impl FnOnce() -> T) -> Result<T, Failure> {
-    catch_unwind(AssertUnwindSafe(code)).map_err(|payload| {
-        let formatted = payload.downcast_ref::<String>().map(String::as_str);
-        let message = formatted.or(payload.downcast_ref::<&str>().copied());
-        Failure::Panic(message.unwrap_or("no message").to_owned())
-    })
-}
-
-/// A handler with its arguments.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) enum Call {
-    Start {
-        storage: Option<Value>,
-    },
-    Message {
-        state: Value,
-        src: usize,
-        msg: Value,
-    },
-    Timeout {
-        state: Value,
-        timer: Value,
-    },
-    Random {
-        state: Value,
-        choice: Value,
-    },
-}
-
-/// The net effect of a handler's commands, in a canonical order.
-#[derive(Default, PartialEq)]
-pub(crate) struct Commands {
-    pub(crate) sends: Vec<(usize, Value)>,
-    /// By the timer's key. No range cancels the timer.
-    pub(crate) timers: BTreeMap<u64, (Value, Option<Range<Duration>>)>,
-    pub(crate) choices: BTreeMap<String, Vec<Value>>,
-    pub(crate) save: Option<Value>,
-}
-
-pub(crate) struct Reaction {
-    pub(crate) state: Value,
-    pub(crate) commands: Commands,
-    pub(crate) events: Vec<Event>,
-}
-
-pub(crate) type Mapping<A> = Arc<dyn Fn(Observation<'_, A>, &mut Vec<Event>) + Send + Sync>;
 type Dispatch = dyn Fn(usize, &Call, &mut Interner) -> Reaction + Send + Sync;
-type Cache = HashMap<(usize, Call), Result<Arc<Reaction>, Failure>, FixedState>;
 
 pub(crate) struct Handlers {
     dispatch: Box<Dispatch>,
-    memory: Mutex<(Interner, Cache)>,
+    cache: Mutex<Cache>,
+}
+
+#[derive(Default)]
+struct Cache {
+    values: Interner,
+    reactions: HashMap<(usize, Call), Result<Arc<Reaction>, Failure>, FixedState>,
+    last_new_call: Option<Instant>,
 }
 
 impl Handlers {
@@ -107,108 +36,173 @@ impl Handlers {
             dispatch: Box::new(move |id, call, values| {
                 react(&*actors[id], id.into(), call, &mapping, values)
             }),
-            memory: Mutex::default(),
+            cache: Mutex::default(),
         }
     }
 
     /// A new call runs twice, to expose a handler that depends on more than its arguments.
-    pub(crate) fn call(&self, actor: usize, call: Call) -> Result<Arc<Reaction>, Failure> {
-        let (values, cache) = &mut *self.memory.lock().expect("panics are caught");
-        let result = cache.entry((actor, call)).or_insert_with_key(|(_, call)| {
-            let mut run = || catch_panic(|| (self.dispatch)(actor, call, values));
-            let (first, second) = (run()?, run()?);
-            if first.state != second.state || first.commands != second.commands {
-                return Err(Failure::Invalid(NOT_DETERMINISTIC.to_owned()));
-            }
-            Ok(Arc::new(first))
-        });
+    pub(crate) fn call(
+        &self,
+        settings: &Settings,
+        actor: usize,
+        call: Call,
+    ) -> Result<Arc<Reaction>, Failure> {
+        let Cache {
+            values,
+            reactions,
+            last_new_call,
+        } = &mut *self.cache();
+        let result = reactions
+            .entry((actor, call))
+            .or_insert_with_key(|(_, call)| {
+                let reaction = self.run(actor, call, values)?;
+                if !self.repeats(actor, call, &reaction, values) {
+                    return invalid(not_deterministic(&settings.names[actor]));
+                }
+                if !settings.interchangeable.is_empty() {
+                    self.require_symmetry(settings, actor, call, &reaction, values)?;
+                }
+                *last_new_call = Some(Instant::now());
+                Ok(Arc::new(reaction))
+            });
         result.clone()
     }
-}
 
-const NOT_DETERMINISTIC: &str = "a handler gave two results for the same arguments; keep all that changes in the \
-    actor's state, and use `set_timer` and `choose_random` instead of the real clock and random numbers";
+    /// Repeats every call over a second after it first ran, to expose the use of the real clock.
+    pub(crate) fn require_no_real_clock(&self, settings: &Settings) -> Result<(), String> {
+        let Cache {
+            values,
+            reactions,
+            last_new_call,
+        } = &mut *self.cache();
+        if let Some(last) = last_new_call {
+            thread::sleep(CLOCK_TEST_GAP.saturating_sub(last.elapsed()));
+        }
+        let changed = reactions.iter().filter(|((actor, call), result)| {
+            result
+                .as_ref()
+                .is_ok_and(|first| !self.repeats(*actor, call, first, values))
+        });
+        let actor = changed.map(|((actor, _), _)| *actor).min();
+        actor.map_or(Ok(()), |actor| {
+            Err(not_deterministic(&settings.names[actor]))
+        })
+    }
 
-fn react<A: Checkable>(
-    actor: &A,
-    id: Id,
-    call: &Call,
-    mapping: &Mapping<A>,
-    values: &mut Interner,
-) -> Reaction {
-    let (mut out, mut events) = (Out::new(), Vec::new());
-    let mut next;
-    match call {
-        Call::Start { storage } => {
-            let storage = storage.as_ref().map(Value::get).cloned();
-            next = Cow::Owned(actor.on_start(id, &storage, &mut out));
-        }
-        Call::Message { state, src, msg } => {
-            let (state, src, dst, msg) = (state.get(), Id::from(*src), id, msg.get());
-            mapping(
-                Observation::Received {
-                    src,
-                    dst,
-                    msg,
-                    state,
-                },
-                &mut events,
-            );
-            next = Cow::Borrowed(state);
-            actor.on_msg(id, &mut next, src, msg.clone(), &mut out);
-        }
-        Call::Timeout { state, timer } => {
-            let (state, timer) = (state.get(), timer.get());
-            mapping(Observation::Timeout { id, timer, state }, &mut events);
-            next = Cow::Borrowed(state);
-            actor.on_timeout(id, &mut next, timer, &mut out);
-        }
-        Call::Random { state, choice } => {
-            next = Cow::Borrowed(state.get());
-            actor.on_random(id, &mut next, choice.get(), &mut out);
-        }
+    /// The actors that have sent before they saved, in any call so far.
+    pub(crate) fn early_senders(&self) -> BTreeSet<usize> {
+        let cache = self.cache();
+        let early = cache.reactions.iter().filter(|(_, result)| {
+            result
+                .as_ref()
+                .is_ok_and(|reaction| !reaction.before_saves.is_empty())
+        });
+        early.map(|((actor, _), _)| *actor).collect()
     }
-    for command in out.iter() {
-        if let Command::Send(dst, msg) = command {
-            mapping(
-                Observation::Sent {
-                    src: id,
-                    dst: *dst,
-                    msg,
-                    state: &next,
-                },
-                &mut events,
-            );
-        }
-    }
-    Reaction {
-        state: values.intern(next.into_owned()),
-        commands: Commands::new(out, values),
-        events,
-    }
-}
 
-impl Commands {
-    fn new<A: Checkable>(out: Out<A>, values: &mut Interner) -> Self {
-        let mut all = Commands::default();
-        for command in out {
-            match command {
-                Command::Send(dst, msg) => all.sends.push((dst.into(), values.intern(msg))),
-                Command::SetTimer(timer, range) => all.set(values.intern(timer), Some(range)),
-                Command::CancelTimer(timer) => all.set(values.intern(timer), None),
-                Command::ChooseRandom(key, mut options) => {
-                    options.sort();
-                    let options = options.into_iter().map(|it| values.intern(it));
-                    all.choices.insert(key, options.collect());
-                }
-                Command::Save(storage) => all.save = Some(values.intern(storage)),
+    fn cache(&self) -> MutexGuard<'_, Cache> {
+        self.cache.lock().expect("panics are caught")
+    }
+
+    fn run(&self, actor: usize, call: &Call, values: &mut Interner) -> Result<Reaction, Failure> {
+        catch_panic(|| (self.dispatch)(actor, call, values))
+    }
+
+    fn repeats(&self, actor: usize, call: &Call, first: &Reaction, values: &mut Interner) -> bool {
+        self.run(actor, call, values).is_ok_and(|second| {
+            first.state == second.state && first.effects.commands == second.effects.commands
+        })
+    }
+
+    /// Renaming the servers in a call must rename them in the reaction, and change nothing else.
+    /// Swaps of neighbours generate all renamings, so they are tried on every renamed call.
+    fn require_symmetry(
+        &self,
+        settings: &Settings,
+        actor: usize,
+        call: &Call,
+        reaction: &Reaction,
+        values: &mut Interner,
+    ) -> Result<(), Failure> {
+        let Settings {
+            interchangeable: servers,
+            names,
+            ..
+        } = settings;
+        for event in &reaction.effects.events {
+            let is_lease = matches!(event.kind, Kind::Grant(_) | Kind::Renew(_) | Kind::Release);
+            if servers.contains(&event.client) || (servers.contains(&event.actor) && !is_lease) {
+                return asymmetric("an event makes one a client or a resource; list only servers");
             }
         }
-        all.sends.sort_by_key(|(dst, _)| *dst);
-        all
+        let mut seen = vec![(actor, call.clone())];
+        let mut open = vec![(actor, call.clone(), reaction.clone())];
+        while let Some((actor, call, reaction)) = open.pop() {
+            for (&one, &other) in servers.iter().zip(&servers[1..]) {
+                let swap = |id| {
+                    if id == one {
+                        other
+                    } else if id == other {
+                        one
+                    } else {
+                        id
+                    }
+                };
+                let (peer, mut call) = (swap(actor), call.clone());
+                if let Call::Message { src, .. } = &mut call {
+                    *src = swap(*src);
+                }
+                let expected = renamed(reaction.clone(), swap);
+                let found = self.run(peer, &call, values);
+                if found.as_ref() != Ok(&expected) {
+                    return asymmetric(&format!(
+                        "with {} and {} swapped, a handler of {} {}",
+                        names[one],
+                        names[other],
+                        names[actor],
+                        difference(&expected, found.ok())
+                    ));
+                }
+                if !seen.contains(&(peer, call.clone())) {
+                    seen.push((peer, call.clone()));
+                    open.push((peer, call, expected));
+                }
+            }
+        }
+        Ok(())
     }
+}
 
-    fn set(&mut self, timer: Value, range: Option<Range<Duration>>) {
-        self.timers.insert(timer.key(), (timer, range));
+fn renamed(mut reaction: Reaction, rename: impl Fn(usize) -> usize) -> Reaction {
+    for effects in iter::once(&mut reaction.effects).chain(&mut reaction.before_saves) {
+        for (dst, _) in &mut effects.commands.sends {
+            *dst = rename(*dst);
+        }
+        effects.commands.sends.sort_by_key(|(dst, _)| *dst);
+        for event in &mut effects.events {
+            event.actor = rename(event.actor);
+        }
     }
+    reaction
+}
+
+fn difference(expected: &Reaction, found: Option<Reaction>) -> &'static str {
+    match found {
+        None => "panics; let it treat them alike",
+        Some(found) if found.state != expected.state => {
+            "reaches another state; count the servers instead of storing their ids"
+        }
+        Some(found) if found.effects.events != expected.effects.events => {
+            "has other events; map the servers alike"
+        }
+        Some(_) => "has other messages, timers or saves; let it treat them alike",
+    }
+}
+
+fn not_deterministic(name: &str) -> String {
+    format!(
+        "a handler of {name} gave two results for the same arguments; instead of reading the real \
+         clock, set a timer and name it in `deadlines`; use `choose_random` for random numbers, \
+         and keep all that changes in the actor's state"
+    )
 }

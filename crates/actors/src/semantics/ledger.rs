@@ -3,9 +3,11 @@
 //! The ledger keeps no history: a grant is forgotten once nothing refers to it, and a value is only current or
 //! outdated. So actors with finitely many states have a finite search, however long they run.
 
-use super::network::{Context, Network};
+use super::countdown::Countdown;
+use super::network::{Context, Message, Network};
 use super::property::{BuiltIn, Evidence};
-use crate::limit::Limit;
+use super::value::Value;
+use crate::event::{Kind, Versions};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Ledger {
@@ -13,12 +15,14 @@ pub(crate) struct Ledger {
     pub(crate) leases: Vec<Lease>,
     /// Oldest first. Everything else refers to a grant by its index here.
     grants: Vec<Grant>,
-    /// One for each actor.
+    /// One for each actor, or none if the system has no events.
     clients: Vec<Client>,
     highest_token: Option<u64>,
     written: Resources,
     /// Those that have not saved anything since their last write.
     unsaved: Resources,
+    /// Of the resources whose version is known, in their order.
+    versions: Vec<Version>,
     /// From the last step only.
     pub(crate) evidence: Vec<(BuiltIn, Evidence)>,
 }
@@ -27,7 +31,7 @@ pub(crate) struct Ledger {
 pub(crate) struct Lease {
     pub(crate) client: usize,
     pub(crate) server: usize,
-    pub(crate) ticks_left: Limit<u32>,
+    pub(crate) ticks_left: Countdown,
     pub(crate) predates_crash: bool,
 }
 
@@ -37,6 +41,14 @@ struct Grant {
     token_range: Option<TokenRange>,
     /// Those that have accepted a write under a later grant.
     overtaken_at: Resources,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Version {
+    resource: usize,
+    number: u64,
+    /// The writer and its message, until it reads again. An equal message is a retry.
+    request: Option<(usize, Value)>,
 }
 
 /// The highest token of the earlier grants, and the lowest of the later ones.
@@ -87,13 +99,6 @@ impl Ledger {
         quorums.map(|it| it[0].client)
     }
 
-    pub(crate) fn tick(&mut self) {
-        self.leases.retain_mut(|lease| {
-            lease.ticks_left.count_down();
-            !lease.ticks_left.is_zero()
-        });
-    }
-
     pub(crate) fn grant(&mut self, lease: Lease, is_renewal: bool, quorum: usize) {
         let Lease { client, server, .. } = lease;
         let replaced = self.remove_lease(server, client);
@@ -139,7 +144,7 @@ impl Ledger {
         let Some(lease) = self.remove_lease(server, client) else {
             return;
         };
-        let is_session_end = sender.is_none() && lease.ticks_left == Limit::Unlimited;
+        let is_session_end = sender.is_none() && lease.ticks_left == Countdown::Never;
         if sender != Some(client) && server != client && !is_session_end {
             let reason =
                 "a lease is released without its client's request; map only the sender's release";
@@ -161,6 +166,10 @@ impl Ledger {
 
     pub(crate) fn token(&mut self, client: usize, token: u64) {
         let Some(own) = self.clients[client].under else {
+            // The highest token is another client's, and equal tokens are wrong in either order.
+            if self.clients[client].has_had_lease && self.highest_token == Some(token) {
+                return self.judge(BuiltIn::TokenOrder, true);
+            }
             return self.doubt(
                 BuiltIn::TokenOrder,
                 "a client takes a token before it has heard of any grant",
@@ -190,7 +199,7 @@ impl Ledger {
     }
 
     /// The recipient of the message at `index` accepts it as a write.
-    pub(crate) fn write(&mut self, network: &mut Network, index: usize, is_blind: bool) {
+    pub(crate) fn write(&mut self, network: &mut Network, index: usize, kind: Kind) {
         let request = &network.messages[index];
         let (resource, context) = (request.dst, request.context);
         let is_overwrite = self.written.contains(resource);
@@ -217,7 +226,14 @@ impl Ledger {
                 "a client writes before it has heard of any grant",
             );
         }
-        if is_overwrite && !is_blind {
+        let versions = if let Kind::Write(versions) = kind {
+            versions
+        } else {
+            None
+        };
+        if let Some(is_outdated) = self.replace_version(request, versions) {
+            self.judge(BuiltIn::LostUpdate, is_outdated);
+        } else if is_overwrite && kind != Kind::BlindWrite {
             self.judge(BuiltIn::LostUpdate, context.basis_is_outdated);
             if !self.grants.is_empty() && !self.clients[request.src].has_had_lease {
                 self.doubt(
@@ -229,6 +245,61 @@ impl Ledger {
         self.written.set(resource, true);
         self.unsaved.set(resource, true);
         self.replace_value(network, index);
+    }
+
+    /// A read tells the version only after a write that had none. So a resource that serves an old
+    /// value does not make it current.
+    pub(crate) fn read(&mut self, resource: usize, client: usize, number: Option<u64>) {
+        match (self.find_version(resource), number) {
+            (Ok(index), _) => {
+                self.versions[index]
+                    .request
+                    .take_if(|(writer, _)| *writer == client);
+            }
+            (Err(index), Some(number)) if self.written.contains(resource) => {
+                self.versions.insert(
+                    index,
+                    Version {
+                        resource,
+                        number,
+                        request: None,
+                    },
+                );
+            }
+            _ => {}
+        }
+    }
+
+    fn find_version(&self, resource: usize) -> Result<usize, usize> {
+        self.versions
+            .binary_search_by_key(&resource, |version| version.resource)
+    }
+
+    /// Returns whether the write builds on an outdated version, if the versions decide that.
+    fn replace_version(&mut self, write: &Message, versions: Option<Versions>) -> Option<bool> {
+        let resource = write.dst;
+        let (index, old) = match self.find_version(resource) {
+            Ok(index) => (index, Some(self.versions.remove(index))),
+            Err(index) => (index, None),
+        };
+        let Versions { basis, new } = versions?;
+        if new <= basis {
+            self.doubt(
+                BuiltIn::LostUpdate,
+                "a write does not raise the version; count the writes",
+            );
+        }
+        let request = Some((write.src, write.msg.clone()));
+        let replaced = old.filter(|old| old.request != request);
+        self.versions.insert(
+            index,
+            Version {
+                resource,
+                number: new,
+                request,
+            },
+        );
+        replaced.map(|old| old.number != basis)
     }
 
     /// Only the writer knows the new value: from the message at `index` until its next read.
@@ -261,6 +332,9 @@ impl Ledger {
 
     /// The context of a message that is sent now.
     pub(crate) fn context(&self, src: usize, dst: usize, answers_read: bool) -> Context {
+        if self.clients.is_empty() {
+            return Context::default();
+        }
         Context {
             under: self.clients[src].under,
             announces: self
@@ -274,7 +348,9 @@ impl Ledger {
 
     pub(crate) fn receive(&mut self, network: &mut Network, index: usize) {
         let message = &network.messages[index];
-        let client = &mut self.clients[message.dst];
+        let Some(client) = self.clients.get_mut(message.dst) else {
+            return;
+        };
         client.under = client.under.max(message.context.announces);
         if let Some(is_outdated) = message.context.answer_is_outdated {
             client.outdated_at.set(message.src, is_outdated);
@@ -290,7 +366,9 @@ impl Ledger {
         for lease in &mut self.leases {
             lease.predates_crash |= lease.server == actor;
         }
-        self.clients[actor].outdated_at = self.written;
+        if let Some(client) = self.clients.get_mut(actor) {
+            client.outdated_at = self.written;
+        }
         for dst in 0..self.clients.len() {
             network.end_basis(actor, dst);
         }
@@ -303,6 +381,14 @@ impl Ledger {
     }
 
     pub(crate) fn forget_unused_grants(&mut self, network: &mut Network) {
+        if self.grants.is_empty() {
+            return;
+        }
+        for message in &mut network.messages {
+            if message.context.announces <= self.clients[message.dst].under {
+                message.context.announces = None;
+            }
+        }
         let of_clients = self
             .clients
             .iter_mut()

@@ -1,9 +1,14 @@
-//! The transition system. Only `handlers` knows the types of the user's actors.
+//! The transition system. Only `reaction` knows the types of the user's actors.
 
+pub(crate) mod condition;
+pub(crate) mod countdown;
+pub(crate) mod enabled;
+pub(crate) mod failure;
 pub(crate) mod handlers;
 pub(crate) mod ledger;
 pub(crate) mod network;
 pub(crate) mod property;
+pub(crate) mod reaction;
 pub(crate) mod settings;
 pub(crate) mod step;
 pub(crate) mod transition;

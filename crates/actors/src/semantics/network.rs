@@ -1,22 +1,65 @@
 //! The messages in flight.
 
+use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
+use super::countdown::Countdown;
 use super::value::Value;
-use crate::limit::Limit;
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Message {
     pub(crate) src: usize,
     pub(crate) dst: usize,
     pub(crate) msg: Value,
     /// The ticks within which it arrives.
-    pub(crate) deadline: Limit<u32>,
+    pub(crate) latest: Countdown,
+    /// Whether it stands for one or more equal messages. See `Machine::folds_resends`.
+    pub(crate) is_repeated: bool,
     pub(crate) context: Context,
 }
 
+/// Messages are most of a state, so their small fields are hashed as one word.
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let Message {
+            src,
+            dst,
+            ref msg,
+            latest,
+            is_repeated,
+            context,
+        } = *self;
+        let Context {
+            under,
+            announces,
+            answer_is_outdated,
+            basis_is_outdated,
+            ends_basis,
+        } = context;
+        let is_plain = under.is_none() && announces.is_none() && answer_is_outdated.is_none();
+        let has_countdown = latest != Countdown::Never;
+        let flags = [
+            is_plain,
+            has_countdown,
+            is_repeated,
+            basis_is_outdated,
+            ends_basis,
+        ];
+        let word = flags
+            .into_iter()
+            .fold(src << 8 | dst, |word, flag| word << 1 | usize::from(flag));
+        hasher.write_u128(u128::from(msg.key()) << 64 | word as u128);
+        if has_countdown {
+            latest.hash(hasher);
+        }
+        if !is_plain {
+            (under, announces, answer_is_outdated).hash(hasher);
+        }
+    }
+}
+
 /// What the ledger knows about a message. Actors cannot see it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Context {
     /// The grant that the sender was under.
     pub(crate) under: Option<usize>,
@@ -52,6 +95,19 @@ impl Network {
     pub(crate) fn send(&mut self, message: Message) {
         let end = self.link(message.src, message.dst).end;
         self.messages.insert(end, message);
+    }
+
+    /// Removes a repeated message that `next`, which is about to be sent, can stand for.
+    pub(crate) fn remove_repeat_of(&mut self, next: &Message, order_matters: bool) {
+        let link = self.link(next.src, next.dst);
+        let candidates = if order_matters { 1 } else { link.len() };
+        let equal = link.rev().take(candidates).find(|&index| {
+            let earlier = &self.messages[index];
+            earlier.is_repeated && earlier.msg == next.msg && earlier.context == next.context
+        });
+        if let Some(index) = equal {
+            self.remove(index);
+        }
     }
 
     pub(crate) fn remove(&mut self, index: usize) {

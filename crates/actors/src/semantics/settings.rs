@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use stateright::actor::model_timeout;
 
-use super::handlers::Failure;
+use super::countdown::{Countdown, Window};
+use super::failure::{Failure, asymmetric, invalid};
 use crate::limit::Limit::{self, AtMost, Unlimited};
 
 /// The ledger keeps sets of actors in a `u64`.
@@ -22,6 +23,9 @@ pub(crate) struct Settings {
     /// Actors, and the percentage by which their timers can be wrong.
     pub(crate) drifts: Vec<(Vec<usize>, u32)>,
     pub(crate) lockstep: Vec<usize>,
+    pub(crate) interchangeable: Vec<usize>,
+    pub(crate) crashes_before_saves: bool,
+    pub(crate) has_events: bool,
     pub(crate) quorum: usize,
 }
 
@@ -40,8 +44,15 @@ pub(crate) enum FaultKind {
     Duplicate,
 }
 
-pub(crate) fn invalid<T>(message: impl Into<String>) -> Result<T, Failure> {
-    Err(Failure::Invalid(message.into()))
+impl Fault {
+    pub(crate) fn crashes(&self, actor: usize) -> bool {
+        matches!(&self.kind, FaultKind::Crash(actors) if actors.contains(&actor))
+    }
+
+    pub(crate) fn pauses(&self, actor: usize) -> bool {
+        matches!(&self.kind, FaultKind::Pause(actors, length)
+            if actors.contains(&actor) && *length != AtMost(Duration::ZERO))
+    }
 }
 
 impl Settings {
@@ -54,6 +65,9 @@ impl Settings {
             faults: Vec::new(),
             drifts: Vec::new(),
             lockstep: Vec::new(),
+            interchangeable: Vec::new(),
+            crashes_before_saves: false,
+            has_events: false,
             quorum: 1,
         }
     }
@@ -77,6 +91,20 @@ impl Settings {
         self.limit("the delay", self.delay)?;
         for actor in &self.lockstep {
             self.require_actor("`lockstep`", *actor)?;
+        }
+        for actor in &self.interchangeable {
+            self.require_actor("`interchangeable`", *actor)?;
+        }
+        if !self.lockstep.is_empty()
+            && (!self.interchangeable.is_empty() || self.crashes_before_saves)
+        {
+            return invalid(
+                "`lockstep` excludes `interchangeable` and `crashes_before_saves`; remove it",
+            );
+        }
+        let is_crash = |fault: &Fault| matches!(fault.kind, FaultKind::Crash(_));
+        if self.crashes_before_saves && !self.faults.iter().any(is_crash) {
+            return invalid("`crashes_before_saves` affects no actor; add `crashes`");
         }
         for fault in &self.faults {
             match &fault.kind {
@@ -103,6 +131,16 @@ impl Settings {
                 "{fault} names no actor; list those that it affects"
             ));
         }
+        let servers = &self.interchangeable;
+        let named = servers
+            .iter()
+            .filter(|server| actors.contains(server))
+            .count();
+        if named != 0 && named != servers.len() {
+            return asymmetric(&format!(
+                "{fault} names only some of them; name all or none"
+            ));
+        }
         for actor in actors {
             self.require_actor(fault, *actor)?;
             if self.lockstep.contains(actor) {
@@ -126,13 +164,12 @@ impl Settings {
     }
 
     /// The earliest and the latest tick of a timer, from now.
-    pub(crate) fn timer(
-        &self,
-        actor: usize,
-        range: &Range<Duration>,
-    ) -> Result<(u32, Limit<u32>), Failure> {
+    pub(crate) fn timer(&self, actor: usize, range: &Range<Duration>) -> Result<Window, Failure> {
         if self.tick.is_none() || *range == model_timeout() {
-            return Ok((0, Unlimited));
+            return Ok(Window {
+                earliest: Countdown::ZERO,
+                latest: Countdown::Never,
+            });
         }
         if range.start > range.end {
             return invalid(format!(
@@ -144,27 +181,31 @@ impl Settings {
         let scaled = |duration, percent: u32| {
             let hundredths = u64::from(self.ticks("a timer", duration)?) * u64::from(percent);
             match u32::try_from(hundredths / 100) {
-                Ok(ticks) if hundredths.is_multiple_of(100) => Ok(ticks),
-                _ => invalid(format!(
-                    "{drift}% of a timer of {duration:?} is {:?}, which does not fit the tick; change the tick or the drift",
-                    duration / 100 * drift
+                Ok(ticks) if hundredths.is_multiple_of(100) => Ok(Countdown::Ticks(ticks)),
+                Ok(_) => Err(Failure::DriftNeedsShorterTick),
+                Err(_) => invalid(format!(
+                    "a timer of {duration:?} has too many ticks; choose a longer tick"
                 )),
             }
         };
-        Ok((
-            scaled(range.start, 100 - drift)?,
-            AtMost(scaled(range.end, 100 + drift)?),
-        ))
+        Ok(Window {
+            earliest: scaled(range.start, 100 - drift)?,
+            latest: scaled(range.end, 100 + drift)?,
+        })
     }
 
-    pub(crate) fn limit(&self, what: &str, limit: Limit<Duration>) -> Result<Limit<u32>, Failure> {
+    pub(crate) fn limit(&self, what: &str, limit: Limit<Duration>) -> Result<Countdown, Failure> {
         match limit {
-            AtMost(duration) => self.ticks(what, duration).map(AtMost),
-            Unlimited => Ok(Unlimited),
+            AtMost(duration) => self.ticks(what, duration).map(Countdown::Ticks),
+            Unlimited => Ok(Countdown::Never),
         }
     }
 
-    fn ticks(&self, what: &str, duration: Duration) -> Result<u32, Failure> {
+    pub(crate) fn duration(&self, ticks: u32) -> Duration {
+        self.tick.unwrap_or_default().saturating_mul(ticks)
+    }
+
+    pub(crate) fn ticks(&self, what: &str, duration: Duration) -> Result<u32, Failure> {
         let Some(tick) = self.tick else {
             return invalid(format!(
                 "{what} of {duration:?} needs a clock; use `System::new`, or `Unlimited`"

@@ -1,111 +1,218 @@
 //! What a step does.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use super::handlers::{Call, Commands, Failure, Handlers, Reaction};
+use smallvec::{SmallVec, smallvec};
+
+use super::condition::Condition;
+use super::countdown::{Countdown, Window};
+use super::failure::{Failure, catch_panic, invalid};
+use super::handlers::Handlers;
 use super::ledger::{Lease, Ledger};
 use super::network::Message;
-use super::settings::{Settings, invalid};
-use super::step::{Input, Move, Step};
-use super::world::{Choice, Pause, Process, Timer, World};
+use super::reaction::{Call, Commands, Effects, Reaction};
+use super::settings::Settings;
+use super::step::{Envelope, Input, Move, Step};
+use super::value::Value;
+use super::world::{Choice, Process, Timer, World};
 use crate::event::{Event, Kind};
+
+type TimerFilter = Arc<dyn Fn(&Value) -> bool + Send + Sync>;
 
 #[derive(Clone)]
 pub(crate) struct Machine {
     pub(crate) settings: Settings,
     pub(crate) handlers: Arc<Handlers>,
+    pub(crate) deadlines: Vec<TimerFilter>,
+    /// Conditions, and how long each may last.
+    pub(crate) watchdogs: Vec<(Condition, Duration)>,
+    /// If a move can be repeated at once, lets each of its messages stand for one or more copies.
+    /// That forgets their number, so it adds executions.
+    pub(crate) folds_resends: bool,
 }
 
 /// Is told each move that is made, with its events.
 pub(crate) type Listener<'a> = &'a mut dyn FnMut(&Move, &[Event]);
 
 impl Machine {
-    pub(crate) fn start(&self, listener: Listener<'_>) -> World {
+    pub(crate) fn before_start(&self) -> World {
         let actors = self.settings.names.len();
-        let world = World {
+        World {
             actors: vec![Process::default(); actors],
-            faults_left: self.settings.faults.iter().map(|it| it.count).collect(),
-            ledger: Ledger::new(actors),
-            failure: self.settings.validate().err(),
+            watchdogs: vec![Countdown::Never; self.watchdogs.len()],
+            faults_left: self
+                .settings
+                .faults
+                .iter()
+                .map(|fault| fault.count)
+                .collect(),
+            ledger: Ledger::new(if self.settings.has_events { actors } else { 0 }),
+            failure: self.validate().err(),
             ..World::default()
-        };
-        let starts = (0..actors).map(|actor| Move::new(actor, Input::Start));
-        self.next(&world, &Step::Moves(starts.collect()), listener)
+        }
     }
 
-    pub(crate) fn next(&self, world: &World, step: &Step, listener: Listener<'_>) -> World {
+    pub(crate) fn validate(&self) -> Result<(), Failure> {
+        self.settings.validate()?;
+        if self.settings.tick.is_none() && !(self.watchdogs.is_empty() && self.deadlines.is_empty())
+        {
+            return invalid("`deadlines` and `never_longer_than` need a clock; use `System::new`");
+        }
+        self.watchdogs
+            .iter()
+            .try_for_each(|(_, longest)| self.watchdog(*longest).map(drop))
+    }
+
+    pub(crate) fn call(&self, actor: usize, call: Call) -> Result<Arc<Reaction>, Failure> {
+        self.handlers.call(&self.settings, actor, call)
+    }
+
+    pub(crate) fn next(&self, world: &World, step: &Step) -> World {
+        self.next_with(world, step, &mut |_, _| {})
+    }
+
+    pub(crate) fn next_with(&self, world: &World, step: &Step, listener: Listener<'_>) -> World {
         let mut world = world.clone();
         world.ledger.evidence.clear();
-        let Step::Moves(moves) = step else {
-            world.tick();
-            return world;
-        };
-        for next in moves {
-            if world.failure.is_some() {
-                break;
-            }
-            let result = self.make_move(&mut world, next);
-            match &result {
-                Ok(Some(reaction)) => listener(next, &reaction.events),
-                _ => listener(next, &[]),
-            }
-            world.failure = result.err();
+        if let Step::Wait(ticks) = step {
+            world.wait(*ticks);
+        } else if world.failure.is_none() {
+            let result = step.moves().iter().try_for_each(|next| {
+                let mut events = Vec::new();
+                let result = self.make_move(&mut world, next, &mut events);
+                listener(next, &events);
+                result
+            });
+            world.failure = result.and_then(|()| self.set_watchdogs(&mut world)).err();
+            world.ledger.forget_unused_grants(&mut world.network);
         }
-        world.ledger.forget_unused_grants(&mut world.network);
         world
     }
 
-    fn make_move(&self, world: &mut World, next: &Move) -> Result<Option<Arc<Reaction>>, Failure> {
+    fn watchdog(&self, longest: Duration) -> Result<Countdown, Failure> {
+        match self.settings.ticks("a time limit", longest)?.checked_add(1) {
+            Some(ticks) => Ok(Countdown::Ticks(ticks)),
+            None => invalid("a time limit has too many ticks; choose a longer tick"),
+        }
+    }
+
+    fn set_watchdogs(&self, world: &mut World) -> Result<(), Failure> {
+        for (index, (condition, longest)) in self.watchdogs.iter().enumerate() {
+            if !condition.holds(&self.settings, world)? {
+                world.watchdogs[index] = Countdown::Never;
+            } else if world.watchdogs[index] == Countdown::Never {
+                world.watchdogs[index] = self.watchdog(*longest)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn make_move(
+        &self,
+        world: &mut World,
+        next: &Move,
+        events: &mut Vec<Event>,
+    ) -> Result<(), Failure> {
+        let actor = next.actor;
+        let calls = handlers_of(world, actor, &next.input);
+        let received = self.take_input(world, next)?;
+        for (handler, call) in calls.into_iter().enumerate() {
+            if world.is_paused(actor) {
+                return self.defer(world, actor, call);
+            }
+            let reaction = self.call(actor, call)?;
+            let crash = next.crash.filter(|crash| crash.handler == handler);
+            let effects = crash.map_or(&reaction.effects, |crash| {
+                &reaction.before_saves[crash.save]
+            });
+            let is_repeated =
+                self.folds_resends && self.can_repeat(world, next, received, &reaction);
+            let before = world.actors[actor].state.replace(reaction.state.clone());
+            if let Some(index) = received
+                && !reaction.is_idle(before.as_ref())
+            {
+                world.ledger.receive(&mut world.network, index);
+            }
+            for event in &effects.events {
+                self.require_actors(actor, event)?;
+                self.record(world, event, received, &effects.commands)?;
+                events.push(*event);
+            }
+            if let (Some(index), Input::Receive(_)) = (received, &next.input) {
+                world.network.remove(index);
+            }
+            self.send(world, actor, effects, is_repeated)?;
+            self.execute(world, actor, &effects.commands)?;
+            if let Some(crash) = crash {
+                world.faults_left[crash.fault].count_down();
+                world.crash(actor);
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Does what needs no handler. Returns the index of the message to receive, if any.
+    fn take_input(&self, world: &mut World, next: &Move) -> Result<Option<usize>, Failure> {
         let actor = next.actor;
         if let Some(fault) = next.fault {
             world.faults_left[fault].count_down();
         }
-        let mut received = None;
+        let index = |sent: &Envelope| world.network.link(sent.src, actor).start + sent.position;
         match &next.input {
             Input::Start | Input::Restart => {}
-            Input::Receive(it) | Input::ReceiveCopy(it) => {
-                received = Some(world.network.link(it.src, actor).start + it.position);
-            }
-            Input::Lose(it) => world
-                .network
-                .remove(world.network.link(it.src, actor).start + it.position),
-            Input::Timeout(timer) => world
-                .timers
-                .retain(|it| (it.actor, &it.timer) != (actor, timer)),
+            Input::Receive(sent) | Input::ReceiveCopy(sent) => return Ok(Some(index(sent))),
+            Input::Lose(sent) => world.network.remove(index(sent)),
+            Input::Timeout(timer) => world.cancel_timer(actor, timer),
             Input::Choose(key, _) => world
                 .choices
-                .retain(|it| (it.actor, &it.key) != (actor, key)),
+                .retain(|open| (open.actor, &open.key) != (actor, key)),
             Input::Pause(length) => {
-                let deadline = self.settings.limit("a pause", *length)?;
-                world.actors[actor].pause = Some(Pause {
-                    deadline,
-                    has_lasted_a_tick: false,
+                world.actors[actor].pause = Some(Window {
+                    earliest: Countdown::Ticks(1),
+                    latest: self.settings.limit("a pause", *length)?,
                 });
             }
-            Input::Resume => world.actors[actor].pause = None,
+            Input::Resume => {
+                world.actors[actor].pause = None;
+                world.deferred.retain(|(owner, _)| *owner != actor);
+            }
             Input::Crash => world.crash(actor),
         }
-        let Some(call) = handler_for(&world.actors[actor], &next.input) else {
-            return Ok(None);
-        };
+        Ok(None)
+    }
 
-        let reaction = self.handlers.call(actor, call)?;
-        let before = world.actors[actor].state.replace(reaction.state.clone());
-        let is_ignored = before == world.actors[actor].state
-            && reaction.commands == Commands::default()
-            && reaction.events.is_empty();
-        if !is_ignored && let Some(index) = received {
-            world.ledger.receive(&mut world.network, index);
+    /// A deadline changes the state of a paused actor at once, but nothing leaves that actor yet.
+    fn defer(&self, world: &mut World, actor: usize, call: Call) -> Result<(), Failure> {
+        let reaction = self.call(actor, call.clone())?;
+        world.actors[actor].state = Some(reaction.state.clone());
+        for (timer, _) in reaction.effects.commands.timers.values() {
+            world.cancel_timer(actor, timer);
         }
-        for event in &reaction.events {
-            self.require_actors(actor, event)?;
-            self.record(world, event, received, &reaction.commands)?;
+        world.deferred.push((actor, call));
+        world.deferred.sort_by_key(|(owner, _)| *owner);
+        Ok(())
+    }
+
+    /// Whether the move leaves its actor's state unchanged, and can be made again at once.
+    fn can_repeat(
+        &self,
+        world: &World,
+        next: &Move,
+        received: Option<usize>,
+        reaction: &Reaction,
+    ) -> bool {
+        if world.actors[next.actor].state.as_ref() != Some(&reaction.state) {
+            return false;
         }
-        if let (Some(index), Input::Receive(_)) = (received, &next.input) {
-            world.network.remove(index);
+        if let Input::Timeout(timer) = &next.input
+            && let Some((_, Some(range))) = reaction.effects.commands.timers.get(&timer.key())
+        {
+            let window = self.settings.timer(next.actor, range);
+            return window.is_ok_and(|window| window.earliest.is_zero());
         }
-        self.execute(world, actor, &reaction)?;
-        Ok(Some(reaction))
+        received.is_some_and(|index| world.network.messages[index].is_repeated)
     }
 
     fn require_actors(&self, actor: usize, event: &Event) -> Result<(), Failure> {
@@ -156,54 +263,78 @@ impl Machine {
                 ledger.release(actor, client, received.map(|it| network.messages[it].src));
             }
             Kind::Token(token) => ledger.token(client, token),
-            Kind::Read if commands.sends.iter().any(|it| it.0 == client) => {}
-            Kind::Read => {
+            Kind::Read(version) if commands.sends_to(client) => ledger.read(actor, client, version),
+            Kind::Read(_) => {
                 return invalid(format!(
                     "a read by {name} is in a step that sends it nothing; map the resource's answer, or check a \
                      forwarded read with an invariant"
                 ));
             }
-            Kind::Write | Kind::BlindWrite => {
+            Kind::Write(_) | Kind::BlindWrite => {
                 let Some(index) = received.filter(|it| network.messages[*it].src == client) else {
                     return invalid(format!(
                         "a write by {name} is in a step that receives nothing from it; map the step that accepts its \
                          request, or check a forwarded write with an invariant"
                     ));
                 };
-                ledger.write(network, index, kind == Kind::BlindWrite);
+                ledger.write(network, index, kind);
             }
         }
         Ok(())
     }
 
-    fn execute(&self, world: &mut World, actor: usize, reaction: &Reaction) -> Result<(), Failure> {
-        let Reaction {
-            commands, events, ..
-        } = reaction;
-        for (dst, msg) in commands.sends.iter().cloned() {
-            self.settings.require_actor("a message", dst)?;
-            let answers_read = events.contains(&Event::read(actor.into(), dst.into()));
-            let context = world.ledger.context(actor, dst, answers_read);
-            let deadline = self.settings.limit("the delay", self.settings.delay)?;
-            world.network.send(Message {
-                src: actor,
+    fn send(
+        &self,
+        world: &mut World,
+        src: usize,
+        effects: &Effects,
+        is_repeated: bool,
+    ) -> Result<(), Failure> {
+        let settings = &self.settings;
+        for (dst, msg) in effects.commands.sends.iter().cloned() {
+            settings.require_actor("a message", dst)?;
+            let is_read =
+                |event: &Event| matches!(event.kind, Kind::Read(_)) && event.client == dst;
+            let mut context = world
+                .ledger
+                .context(src, dst, effects.events.iter().any(is_read));
+            // Only a write needs its grant, and these servers accept none.
+            context
+                .under
+                .take_if(|_| settings.interchangeable.contains(&dst));
+            let latest = settings.limit("the delay", settings.delay)?;
+            let message = Message {
+                src,
                 dst,
                 msg,
-                deadline,
+                latest,
+                is_repeated,
                 context,
-            });
+            };
+            if is_repeated {
+                let order_matters = !settings.reordering || settings.has_events;
+                world.network.remove_repeat_of(&message, order_matters);
+            }
+            world.network.send(message);
         }
+        Ok(())
+    }
+
+    /// Executes the commands other than sends.
+    fn execute(&self, world: &mut World, actor: usize, commands: &Commands) -> Result<(), Failure> {
         for (timer, range) in commands.timers.values().cloned() {
-            world
-                .timers
-                .retain(|it| (it.actor, &it.timer) != (actor, &timer));
+            world.cancel_timer(actor, &timer);
             if let Some(range) = range {
-                let (earliest, deadline) = self.settings.timer(actor, &range)?;
+                let window = self.settings.timer(actor, &range)?;
+                let is_deadline = catch_panic(|| self.deadlines.iter().any(|names| names(&timer)))?;
+                if is_deadline && window.latest == Countdown::Never {
+                    return invalid("a deadline is set to `model_timeout()`; give it a duration");
+                }
                 world.timers.push(Timer {
                     actor,
                     timer,
-                    earliest,
-                    deadline,
+                    window,
+                    is_deadline,
                 });
                 world.timers.sort_by_key(|it| (it.actor, it.timer.key()));
             }
@@ -231,25 +362,33 @@ impl Machine {
     }
 }
 
-fn handler_for(process: &Process, input: &Input) -> Option<Call> {
-    let state = process.state.clone();
-    Some(match input.clone() {
-        Input::Start | Input::Restart => Call::Start {
-            storage: process.storage.clone(),
-        },
-        Input::Receive(it) | Input::ReceiveCopy(it) => Call::Message {
-            state: state?,
-            src: it.src,
-            msg: it.msg,
-        },
-        Input::Timeout(timer) => Call::Timeout {
-            state: state?,
-            timer,
-        },
-        Input::Choose(_, choice) => Call::Random {
-            state: state?,
-            choice,
-        },
-        Input::Lose(_) | Input::Pause(_) | Input::Resume | Input::Crash => return None,
-    })
+/// The handlers that a move runs. Only the end of a pause can have several.
+pub(crate) fn handlers_of(world: &World, actor: usize, input: &Input) -> SmallVec<[Call; 1]> {
+    let process = &world.actors[actor];
+    let state = || process.state.clone().expect("the actor is up");
+    match input.clone() {
+        Input::Start | Input::Restart => smallvec![Call::Start {
+            storage: process.storage.clone()
+        }],
+        Input::Receive(sent) | Input::ReceiveCopy(sent) => {
+            smallvec![Call::Message {
+                state: state(),
+                src: sent.src,
+                msg: sent.msg
+            }]
+        }
+        Input::Timeout(timer) => smallvec![Call::Timeout {
+            state: state(),
+            timer
+        }],
+        Input::Choose(_, choice) => smallvec![Call::Random {
+            state: state(),
+            choice
+        }],
+        Input::Resume => {
+            let own = world.deferred.iter().filter(|(owner, _)| *owner == actor);
+            own.map(|(_, call)| call.clone()).collect()
+        }
+        Input::Lose(_) | Input::Pause(_) | Input::Crash => SmallVec::new(),
+    }
 }

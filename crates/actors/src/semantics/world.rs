@@ -1,10 +1,17 @@
 //! The state of the whole system. Every time in it counts down from now, so there is no bound on time.
 
-use super::handlers::Failure;
+use smallvec::SmallVec;
+
+use super::countdown::{Countdown, Window};
+use super::failure::Failure;
 use super::ledger::Ledger;
 use super::network::Network;
+use super::reaction::Call;
 use super::value::Value;
 use crate::limit::Limit;
+
+/// One count for each fault of the settings.
+pub(crate) type FaultsLeft = SmallVec<[Limit<u32>; 2]>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct World {
@@ -14,8 +21,11 @@ pub(crate) struct World {
     /// Likewise.
     pub(crate) choices: Vec<Choice>,
     pub(crate) network: Network,
-    /// One count for each fault of the settings.
-    pub(crate) faults_left: Vec<Limit<u32>>,
+    /// Deadlines that have fired in a pause, and whose commands wait for its end. Sorted by actor.
+    pub(crate) deferred: Vec<(usize, Call)>,
+    /// For each of the machine's watchdogs, the time until its condition has lasted too long.
+    pub(crate) watchdogs: Vec<Countdown>,
+    pub(crate) faults_left: FaultsLeft,
     pub(crate) ledger: Ledger,
     pub(crate) failure: Option<Failure>,
 }
@@ -25,21 +35,16 @@ pub(crate) struct Process {
     /// `None` while the actor is down.
     pub(crate) state: Option<Value>,
     pub(crate) storage: Option<Value>,
-    pub(crate) pause: Option<Pause>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Pause {
-    pub(crate) deadline: Limit<u32>,
-    pub(crate) has_lasted_a_tick: bool,
+    pub(crate) pause: Option<Window>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Timer {
     pub(crate) actor: usize,
     pub(crate) timer: Value,
-    pub(crate) earliest: u32,
-    pub(crate) deadline: Limit<u32>,
+    pub(crate) window: Window,
+    /// Whether it fires even during a pause.
+    pub(crate) is_deadline: bool,
 }
 
 /// An open `choose_random`.
@@ -50,24 +55,92 @@ pub(crate) struct Choice {
     pub(crate) options: Vec<Value>,
 }
 
+/// A timer or a message, as far as time is concerned.
+#[derive(Clone, Copy)]
+pub(crate) struct Pending {
+    pub(crate) actor: usize,
+    pub(crate) latest: Countdown,
+    /// Whether it waits for the end of a pause, so that time can pass although it is due.
+    pub(crate) is_suspended: bool,
+}
+
 impl World {
     pub(crate) fn is_paused(&self, actor: usize) -> bool {
         self.actors[actor].pause.is_some()
     }
 
-    pub(crate) fn tick(&mut self) {
-        for timer in &mut self.timers {
-            timer.earliest = timer.earliest.saturating_sub(1);
-            timer.deadline.count_down();
+    pub(crate) fn pending(&self) -> impl Iterator<Item = Pending> {
+        let timers = self.timers.iter().map(|timer| Pending {
+            actor: timer.actor,
+            latest: timer.window.latest,
+            is_suspended: self.is_paused(timer.actor) && !timer.is_deadline,
+        });
+        timers.chain(self.network.messages.iter().map(|message| Pending {
+            actor: message.dst,
+            latest: message.latest,
+            is_suspended: self.is_paused(message.dst),
+        }))
+    }
+
+    /// The actor of each timer and message that keeps time from passing.
+    pub(crate) fn due_actors(&self) -> impl Iterator<Item = usize> {
+        let due = self
+            .pending()
+            .filter(|input| input.latest.is_zero() && !input.is_suspended);
+        due.map(|input| input.actor)
+    }
+
+    /// The countdowns that run out without a step.
+    pub(crate) fn expiring(&self) -> impl Iterator<Item = Countdown> {
+        let suspended = self.pending().filter(|input| input.is_suspended);
+        suspended
+            .map(|input| input.latest)
+            .chain(self.timers.iter().map(|timer| timer.window.earliest))
+            .chain(self.ledger.leases.iter().map(|lease| lease.ticks_left))
+            .chain(self.watchdogs.iter().copied())
+    }
+
+    /// The ticks until a step is due, if one ever is.
+    pub(crate) fn longest_wait(&self) -> Option<u32> {
+        let inputs = self.pending().filter(|input| !input.is_suspended);
+        let pauses = self.actors.iter().filter_map(|process| process.pause);
+        let ends = inputs
+            .map(|input| input.latest)
+            .chain(pauses.map(|pause| pause.latest));
+        ends.filter_map(Countdown::ticks).min()
+    }
+
+    /// Changes every countdown, and ends the leases that have run out.
+    pub(crate) fn count_down(&mut self, change: impl Fn(&mut Countdown)) {
+        let pauses = self
+            .actors
+            .iter_mut()
+            .flat_map(|process| &mut process.pause);
+        for window in pauses.chain(self.timers.iter_mut().map(|timer| &mut timer.window)) {
+            change(&mut window.earliest);
+            change(&mut window.latest);
         }
         for message in &mut self.network.messages {
-            message.deadline.count_down();
+            change(&mut message.latest);
         }
-        for pause in self.actors.iter_mut().flat_map(|it| &mut it.pause) {
-            pause.deadline.count_down();
-            pause.has_lasted_a_tick = true;
-        }
-        self.ledger.tick();
+        self.watchdogs.iter_mut().for_each(&change);
+        self.ledger.leases.retain_mut(|lease| {
+            change(&mut lease.ticks_left);
+            !lease.ticks_left.is_zero()
+        });
+    }
+
+    pub(crate) fn wait(&mut self, ticks: u32) {
+        self.count_down(|countdown| {
+            if let Countdown::Ticks(left) = countdown {
+                *left = left.saturating_sub(ticks);
+            }
+        });
+    }
+
+    pub(crate) fn cancel_timer(&mut self, actor: usize, timer: &Value) {
+        self.timers
+            .retain(|set| (set.actor, &set.timer) != (actor, timer));
     }
 
     pub(crate) fn crash(&mut self, actor: usize) {
@@ -75,6 +148,7 @@ impl World {
         self.actors[actor].pause = None;
         self.timers.retain(|it| it.actor != actor);
         self.choices.retain(|it| it.actor != actor);
+        self.deferred.retain(|(owner, _)| *owner != actor);
         self.ledger.crash(&mut self.network, actor);
     }
 }

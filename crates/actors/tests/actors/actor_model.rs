@@ -69,7 +69,11 @@ fn ours(system: System<Toy>) -> Reached {
             .insert(state.actors().copied().zip(storages).collect());
         true
     });
-    system.check().unwrap().assert_passed();
+    system
+        .assume_no_real_clock()
+        .check()
+        .unwrap()
+        .assert_passed();
     reached.lock().unwrap().clone()
 }
 

@@ -41,6 +41,7 @@ fn check_has_an_exit_code_and_a_test_case_for_each_result() {
         ("--property=good", 0, "good: system-out"),
         ("--timeout=1h", 1, "good: system-out, <up>: failure"),
         ("--property=god", 2, "system: error"),
+        ("--max-memory=1", 3, "good: error, <up>: error"),
         ("--max-states=0", 3, "good: error, <up>: error"),
     ] {
         assert_eq!(run(&["check", option, "--junit", file]), Some(code));
@@ -98,4 +99,37 @@ fn a_printed_link_leads_to_the_drawing_of_the_violation() {
     ] {
         assert_contains(&successors, part);
     }
+}
+
+#[test]
+fn a_program_keeps_its_own_option_for_memory() {
+    #[derive(clap::Args, Debug)]
+    struct Own {
+        #[arg(long)]
+        max_memory: String,
+    }
+    let command = Command::<Own>::try_parse_from(["toy", "check", "--max-memory=lots"]).unwrap();
+    assert_contains(format!("{command:?}"), "lots");
+}
+
+#[test]
+fn a_violation_is_printed_while_the_search_goes_on() {
+    if env::var_os("TOY_ARGUMENTS").is_some() {
+        let system = system([idle()])
+            .crashes([0], 1)
+            .invariant("never", |_| false)
+            .invariant("exits", |state| {
+                if state.actor(0).is_none() {
+                    process::exit(7);
+                }
+                true
+            });
+        _ = Command::parse_from(["toy", "check"]).run(|()| system);
+    }
+    let output = program(&[]).output().unwrap();
+    assert_eq!(output.status.code(), Some(7));
+    assert_contains(
+        String::from_utf8_lossy(&output.stdout),
+        "A counterexample to never",
+    );
 }

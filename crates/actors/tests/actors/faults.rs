@@ -4,7 +4,7 @@ use fencepost_actors::{System, Verdict};
 use stateright::actor::Id;
 
 use crate::toy::Input::{Msg, Start, Timeout};
-use crate::toy::{BAD, SECOND, Toy, after, idle, system, toy};
+use crate::toy::{BAD, SECOND, Toy, after, assert_contains, idle, system, toy};
 
 type Fault = fn(System<Toy>) -> System<Toy>;
 
@@ -130,6 +130,46 @@ fn counts_are_exact() {
         ] {
             let report = system.check().unwrap();
             assert_eq!(report.verdict("good"), Some(expected), "{report}");
+        }
+    }
+}
+
+#[test]
+fn a_crash_between_a_send_and_its_save_repeats_a_token() {
+    for (issues_at_start, saves_first) in [(false, false), (true, false), (false, true)] {
+        let issuer = toy(move |input, token, o| {
+            if let Start(saved) = input {
+                *token = saved.unwrap_or(0);
+                if !issues_at_start {
+                    return o.set_timer(0, after(1));
+                }
+            }
+            if saves_first {
+                o.save(*token + 1);
+            }
+            o.send(Id::from(1), *token + 1);
+            if !saves_first {
+                o.save(*token + 1);
+            }
+        });
+        let taker = toy(|input, last, _| {
+            if let Msg(token) = input {
+                *last = if token > *last { token } else { BAD };
+            }
+        });
+        let system = system([issuer, taker]).crashes([0], 1);
+        let atomic = system.check().unwrap();
+        atomic.assert_passed();
+        assert_eq!(
+            atomic.to_string().contains("actor 0 sends before it saves"),
+            !saves_first
+        );
+        let report = system.crashes_before_saves().check().unwrap();
+        if saves_first {
+            report.assert_passed();
+        } else {
+            report.assert_violated("good");
+            assert_contains(report, "crashes before it saves");
         }
     }
 }

@@ -6,5 +6,8 @@ mod actor_model;
 mod command;
 mod faults;
 mod properties;
+mod protocols;
+mod reductions;
 mod search;
+mod time;
 mod toy;

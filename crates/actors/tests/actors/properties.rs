@@ -32,6 +32,9 @@ enum Msg {
     Write,
     OtherWrite,
     BlindWrite,
+    ValueAt(u64),
+    /// With its basis and its new version.
+    WriteFrom(u64, u64),
 }
 
 /// The second, the sender, the recipient and the message.
@@ -60,7 +63,7 @@ impl Actor for Scripted {
     fn on_msg(&self, _: Id, values: &mut Cow<u8>, src: Id, msg: Msg, o: &mut Out<Self>) {
         match msg {
             Read => o.send(src, Value),
-            Value | Lock => *values.to_mut() += 1,
+            Value | ValueAt(_) | Lock => *values.to_mut() += 1,
             _ => {}
         }
     }
@@ -70,11 +73,13 @@ fn script(lines: &[Line]) -> System<Scripted> {
     let actors = (0..=S3).map(|_| Scripted(lines.to_vec()));
     System::new(SECOND)
         .actors(actors)
+        .assume_no_real_clock()
         .events(|seen| match seen {
             Sent { src, dst, msg, .. } => match *msg {
                 Grant(lease, _) => Some(Event::grant(src, dst, lease * SECOND)),
                 Renew(lease, _) => Some(Event::renew(src, dst, lease * SECOND)),
                 Lock | IgnoredLock => Some(Event::grant(src, dst, Unlimited)),
+                ValueAt(version) => Some(Event::versioned_read(src, dst, version)),
                 Value | IgnoredValue => Some(Event::read(src, dst)),
                 _ => None,
             },
@@ -82,6 +87,7 @@ fn script(lines: &[Line]) -> System<Scripted> {
                 Grant(_, token) | Renew(_, token) => Some(Event::token(dst, token)),
                 Delete(client) => Some(Event::release(dst, client.into())),
                 Write | OtherWrite => Some(Event::write(dst, src)),
+                WriteFrom(basis, new) => Some(Event::versioned_write(dst, src, basis, new)),
                 BlindWrite => Some(Event::blind_write(dst, src)),
                 _ => None,
             },
@@ -363,4 +369,35 @@ fn an_event_in_the_wrong_step_is_an_error() {
         let system = handover(&[]).events(move |_| Some(event));
         assert_contains(system.check().unwrap_err(), expected);
     }
+}
+
+#[test]
+fn a_version_shows_that_a_write_uses_the_older_of_two_reads() {
+    for first in [WriteFrom(0, 1), BlindWrite] {
+        let with = |write| {
+            handover(&[
+                (1, STORE, B, ValueAt(0)),
+                (2, A, STORE, first),
+                (5, STORE, B, ValueAt(1)),
+                (6, B, STORE, write),
+            ])
+        };
+        assert_violates(with(Write), &[]);
+        assert_violates(with(WriteFrom(1, 2)).duplicates(1), &[]);
+        assert_violates(with(WriteFrom(0, 1)), &["lost-update"]);
+        assert_contains(
+            with(WriteFrom(1, 1)).check().unwrap(),
+            "unknown: a write does not raise",
+        );
+    }
+}
+
+#[test]
+fn a_client_without_a_quorum_must_not_take_the_token_of_another() {
+    let votes = [
+        (1, S1, A, Lock),
+        (2, S2, A, Grant(1, 7)),
+        (4, S3, B, Grant(1, 7)),
+    ];
+    assert_violates(script(&votes).quorum(2), &["token-order"]);
 }

@@ -53,6 +53,11 @@ fn a_limit_gives_unknown() {
         system([counter(50)]).timeout(Duration::ZERO),
         "raise `timeout`",
     );
+    assert_unknown(system([counter(50)]).max_memory(1), "raise `max_memory`");
+    assert_unknown(
+        system([idle(), counter(50)]).max_states(9),
+        "actor 1 still gains states (9 so",
+    );
     let heartbeat = toy(|_, _, o| {
         o.send(Id::from(1), 0);
         o.set_timer(0, after(1));
@@ -91,7 +96,7 @@ fn a_panic_has_a_path_and_proves_nothing() {
     for (system, expected) in [
         (
             system([fragile]),
-            "   2  actor 0 times out (7)\n      ^ panics",
+            "  2s  actor 0 times out (7)\n      ^ panics",
         ),
         (
             system([toy(|_, _, _| panic!("at once")), idle()]),
@@ -173,8 +178,29 @@ fn a_mistake_gets_an_error() {
             "too many ticks",
         ),
         (
-            timer(SECOND, SECOND).drift([0], 10),
-            "10% of a timer of 1s is 100ms",
+            plain().boundary("nothing", |_| false),
+            "start outside the boundary",
+        ),
+        (plain().crashes_before_saves(), "add `crashes`"),
+        (
+            plain().interchangeable([3]),
+            "`interchangeable` names Id(3)",
+        ),
+        (
+            plain().interchangeable([0]).lockstep([0]),
+            "`lockstep` excludes",
+        ),
+        (
+            plain().never_longer_than("wait", SECOND / 2, |_| true),
+            "limit of 500ms does not fit",
+        ),
+        (
+            system([counter(2)]).deadlines(|_| true),
+            "give it a duration",
+        ),
+        (
+            System::untimed().actors([idle()]).deadlines(|_| true),
+            "need a clock",
         ),
         (plain().drift([0], 101), "at most 100%"),
         (plain().delay(SECOND / 2), "the delay of 500ms does not fit"),
@@ -209,4 +235,28 @@ fn a_mistake_gets_an_error() {
     ] {
         assert_contains(system.check().unwrap_err(), expected);
     }
+}
+
+#[test]
+fn a_boundary_ends_an_endless_search_and_is_printed() {
+    let up_to = |end| {
+        system([counter(u32::MAX)])
+            .boundary("a low count", move |state| state.actor(0) <= Some(&end))
+            .check()
+            .unwrap()
+    };
+    up_to(BAD).assert_violated("good");
+    up_to(BAD - 1).assert_passed();
+    assert_contains(up_to(5), "boundary: a low count");
+}
+
+#[test]
+fn sometimes_needs_an_example_or_a_complete_search() {
+    let reaches = |count| {
+        system([counter(5)]).sometimes("reached", move |state| state.actor(0) == Some(&count))
+    };
+    reaches(5).check().unwrap().assert_passed();
+    reaches(6).check().unwrap().assert_violated("reached");
+    let report = reaches(5).max_states(3).check().unwrap();
+    assert_eq!(report.verdict("reached"), Some(Verdict::Unknown));
 }

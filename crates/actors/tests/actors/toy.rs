@@ -34,7 +34,7 @@ pub(crate) fn after(seconds: u32) -> Range<Duration> {
 }
 
 pub(crate) fn system(toys: impl IntoIterator<Item = Toy>) -> System<Toy> {
-    let system = System::new(SECOND).actors(toys);
+    let system = System::new(SECOND).actors(toys).assume_no_real_clock();
     system.invariant("good", |state| state.actors().all(|it| *it != BAD))
 }
 

@@ -17,7 +17,8 @@ pub(super) struct Window {
     pub(super) kind: Kind,
 }
 
-/// What a search must know of a clock's timer. This saves it from reading the timer itself, which is much larger.
+/// What a search must know of a clock's timer. This saves it from reading the timer itself, which
+/// is much larger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// It includes the deadline of a thread's step, which a busy loop lifts.
@@ -43,8 +44,9 @@ impl Window {
     }
 }
 
-/// Whether every behaviour from `other` is possible from `zone`. This is the LU-simulation test of Herbreteau,
-/// Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks within their upper bounds.
+/// Whether every behaviour from `other` is possible from `zone`. This is the LU-simulation test of
+/// Herbreteau, Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks
+/// within their upper bounds.
 pub(super) fn subsumes(zone: &Zone, other: &Zone, windows: &[Window]) -> bool {
     difference(zone, other, windows).is_none()
 }
@@ -60,16 +62,18 @@ fn difference(zone: &Zone, other: &Zone, windows: &[Window]) -> Option<(usize, u
     })
 }
 
-/// Whether an entry in the row of an awaited clock, or in row 0, excludes some behaviour of `other`.
+/// Whether an entry in the row of an awaited clock, or in row 0, excludes some behaviour of
+/// `other`.
 #[inline]
 fn excludes(zone: &Zone, other: &Zone, windows: &[Window], (y, x): (usize, usize)) -> bool {
-    let min = y.checked_sub(1).map_or(0, |it| windows[it].min);
+    let min = y.checked_sub(1).map_or(0, |clock| windows[clock].min);
     zone.at(y, x) < other.at(y, x)
         && (x == 0 || windows[x - 1].max.is_some())
         && add(zone.at(y, x), -2 * min) < other.at(0, x)
 }
 
-/// [`subsumes`] for many pairs of one location. It first tries the entry in which the last pair differed.
+/// [`subsumes`] for many pairs of one location. It first tries the entry in which the last pair
+/// differed.
 pub(super) fn subsumption(windows: &[Window]) -> impl FnMut(&Zone, &Zone) -> bool {
     let mut last = (0, 0);
     move |one, other| {

@@ -1,0 +1,12 @@
+//! The search. It merges zones, and counts only those facts that replay with exact times.
+
+pub(crate) mod findings;
+mod limits;
+pub(crate) mod pass;
+mod replay;
+mod stopped_clock;
+mod store;
+mod symmetry;
+#[cfg(test)]
+mod tests;
+mod zones;

@@ -1,0 +1,391 @@
+//! Runs stateright's breadth-first search at one precision, and judges what it reaches.
+//!
+//! With several properties, stateright keeps the last counterexample of each, not the first. With
+//! several threads it is not breadth-first, and with one it ignores its timeout. So it gets one
+//! thread and one property, "go on". It cannot see that one zone covers another, so it is given
+//! only the successors that the store admits.
+
+use std::hash::{Hash, Hasher};
+use std::mem;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::{Duration, Instant};
+
+use fencepost_dbm::Zone;
+use stateright::{Checker, Model, Property};
+
+use super::findings::{Confirmed, Fact, Findings, Sightings};
+use super::limits::{self, Growth};
+use super::replay::replay;
+use super::stopped_clock::FirstDeliveries;
+use super::store::{Fingerprint, Precision, Store, key};
+use super::zones::{Successor, let_time_pass, successors};
+use crate::limit::Limit::AtMost;
+use crate::plan::Plan;
+use crate::semantics::property::Evidence;
+use crate::semantics::step::{Input, Move, Path, Step};
+use crate::semantics::world::World;
+
+/// Is told each counterexample when it is found, with the names of the properties.
+pub(crate) type OnViolation = fn(&Plan, &[&str], &Path);
+
+pub(crate) fn search(plan: &Plan, on_violation: OnViolation) -> Findings {
+    Pass::new(plan, Precision::Merged, on_violation).run()
+}
+
+pub(super) struct Pass {
+    plan: Arc<Plan>,
+    precision: Precision,
+    on_violation: OnViolation,
+    began: Instant,
+    /// The fact that another pass wants to have confirmed.
+    goal: Option<Fact>,
+    findings: Findings,
+    has_stopped: bool,
+    store: Store,
+    growth: Growth,
+    first_deliveries: FirstDeliveries,
+}
+
+#[derive(Clone, PartialEq)]
+struct Node {
+    number: usize,
+    key: u64,
+    world: World,
+    zone: Arc<Zone>,
+}
+
+impl Pass {
+    pub(super) fn new(plan: &Plan, precision: Precision, on_violation: OnViolation) -> Self {
+        let mut plan = plan.clone();
+        plan.machine.folds_resends =
+            precision == Precision::Merged && plan.machine.settings.lockstep.is_empty();
+        Pass {
+            findings: Findings {
+                confirmed: Confirmed::new(&plan),
+                ..Findings::default()
+            },
+            plan: Arc::new(plan),
+            precision,
+            on_violation,
+            began: Instant::now(),
+            goal: None,
+            has_stopped: false,
+            store: Store::default(),
+            growth: Growth::default(),
+            first_deliveries: FirstDeliveries::default(),
+        }
+    }
+
+    pub(super) fn run(self) -> Findings {
+        let checker = Search(Mutex::new(self))
+            .checker()
+            .threads(1)
+            .spawn_bfs()
+            .join();
+        checker.model().pass().finish()
+    }
+
+    fn finish(&mut self) -> Findings {
+        if !self.has_stopped {
+            self.findings.is_complete = self.precision != Precision::Pruned;
+        }
+        if (!self.has_stopped || self.findings.limit.is_some())
+            && let state @ Some(_) = mem::take(&mut self.first_deliveries).find_cycle()
+        {
+            self.confirm(vec![Fact::StoppedClock], |store| store.trails(state));
+        }
+        // Frees the memory for other passes.
+        let has_joined = mem::take(&mut self.store).has_joined;
+        self.refine(usize::MAX);
+        // The executions that merging adds may be all that keeps the search from ending.
+        if self.precision == Precision::Merged
+            && self.findings.limit.is_some()
+            && has_joined
+            && !self.is_done()
+        {
+            self.search_exactly(None);
+        }
+        mem::take(&mut self.findings)
+    }
+
+    /// The successors of a state, or else the initial states, that have yet to be searched.
+    fn expand(&mut self, node: Option<&Node>, admitted: &mut Vec<Node>) {
+        let plan = self.plan.clone();
+        if let Some(node) = node {
+            if self.precision != Precision::Pruned && self.store.is_replaced(node.number) {
+                self.findings.states -= 1;
+                return;
+            }
+            if plan.full_link(&node.world).is_some() {
+                return;
+            }
+        }
+        let state = node.map(|node| (&node.world, &*node.zone));
+        successors(&plan.machine, state, &mut |next| {
+            if !self.has_stopped {
+                admitted.extend(self.visit(node, next));
+            }
+        });
+        self.refine(self.findings.states);
+    }
+
+    fn visit(&mut self, from: Option<&Node>, next: Successor<'_>) -> Option<Node> {
+        let Successor {
+            step,
+            mut world,
+            zone,
+            ..
+        } = next;
+        let zone = let_time_pass(&world, zone);
+        let evidence = mem::take(&mut world.ledger.evidence);
+        let key = key(&world);
+        world.ledger.evidence = evidence;
+
+        let is_covered = self.store.covers(key, &world, &zone);
+        let is_new_world = is_covered.is_none();
+        if is_new_world && self.plan.contains(&world) == Ok(false) {
+            return None;
+        }
+        if let Some(from) = from
+            && step.is_some_and(|step| self.is_instant_delivery(step))
+        {
+            self.first_deliveries.add(from.key, key, from.number);
+        }
+        let is_admitted = is_covered != Some(true);
+        if is_admitted && !self.count_state() {
+            return None;
+        }
+        let parent = from.map(|from| from.number);
+        if is_new_world || !world.ledger.evidence.is_empty() {
+            self.growth.add(&world, self.store.worlds());
+            self.confirm(Fact::all_of(&self.plan, &world), |store| {
+                let last = Fingerprint::new(&world, &zone);
+                store
+                    .trails(parent)
+                    .map(|trail| [trail, vec![last]].concat())
+            });
+        }
+        is_admitted.then(|| {
+            let same = from.filter(|from| *from.zone == zone);
+            let zone = same.map_or_else(|| Arc::new(zone), |from| from.zone.clone());
+            let (number, zone) = self.store.insert(self.precision, parent, key, &world, zone);
+            world.ledger.evidence.clear();
+            Node {
+                number,
+                key,
+                world,
+                zone,
+            }
+        })
+    }
+
+    fn is_instant_delivery(&self, step: &Step) -> bool {
+        self.plan.machine.settings.delay == AtMost(Duration::ZERO)
+            && matches!(
+                step.moves(),
+                [
+                    Move {
+                        input: Input::Receive(_) | Input::Lose(_),
+                        fault: None,
+                        crash: None,
+                        ..
+                    },
+                    ..
+                ]
+            )
+    }
+
+    /// Returns whether the limits allow another state.
+    fn count_state(&mut self) -> bool {
+        let states = self.findings.states;
+        let Some((limit, setting)) = limits::reached(&self.plan, self.began, states) else {
+            self.findings.states += 1;
+            return true;
+        };
+        let settings = &self.plan.machine.settings;
+        let advice = self.growth.advice(settings, self.store.worlds(), states);
+        self.findings.limit = Some(format!(
+            "stopped after {limit}; {advice}, or raise `{setting}`"
+        ));
+        self.has_stopped = true;
+        false
+    }
+
+    /// Tries to replay the facts that are new. One that has failed is tried less and less often.
+    fn confirm(
+        &mut self,
+        mut facts: Vec<Fact>,
+        trails: impl FnOnce(&Store) -> [Vec<Fingerprint>; 2],
+    ) {
+        let Findings {
+            confirmed,
+            unconfirmed,
+            states,
+            ..
+        } = &mut self.findings;
+        facts.retain(|fact| confirmed.lacks(fact));
+        facts.retain(|fact| {
+            let refine_at = Some(if fact.is_harmless() {
+                usize::MAX
+            } else {
+                2 * *states
+            });
+            let first = Sightings {
+                count: 0,
+                refine_at,
+            };
+            let sightings = unconfirmed.entry(fact.clone()).or_insert(first);
+            sightings.count += 1;
+            sightings.count.isqrt().pow(2) == sightings.count
+        });
+        if facts.is_empty() {
+            return;
+        }
+        let trails = trails(&self.store);
+        if let Some((path, last)) = trails
+            .iter()
+            .find_map(|trail| replay(&self.plan.machine, trail))
+        {
+            let mut shown = Fact::all_of(&self.plan, &last);
+            // Folded resends may fill a link in truth, but then they cut no search short.
+            shown.retain(|fact| *fact != Fact::FullLink || facts.contains(fact));
+            shown.extend(
+                facts
+                    .iter()
+                    .filter(|fact| **fact == Fact::StoppedClock)
+                    .cloned(),
+            );
+            self.record(shown, &path);
+        }
+        self.has_stopped |= self.is_done();
+    }
+
+    /// Searches more exactly for each unconfirmed fact that is due after so many states.
+    fn refine(&mut self, states: usize) {
+        if self.precision != Precision::Merged {
+            return;
+        }
+        let due = self
+            .findings
+            .unconfirmed
+            .iter_mut()
+            .filter_map(|(fact, sightings)| {
+                sightings
+                    .refine_at
+                    .take_if(|due| *due <= states)
+                    .map(|_| fact.clone())
+            });
+        for fact in Vec::from_iter(due) {
+            let is_open = |pass: &Pass| pass.findings.confirmed.lacks(&fact) && !pass.is_done();
+            if is_open(self) {
+                self.search_for(Precision::Pruned, Some(&fact));
+            }
+            if is_open(self) && self.search_exactly(Some(&fact)) {
+                return;
+            }
+            self.has_stopped |= self.is_done();
+        }
+    }
+
+    fn record(&mut self, facts: Vec<Fact>, path: &Path) {
+        let confirmed = &mut self.findings.confirmed;
+        let violated = self.plan.checked().enumerate().filter(|&(property, _)| {
+            let violation = Fact::Evidence {
+                property,
+                evidence: Evidence::Violated,
+            };
+            facts.contains(&violation) && confirmed.lacks(&violation)
+        });
+        let names = Vec::from_iter(violated.map(|(_, property)| property.name()));
+        if !names.is_empty() {
+            (self.on_violation)(&self.plan, &names, path);
+        }
+        for fact in facts {
+            confirmed.add(fact, path.clone());
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        let confirmed = &self.findings.confirmed;
+        confirmed.is_final(&self.plan)
+            || self
+                .goal
+                .as_ref()
+                .is_some_and(|goal| !confirmed.lacks(goal))
+    }
+
+    /// Returns whether the exact search was complete. Its findings then replace those of this pass.
+    fn search_exactly(&mut self, goal: Option<&Fact>) -> bool {
+        if self.findings.exact_limit.is_some() {
+            return false;
+        }
+        let exact = self.search_for(Precision::Exact, goal);
+        if exact.is_complete && exact.confirmed.full_link.is_none() {
+            self.findings = exact;
+            self.has_stopped = true;
+            return true;
+        }
+        let full = "met too many messages in flight; bound the resends, or raise `max_in_flight`";
+        self.findings.exact_limit = exact.limit.or(exact.is_complete.then(|| full.to_owned()));
+        false
+    }
+
+    /// Runs another pass, and keeps what it confirms.
+    fn search_for(&mut self, precision: Precision, goal: Option<&Fact>) -> Findings {
+        let mut plan = Plan::clone(&self.plan);
+        // A pruned pass proves nothing, so it gets no more than a multiple of the work so far.
+        let share = 10_000 + 8 * self.findings.states;
+        if precision == Precision::Pruned && !matches!(plan.max_states, AtMost(max) if max < share)
+        {
+            plan.max_states = AtMost(share);
+        }
+        let mut pass = Pass::new(&plan, precision, self.on_violation);
+        (pass.began, pass.goal) = (self.began, goal.cloned());
+        pass.findings.confirmed = self.findings.confirmed.clone();
+        let found = pass.run();
+        let own = mem::replace(&mut self.findings.confirmed, found.confirmed.clone());
+        if goal != Some(&Fact::FullLink) {
+            self.findings.confirmed.full_link = own.full_link;
+        }
+        found
+    }
+}
+
+struct Search(Mutex<Pass>);
+
+impl Search {
+    fn pass(&self) -> MutexGuard<'_, Pass> {
+        self.0.lock().expect("the user's panics are caught")
+    }
+}
+
+impl Hash for Node {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.number.hash(hasher);
+    }
+}
+
+impl Model for Search {
+    type State = Node;
+    type Action = Node;
+
+    fn init_states(&self) -> Vec<Node> {
+        let mut nodes = Vec::new();
+        self.pass().expand(None, &mut nodes);
+        nodes
+    }
+
+    fn actions(&self, node: &Node, successors: &mut Vec<Node>) {
+        self.pass().expand(Some(node), successors);
+    }
+
+    fn next_state(&self, _: &Node, successor: Node) -> Option<Node> {
+        Some(successor)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        vec![Property::<Self>::always("go on", |search, _| {
+            !search.pass().has_stopped
+        })]
+    }
+}

@@ -1,0 +1,158 @@
+//! Turns a trail of states into an execution with exact times, if it has one.
+
+use std::borrow::Cow;
+
+use fencepost_dbm::{Time, Zone};
+
+use super::store::Fingerprint;
+use super::symmetry::Renaming;
+use super::zones::{let_time_pass, successors};
+use crate::semantics::enabled::{can_wait, enabled};
+use crate::semantics::step::{Input, Path, Step};
+use crate::semantics::transition::Machine;
+use crate::semantics::world::World;
+
+/// How many ways of following a trail are kept. The trail of an exact search needs only the first.
+const WIDTH: usize = 16;
+
+/// A `Successor` on the trail.
+struct Link {
+    /// An index into the links of the step before.
+    parent: usize,
+    step: Option<Step>,
+    guard: Zone,
+    renaming: Renaming,
+    sources: Vec<Option<usize>>,
+    on_arrival: Zone,
+    world: World,
+    zone: Zone,
+}
+
+/// Returns the execution and its last state. It has run without zones, symmetry or folding.
+pub(super) fn replay(machine: &Machine, trail: &[Fingerprint]) -> Option<(Path, World)> {
+    let links = follow(machine, trail)?;
+    let path = with_true_names(&links, &waits(&links)?)?;
+    let machine = Machine {
+        folds_resends: false,
+        ..machine.clone()
+    };
+    let mut world = machine.next(&machine.before_start(), &path[0]);
+    for step in &path[1..] {
+        let is_possible = match step {
+            Step::Wait(ticks) => can_wait(&machine.settings, &world, *ticks),
+            Step::Moves(_) => enabled(&machine, &world).contains(step),
+        };
+        world = is_possible.then(|| machine.next(&world, step))?;
+    }
+    Some((path, world))
+}
+
+/// Goes through the worlds of the trail with exact zones.
+fn follow(machine: &Machine, trail: &[Fingerprint]) -> Option<Vec<Link>> {
+    let mut layers: Vec<Vec<Link>> = Vec::new();
+    for wanted in trail {
+        let states = layers.last().map_or(vec![None], |links| {
+            links
+                .iter()
+                .map(|link| Some((&link.world, &link.zone)))
+                .collect()
+        });
+        let mut links: Vec<Link> = Vec::new();
+        for (parent, state) in states.into_iter().enumerate() {
+            successors(machine, state, &mut |mut next| {
+                let zone = let_time_pass(&next.world, next.zone.clone());
+                let found = Fingerprint::new(&next.world, &zone);
+                if found.world != wanted.world || links.iter().any(|link| link.zone == zone) {
+                    return;
+                }
+                next.world.ledger.evidence.clear();
+                let link = Link {
+                    parent,
+                    step: next.step.cloned(),
+                    guard: next.guard.clone(),
+                    renaming: next.renaming,
+                    sources: next.sources,
+                    on_arrival: next.zone,
+                    world: next.world,
+                    zone,
+                };
+                links.insert(if found == *wanted { 0 } else { links.len() }, link);
+            });
+        }
+        links.truncate(WIDTH);
+        layers.push(links);
+    }
+    let mut chain: Vec<Link> = Vec::new();
+    for links in layers.into_iter().rev() {
+        chain.push(
+            links
+                .into_iter()
+                .nth(chain.last().map_or(0, |child| child.parent))?,
+        );
+    }
+    chain.reverse();
+    Some(chain)
+}
+
+/// The ticks that pass after each link. They are chosen backwards, where no choice is a dead end.
+fn waits(links: &[Link]) -> Option<Vec<Time>> {
+    let mut values = point(Cow::Borrowed(&links.last()?.on_arrival))?;
+    let mut waits = Vec::new();
+    for link in links.iter().rev() {
+        let excess = |(clock, value): (usize, &Time)| value - link.on_arrival.latest(clock);
+        let wait = values.iter().enumerate().map(excess).fold(0, Time::max);
+        let mut guard = Cow::Borrowed(&link.guard);
+        for (source, value) in link.sources.iter().zip(values) {
+            if let Some(clock) = source {
+                guard = fix(guard, *clock, value - wait)?;
+            }
+        }
+        values = point(guard)?;
+        waits.push(wait);
+    }
+    waits.reverse();
+    Some(waits)
+}
+
+/// A value for each clock, with as little time used up as possible.
+fn point(mut zone: Cow<'_, Zone>) -> Option<Vec<Time>> {
+    let mut clocks = Vec::from_iter(0..zone.clocks());
+    clocks.sort_by_key(|clock| zone.earliest(*clock).is_none());
+    for clock in clocks {
+        let value = zone.earliest(clock).unwrap_or(zone.latest(clock));
+        zone = fix(zone, clock, value)?;
+    }
+    Some((0..zone.clocks()).map(|clock| zone.latest(clock)).collect())
+}
+
+fn fix(zone: Cow<'_, Zone>, clock: usize, value: Time) -> Option<Cow<'_, Zone>> {
+    Zone::at_least(Zone::at_most(zone, clock, value)?, clock, value)
+}
+
+/// Undoes the sorting of the servers, and joins successive waits.
+fn with_true_names(links: &[Link], waits: &[Time]) -> Option<Path> {
+    let mut true_ids = Vec::from_iter(0..links[0].world.actors.len());
+    let mut path = Path::new();
+    for (link, wait) in links.iter().zip(waits) {
+        if let Some(Step::Moves(mut moves)) = link.step.clone() {
+            for made in &mut moves {
+                made.actor = true_ids[made.actor];
+                if let Input::Receive(sent) | Input::ReceiveCopy(sent) | Input::Lose(sent) =
+                    &mut made.input
+                {
+                    sent.src = true_ids[sent.src];
+                }
+            }
+            path.push(Step::Moves(moves));
+        }
+        for (new, id) in link.renaming.iter().flatten().zip(true_ids.clone()) {
+            true_ids[*new] = id;
+        }
+        match (path.last_mut(), u32::try_from(*wait).ok()?) {
+            (_, 0) => {}
+            (Some(Step::Wait(earlier)), ticks) if ticks <= u32::MAX - *earlier => *earlier += ticks,
+            (_, ticks) => path.push(Step::Wait(ticks)),
+        }
+    }
+    Some(path)
+}

@@ -1,0 +1,35 @@
+//! Finds actors that answer each other for ever without delay, so that no lease would expire.
+//!
+//! Only a message without delay is due as soon as it exists. So time can always pass, unless the
+//! first delivery of each world leads round a cycle.
+
+use std::collections::HashMap;
+
+use foldhash::fast::FixedState;
+
+#[derive(Default)]
+pub(super) struct FirstDeliveries {
+    /// From the key of a world to that of its successor, and the number of one of its states.
+    edges: HashMap<u64, (u64, usize), FixedState>,
+}
+
+impl FirstDeliveries {
+    pub(super) fn add(&mut self, from: u64, to: u64, state: usize) {
+        self.edges.entry(from).or_insert((to, state));
+    }
+
+    /// The earliest state on any cycle.
+    pub(super) fn find_cycle(mut self) -> Option<usize> {
+        let starts = Vec::from_iter(self.edges.keys().copied());
+        let cycles = starts.into_iter().flat_map(|mut key| {
+            let mut walk = Vec::new();
+            while let Some((next, state)) = self.edges.remove(&key) {
+                walk.push((key, state));
+                key = next;
+            }
+            walk.into_iter()
+                .skip_while(move |(visited, _)| *visited != key)
+        });
+        cycles.map(|(_, state)| state).min()
+    }
+}

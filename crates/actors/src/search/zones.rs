@@ -1,0 +1,280 @@
+//! The steps of a world whose countdowns are the clocks of a zone.
+//!
+//! A clock is minus the ticks that are left, so it rises to zero, and there are finitely many
+//! zones. The length of a timer or a pause is chosen when it starts. All bounds are whole ticks and
+//! include their ends, so zones reach exactly what single ticks would.
+
+use std::borrow::Cow;
+
+use fencepost_dbm::{Time, Zone};
+use smallvec::{SmallVec, smallvec};
+
+use super::symmetry::{Renaming, sort_servers};
+use crate::semantics::countdown::{Countdown, Window};
+use crate::semantics::enabled::{can_pause, enabled, is_redundant, starts};
+use crate::semantics::settings::Settings;
+use crate::semantics::step::{Input, Step};
+use crate::semantics::transition::Machine;
+use crate::semantics::world::World;
+
+pub(super) struct Successor<'a> {
+    /// `None` if only countdowns have run out.
+    pub(super) step: Option<&'a Step>,
+    /// The values of the earlier clocks at which the step leads here.
+    pub(super) guard: &'a Zone,
+    pub(super) renaming: Renaming,
+    /// For each clock, the earlier clock that it continues.
+    pub(super) sources: Vec<Option<usize>>,
+    pub(super) world: World,
+    /// The values of the clocks just after the step.
+    pub(super) zone: Zone,
+}
+
+/// Visits the successors of a state, or else the initial states.
+pub(super) fn successors(
+    machine: &Machine,
+    state: Option<(&World, &Zone)>,
+    visit: &mut dyn FnMut(Successor<'_>),
+) {
+    let settings = &machine.settings;
+    let mut arrive = |step: Option<&Step>, mut world: World, guard: &Zone| {
+        let renaming = sort_servers(&settings.interchangeable, &mut world, guard);
+        let (sources, zone) = assign_clocks(settings, &mut world, guard);
+        visit(Successor {
+            step,
+            guard,
+            renaming,
+            sources,
+            world,
+            zone,
+        });
+    };
+    let Some((world, zone)) = state else {
+        for start in starts(machine) {
+            arrive(
+                Some(&start),
+                machine.next(&machine.before_start(), &start),
+                &Zone::zero(0),
+            );
+        }
+        return;
+    };
+    for step in &enabled(machine, world) {
+        let first = &step.moves()[0];
+        if is_redundant(machine, world, step) {
+            continue;
+        }
+        if let Input::Pause(_) = first.input {
+            let own = world.pending().filter(|input| input.actor == first.actor);
+            let clocks = Vec::from_iter(own.filter_map(|input| input.latest.clock()));
+            split(zone, &clocks, &mut Vec::new(), &mut |part, at_zero| {
+                let paused = run_out(machine.next(world, step), at_zero);
+                if let Some(guard) = pause_guard(settings, &paused, part, first.actor) {
+                    arrive(Some(step), paused, &guard);
+                }
+            });
+        } else if let Some(guard) = guard(settings, world, zone, first.actor, &first.input) {
+            arrive(Some(step), machine.next(world, step), &guard);
+        }
+    }
+    if zone.clocks() > 0 && world.failure.is_none() && world.due_actors().next().is_none() {
+        let clocks = Vec::from_iter(world.expiring().filter_map(Countdown::clock));
+        let mut later = zone.clone();
+        later.delay(&vec![Some(0); zone.clocks()]);
+        split(&later, &clocks, &mut Vec::new(), &mut |part, at_zero| {
+            if !at_zero.is_empty() {
+                arrive(None, run_out(world.clone(), at_zero), part);
+            }
+        });
+    }
+}
+
+/// Lets time pass until a step is due, or until the last tick before a countdown runs out.
+pub(super) fn let_time_pass(world: &World, mut zone: Zone) -> Zone {
+    if zone.clocks() > 0 && world.due_actors().next().is_none() {
+        let mut limits: SmallVec<[_; 16]> = smallvec![Some(0); zone.clocks()];
+        for clock in world.expiring().filter_map(Countdown::clock) {
+            limits[clock] = Some(-1);
+        }
+        zone.delay(&limits);
+    }
+    zone
+}
+
+/// The part of the zone in which a move is possible.
+fn guard<'a>(
+    settings: &Settings,
+    world: &World,
+    zone: &'a Zone,
+    actor: usize,
+    input: &Input,
+) -> Option<Cow<'a, Zone>> {
+    let window = match input {
+        Input::Timeout(fired) if !settings.lockstep.contains(&actor) => {
+            let timer = world
+                .timers
+                .iter()
+                .find(|set| set.actor == actor && set.timer == *fired);
+            timer.map(|timer| timer.window)
+        }
+        Input::Resume => world.actors[actor].pause,
+        _ => None,
+    };
+    match window.and_then(|window| window.latest.clock()) {
+        Some(clock) => Zone::at_least(Cow::Borrowed(zone), clock, 0),
+        None => Some(Cow::Borrowed(zone)),
+    }
+}
+
+/// The part of the zone in which a pause that has just begun cannot be postponed: a deadline of
+/// its actor is due, or another step is and a tick can follow.
+fn pause_guard<'a>(
+    settings: &Settings,
+    world: &World,
+    zone: &'a Zone,
+    actor: usize,
+) -> Option<Cow<'a, Zone>> {
+    if world.due_actors().any(|due| due == actor) {
+        return Some(Cow::Borrowed(zone));
+    }
+    world
+        .pending()
+        .find(|input| input.actor == actor && input.latest.is_zero())?;
+    world
+        .pending()
+        .filter(|input| !input.is_suspended && !can_pause(settings, world, input.actor))
+        .try_fold(Cow::Borrowed(zone), |zone, input| {
+            match input.latest.clock() {
+                Some(clock) => Zone::at_most(zone, clock, -1),
+                None => (!input.latest.is_zero()).then_some(zone),
+            }
+        })
+}
+
+/// Visits the parts of a zone, each with those of the `clocks` that are zero in it.
+fn split(
+    zone: &Zone,
+    clocks: &[usize],
+    at_zero: &mut Vec<usize>,
+    visit: &mut dyn FnMut(&Zone, &[usize]),
+) {
+    let Some((&clock, others)) = clocks.split_first() else {
+        return visit(zone, at_zero);
+    };
+    if let Some(part) = Zone::at_least(Cow::Borrowed(zone), clock, 0) {
+        at_zero.push(clock);
+        split(&part, others, at_zero, visit);
+        at_zero.pop();
+    }
+    if let Some(part) = Zone::at_most(Cow::Borrowed(zone), clock, -1) {
+        split(&part, others, at_zero, visit);
+    }
+}
+
+fn run_out(mut world: World, clocks: &[usize]) -> World {
+    world.count_down(|countdown| {
+        if countdown
+            .clock()
+            .is_some_and(|clock| clocks.contains(&clock))
+        {
+            *countdown = Countdown::ZERO;
+        }
+    });
+    world
+}
+
+/// Gives each running countdown a clock, in the order of the world, and drops the other clocks.
+fn assign_clocks(settings: &Settings, world: &mut World, old: &Zone) -> (Vec<Option<usize>>, Zone) {
+    let mut clocks = Clocks {
+        sources: Vec::with_capacity(2 * old.clocks()),
+        new: Vec::new(),
+    };
+    for timer in &mut world.timers {
+        if settings.lockstep.contains(&timer.actor) {
+            // Timers fire together if they are ready, so the world must show which are.
+            clocks.add_exact(&mut timer.window.earliest);
+            clocks.add(&mut timer.window.latest, 0);
+        } else {
+            clocks.add_window(&mut timer.window);
+        }
+    }
+    for message in &mut world.network.messages {
+        // Less time to arrive allows nothing new, and makes more zones include each other.
+        let is_expiring = world.actors[message.dst].pause.is_some();
+        clocks.add(&mut message.latest, u32::from(is_expiring));
+    }
+    for pause in world
+        .actors
+        .iter_mut()
+        .flat_map(|process| &mut process.pause)
+    {
+        clocks.add_window(pause);
+    }
+    let leases = world
+        .ledger
+        .leases
+        .iter_mut()
+        .map(|lease| &mut lease.ticks_left);
+    for countdown in leases.chain(&mut world.watchdogs) {
+        clocks.add_exact(countdown);
+    }
+    let mut zone = old.assign(clocks.sources.iter().copied());
+    for NewClock {
+        clock,
+        fewest,
+        most,
+    } in clocks.new
+    {
+        zone.reset_between(
+            clock,
+            most.map(|most| -Time::from(most)),
+            -Time::from(fewest),
+        );
+    }
+    (clocks.sources, zone)
+}
+
+struct Clocks {
+    sources: Vec<Option<usize>>,
+    new: Vec<NewClock>,
+}
+
+/// A clock with the range of the ticks that it starts with.
+struct NewClock {
+    clock: usize,
+    fewest: u32,
+    most: Option<u32>,
+}
+
+impl Clocks {
+    fn add(&mut self, countdown: &mut Countdown, fewest: u32) {
+        if !matches!(*countdown, Countdown::ZERO | Countdown::Never) {
+            self.push(countdown, fewest);
+        }
+    }
+
+    fn add_exact(&mut self, countdown: &mut Countdown) {
+        self.add(countdown, countdown.ticks().unwrap_or(0));
+    }
+
+    fn add_window(&mut self, window: &mut Window) {
+        match window.earliest {
+            Countdown::Ticks(fewest @ 1..) => self.push(&mut window.latest, fewest),
+            _ => self.add(&mut window.latest, 0),
+        }
+        window.earliest = Countdown::ZERO;
+    }
+
+    fn push(&mut self, countdown: &mut Countdown, fewest: u32) {
+        let clock = self.sources.len();
+        if countdown.clock().is_none() {
+            self.new.push(NewClock {
+                clock,
+                fewest,
+                most: countdown.ticks(),
+            });
+        }
+        self.sources.push(countdown.clock());
+        *countdown = Countdown::Clock(clock.try_into().expect("a zone fits in memory"));
+    }
+}

@@ -1,0 +1,257 @@
+//! Which moves a state allows.
+
+use super::countdown::Countdown;
+use super::network::Message;
+use super::settings::{FaultKind, Settings};
+use super::step::{CrashBeforeSave, Envelope, Input, Move, Step};
+use super::transition::{Machine, handlers_of};
+use super::world::World;
+use crate::limit::Limit;
+
+/// A longer link delivers its ignored messages, so that they do not fill it.
+const SHORT_LINK: usize = 8;
+
+/// The first steps, from `Machine::before_start`. There are several if `on_start` can crash.
+pub(crate) fn starts(machine: &Machine) -> Vec<Step> {
+    let world = machine.before_start();
+    let mut starts = vec![Vec::<Move>::new()];
+    for actor in 0..world.actors.len() {
+        let start = Move::new(actor, Input::Start);
+        let mut crashing = Vec::new();
+        for moves in &mut starts {
+            let mut world = world.clone();
+            for crash in moves.iter().filter_map(|earlier| earlier.crash) {
+                world.faults_left[crash.fault].count_down();
+            }
+            for crash in crashes_within(machine, &world, &start) {
+                crashing.push([moves.as_slice(), &[crash]].concat());
+            }
+            moves.push(start.clone());
+        }
+        starts.extend(crashing);
+    }
+    starts.into_iter().map(Step::Moves).collect()
+}
+
+/// Every step but a wait.
+pub(crate) fn enabled(machine: &Machine, world: &World) -> Vec<Step> {
+    if world.failure.is_some() {
+        return Vec::new();
+    }
+    let settings = &machine.settings;
+    let mut moves = ordinary_moves(settings, world);
+    moves.extend(faults(settings, world, &moves));
+    if settings.crashes_before_saves {
+        let crashes = moves
+            .iter()
+            .flat_map(|whole| crashes_within(machine, world, whole));
+        moves.extend(Vec::from_iter(crashes));
+    }
+    if settings.lockstep.is_empty() {
+        return moves
+            .into_iter()
+            .map(|only| Step::Moves(vec![only]))
+            .collect();
+    }
+    let mut groups: Vec<Vec<Move>> = Vec::new();
+    for next in moves {
+        let matches = |member: &Move| member.matches(&next, &settings.lockstep);
+        match groups.iter_mut().find(|group| group.iter().all(matches)) {
+            Some(group) => group.push(next),
+            None => groups.push(vec![next]),
+        }
+    }
+    groups.into_iter().map(Step::Moves).collect()
+}
+
+pub(crate) fn can_wait(settings: &Settings, world: &World, ticks: u32) -> bool {
+    settings.tick.is_some()
+        && world.failure.is_none()
+        && world.longest_wait().is_none_or(|longest| ticks <= longest)
+}
+
+/// Whether a search can leave out the step, and still reach the same states of the actors.
+pub(crate) fn is_redundant(machine: &Machine, world: &World, step: &Step) -> bool {
+    let settings = &machine.settings;
+    let [Move { actor, input, .. }] = step.moves() else {
+        return false;
+    };
+    match input {
+        Input::Pause(_) => can_postpone_pause(settings, world, *actor),
+        // An ignored message can stay in flight, if it holds up neither time nor other messages.
+        Input::Receive(sent) | Input::ReceiveCopy(sent)
+            if settings.reordering
+                && settings.delay == Limit::Unlimited
+                && settings.lockstep.is_empty()
+                && world.network.link(sent.src, *actor).len() <= SHORT_LINK =>
+        {
+            let state = world.actors[*actor].state.as_ref();
+            handlers_of(world, *actor, input).into_iter().all(|call| {
+                machine
+                    .call(*actor, call)
+                    .is_ok_and(|reaction| reaction.is_idle(state))
+            })
+        }
+        _ => false,
+    }
+}
+
+/// A pause matters only if a deadline fires in it, or time passes while its actor has a step due.
+/// So it can be postponed until then. All actors with a due step then pause, in a fixed order.
+fn can_postpone_pause(settings: &Settings, world: &World, actor: usize) -> bool {
+    let mut timers = world.timers.iter().filter(|timer| timer.actor == actor);
+    if timers.any(|timer| timer.is_deadline && timer.window.earliest.is_zero()) {
+        return false;
+    }
+    match world.due_actors().min() {
+        Some(first) => {
+            first != actor
+                || !world
+                    .due_actors()
+                    .all(|due| can_pause(settings, world, due))
+        }
+        // Only the zone knows whether a clock is due.
+        None => !world
+            .pending()
+            .any(|input| input.actor == actor && matches!(input.latest, Countdown::Clock(_))),
+    }
+}
+
+pub(crate) fn can_pause(settings: &Settings, world: &World, actor: usize) -> bool {
+    let mut faults = settings.faults.iter().zip(&world.faults_left);
+    settings.tick.is_some()
+        && world.actors[actor].state.is_some()
+        && !world.is_paused(actor)
+        && faults.any(|(fault, left)| !left.is_zero() && fault.pauses(actor))
+}
+
+/// The deliveries come first.
+fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
+    let mut moves = Vec::with_capacity(world.network.messages.len() + world.timers.len());
+    for link in world
+        .network
+        .links()
+        .filter(|link| !world.is_paused(link[0].dst))
+    {
+        let deliverable = if settings.reordering {
+            link
+        } else {
+            &link[..1]
+        };
+        for (position, message) in deliverable.iter().enumerate() {
+            let Message { src, dst, .. } = *message;
+            let envelope = || Envelope {
+                src,
+                position,
+                msg: message.msg.clone(),
+            };
+            if world.actors[dst].state.is_none() {
+                moves.push(Move::new(dst, Input::Lose(envelope())));
+                continue;
+            }
+            moves.push(Move::new(dst, Input::Receive(envelope())));
+            if message.is_repeated {
+                moves.push(Move::new(dst, Input::ReceiveCopy(envelope())));
+            }
+        }
+    }
+    for timer in &world.timers {
+        if timer.window.earliest.is_zero() && (timer.is_deadline || !world.is_paused(timer.actor)) {
+            moves.push(Move::new(timer.actor, Input::Timeout(timer.timer.clone())));
+        }
+    }
+    for choice in world
+        .choices
+        .iter()
+        .filter(|choice| !world.is_paused(choice.actor))
+    {
+        for option in &choice.options {
+            let input = Input::Choose(choice.key.clone(), option.clone());
+            moves.push(Move::new(choice.actor, input));
+        }
+    }
+    for (actor, process) in world.actors.iter().enumerate() {
+        if process.pause.is_some_and(|pause| pause.earliest.is_zero()) {
+            moves.push(Move::new(actor, Input::Resume));
+        } else if process.state.is_none() {
+            moves.push(Move::new(actor, Input::Restart));
+        }
+    }
+    moves
+}
+
+/// A message is lost only where it could be received instead. No actor can tell that from an
+/// earlier loss.
+fn faults(settings: &Settings, world: &World, moves: &[Move]) -> Vec<Move> {
+    let deliveries = || {
+        moves.iter().filter_map(|ordinary| match &ordinary.input {
+            Input::Receive(envelope) => Some((ordinary.actor, envelope.clone())),
+            _ => None,
+        })
+    };
+    let mut faults = Vec::new();
+    for (index, fault) in settings.faults.iter().enumerate() {
+        let mut add = |actor, input| {
+            faults.push(Move {
+                fault: Some(index),
+                ..Move::new(actor, input)
+            });
+        };
+        match &fault.kind {
+            _ if world.faults_left[index].is_zero() => {}
+            FaultKind::Loss => deliveries().for_each(|(dst, lost)| add(dst, Input::Lose(lost))),
+            FaultKind::Duplicate => {
+                deliveries().for_each(|(dst, copy)| add(dst, Input::ReceiveCopy(copy)));
+            }
+            FaultKind::Crash(actors) => {
+                for &actor in actors {
+                    if world.actors[actor].state.is_some() {
+                        add(actor, Input::Crash);
+                    }
+                }
+            }
+            FaultKind::Pause(actors, length) => {
+                for &actor in actors {
+                    if fault.pauses(actor) && can_pause(settings, world, actor) {
+                        add(actor, Input::Pause(*length));
+                    }
+                }
+            }
+        }
+    }
+    faults
+}
+
+/// The move, cut short before each `save` that follows a `send`.
+fn crashes_within(machine: &Machine, world: &World, whole: &Move) -> Vec<Move> {
+    let (settings, actor) = (&machine.settings, whole.actor);
+    let mut moves = Vec::new();
+    let is_deferred = world.is_paused(actor) && whole.input != Input::Resume;
+    if !settings.crashes_before_saves || is_deferred || world.failure.is_some() {
+        return moves;
+    }
+    for (fault, left) in world.faults_left.iter().enumerate() {
+        if left.is_zero() || !settings.faults[fault].crashes(actor) {
+            continue;
+        }
+        for (handler, call) in handlers_of(world, actor, &whole.input)
+            .into_iter()
+            .enumerate()
+        {
+            // The whole move reports a failure.
+            let reaction = machine.call(actor, call);
+            for save in 0..reaction.map_or(0, |reaction| reaction.before_saves.len()) {
+                let crash = Some(CrashBeforeSave {
+                    fault,
+                    handler,
+                    save,
+                });
+                moves.push(Move {
+                    crash,
+                    ..whole.clone()
+                });
+            }
+        }
+    }
+    moves
+}

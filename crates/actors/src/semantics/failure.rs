@@ -1,0 +1,31 @@
+//! Why an execution cannot go on.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Failure {
+    Panic(String),
+    /// The system is described wrongly.
+    Invalid(String),
+    /// A drifting timer falls between two ticks. A check then starts again with a shorter tick.
+    DriftNeedsShorterTick,
+}
+
+pub(crate) fn invalid<T>(message: impl Into<String>) -> Result<T, Failure> {
+    Err(Failure::Invalid(message.into()))
+}
+
+pub(crate) fn asymmetric<T>(reason: &str) -> Result<T, Failure> {
+    invalid(format!(
+        "the servers are not interchangeable: {reason}, or remove `interchangeable`"
+    ))
+}
+
+/// Runs the user's code.
+pub(crate) fn catch_panic<T>(code: impl FnOnce() -> T) -> Result<T, Failure> {
+    catch_unwind(AssertUnwindSafe(code)).map_err(|payload| {
+        let formatted = payload.downcast_ref::<String>().map(String::as_str);
+        let message = formatted.or(payload.downcast_ref::<&str>().copied());
+        Failure::Panic(message.unwrap_or("no message").to_owned())
+    })
+}

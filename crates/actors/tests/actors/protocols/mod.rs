@@ -1,0 +1,5 @@
+//! Locks with real durations, for the tests and the benchmark.
+
+pub(crate) mod majority;
+pub(crate) mod refresh;
+mod time;
