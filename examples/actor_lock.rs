@@ -79,7 +79,7 @@ struct Config {
     /// How many times each client asks for the lock
     #[arg(long, default_value_t = 2, value_parser = value_parser!(u8).range(1..=9))]
     attempts: u8,
-    /// The length of a lease, in seconds. The study guide has 10; a shorter one has fewer states
+    /// The length of a lease, in seconds. The study guide has 10
     #[arg(long, default_value_t = 1, value_parser = value_parser!(u32).range(1..))]
     lease: u32,
     /// The seconds between a client's read and its write
@@ -270,11 +270,21 @@ impl Actor for Node {
 /// What the messages mean. All five properties follow from this.
 fn event(seen: Observation<Node>, lease: Duration) -> Option<Event> {
     match seen {
+        // The value has one letter for each write that it descends from, so that is its version.
+        Sent {
+            src,
+            dst,
+            msg: Msg::Written,
+            state: State::Resource(resource),
+            ..
+        } => {
+            let version = resource.value.len() as u64;
+            Some(Event::versioned_write(src, dst, version - 1, version))
+        }
         Sent { src, dst, msg, .. } => match msg {
             Msg::Granted(_) => Some(Event::grant(src, dst, lease)),
             Msg::Read(token) => Some(Event::token(src, *token)),
-            Msg::Value(_) => Some(Event::read(src, dst)),
-            Msg::Written => Some(Event::write(src, dst)),
+            Msg::Value(value) => Some(Event::versioned_read(src, dst, value.len() as u64)),
             _ => None,
         },
         Received { src, dst, msg, .. } if *msg == Msg::Release => Some(Event::release(dst, src)),
@@ -317,6 +327,7 @@ fn system(options: Options) -> System<Node> {
         .delay(options.delay * TICK)
         .events(move |seen| event(seen, config.lease * TICK))
         .quorum(majority(servers.len()))
+        .interchangeable(servers.clone().filter(|_| !options.lockstep))
         .lockstep(servers.filter(|_| options.lockstep))
 }
 
@@ -332,7 +343,7 @@ enum Command {
     Node,
 }
 
-fn main() -> std::io::Result<ExitCode> {
+pub(crate) fn main() -> std::io::Result<ExitCode> {
     match Command::parse() {
         Command::Model(command) => Ok(command.run(system)),
         Command::Spawn(config) => spawn::run_all(config),

@@ -22,7 +22,11 @@ fn parse(flags: &str) -> Options {
 
 fn check(flags: &str, skipped: &[&str]) -> Report {
     let system = system(parse(flags)).skip(skipped.iter().copied());
-    system.timeout(Limit::Unlimited).check().unwrap()
+    system
+        .assume_no_real_clock()
+        .timeout(Limit::Unlimited)
+        .check()
+        .unwrap()
 }
 
 /// Requires that all other properties are proved.
@@ -99,7 +103,13 @@ fn tokens_do_not_fence_after_a_split_vote() {
         "--fencing reads --servers 3 --attempts 1",
         &["token-order", "stale-overwrite", "lost-update"],
     );
-    check("--fencing reads --servers 2 --attempts 1", &[]).assert_violated("lost-update");
+}
+
+#[test]
+fn two_servers_can_give_equal_tokens() {
+    let report = check("--fencing reads --servers 2 --attempts 1", &[]);
+    report.assert_violated("token-order");
+    report.assert_violated("lost-update");
 }
 
 /// Four messages lead from a grant to its write: `Granted`, `Read`, `Value` and `Write`. The rival can write in the
