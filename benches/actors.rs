@@ -1,0 +1,164 @@
+//! Times `fencepost-actors` on locks with real durations, and beside stateright's `ActorModel`.
+//! Each case is a process of its own. An argument selects the cases that contain it. Needs Linux.
+
+#![allow(clippy::print_stdout, reason = "prints a table")]
+
+use std::borrow::Cow;
+use std::error::Error;
+use std::process::Command;
+use std::{env, fs};
+
+use fencepost_actors::System;
+use fencepost_test_support::process::processor_seconds;
+use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_peers};
+use stateright::{Checker, Expectation, Model};
+
+#[allow(unused, reason = "its tests do not run here")]
+#[path = "../examples/actor_lock.rs"]
+mod actor_lock;
+#[allow(unused, reason = "likewise")]
+#[path = "../crates/actors/examples/election.rs"]
+mod election;
+#[path = "../crates/actors/tests/actors/protocols/mod.rs"]
+mod protocols;
+
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
+/// Names the system that a child process checks.
+const SYSTEM: &str = "FENCEPOST_BENCH_SYSTEM";
+const FIVE_SERVERS: &str = "actor_lock --servers 5 --lease 10 --attempts 1 --no-server-pauses";
+
+/// A proposer asks all others for their votes, and announces a majority.
+#[derive(Clone)]
+struct Voter;
+
+const VOTERS: usize = 4;
+const PROPOSERS: usize = 3;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Msg {
+    Ask,
+    Vote(bool),
+    Won,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
+struct Votes {
+    given_to: Option<Id>,
+    received: usize,
+    winner: Option<Id>,
+}
+
+impl Actor for Voter {
+    type Msg = Msg;
+    type State = Votes;
+    type Timer = ();
+    type Random = ();
+    type Storage = ();
+
+    fn on_start(&self, id: Id, _: &Option<()>, o: &mut Out<Self>) -> Votes {
+        if usize::from(id) < PROPOSERS {
+            o.broadcast(&model_peers(id.into(), VOTERS), &Msg::Ask);
+        }
+        Votes::default()
+    }
+
+    fn on_msg(&self, id: Id, votes: &mut Cow<Votes>, src: Id, msg: Msg, o: &mut Out<Self>) {
+        let votes = votes.to_mut();
+        match msg {
+            Msg::Ask => o.send(src, Msg::Vote(*votes.given_to.get_or_insert(src) == src)),
+            Msg::Vote(is_given) => {
+                votes.received += usize::from(is_given);
+                if 2 * votes.received > VOTERS {
+                    o.broadcast(&model_peers(id.into(), VOTERS), &Msg::Won);
+                }
+            }
+            Msg::Won => votes.winner = Some(src),
+        }
+    }
+}
+
+fn check(system: &str) -> Fallible<()> {
+    let voters = vec![Voter; VOTERS];
+    match system {
+        "election" => _ = election::main(),
+        "actor_lock" => _ = actor_lock::main()?,
+        "refresh-bug" => _ = protocols::refresh::system(false).main(),
+        "refresh-fix" => _ = protocols::refresh::system(true).main(),
+        "redlock" => _ = protocols::majority::system(5, true).main(),
+        "untimed" => {
+            _ = System::untimed()
+                .actors(voters)
+                .invariant("true", |_| true)
+                .main();
+        }
+        "untimed-ActorModel" => {
+            let model = ActorModel::new((), ())
+                .actors(voters)
+                .init_network(Network::new_ordered([]))
+                .property(Expectation::Always, "true", |_, _| true);
+            let checker = model.checker().spawn_bfs().join();
+            checker.assert_properties();
+            println!("Passed after {} states", checker.unique_state_count());
+        }
+        _ => return Err(format!("there is no system {system}").into()),
+    }
+    print!("{}", fs::read_to_string("/proc/self/status")?);
+    Ok(())
+}
+
+/// Prints a row, and returns its processor seconds.
+fn measure(case: &str, expected: &str) -> Fallible<f64> {
+    let (system, options) = case.split_once(' ').unwrap_or((case, ""));
+    let mut command = Command::new(env::current_exe()?);
+    command
+        .env(SYSTEM, system)
+        .arg("check")
+        .args(options.split_whitespace());
+    let (seconds, output) = processor_seconds(&mut command)?;
+    let number_after = |start: &str| {
+        let rest = output.lines().find_map(|line| line.strip_prefix(start))?;
+        rest.split_whitespace().next()?.parse::<usize>().ok()
+    };
+    let states = number_after(&format!("{expected} after")).filter(|_| !output.contains("unknown"));
+    let (Some(states), Some(kilobytes)) = (states, number_after("VmHWM:")) else {
+        return Err(format!("{case} has the wrong result:\n{output}").into());
+    };
+    println!(
+        "| `{case}` | {expected} | {states} | {seconds:.2} | {} |",
+        kilobytes / 1024
+    );
+    Ok(seconds)
+}
+
+fn main() -> Fallible<()> {
+    if let Ok(system) = env::var(SYSTEM) {
+        return check(&system);
+    }
+    let filter = env::args()
+        .skip(1)
+        .find(|argument| argument != "--bench")
+        .unwrap_or_default();
+    println!("| Case | Result | States | Processor seconds | MB |\n|---|---|--:|--:|--:|");
+    for (case, expected) in [
+        ("election", "Passed"),
+        ("election --tick 1ms", "Passed"),
+        ("election --drift 1", "Passed"),
+        ("election --renew-deadline 16s", "FAILED"),
+        ("refresh-bug", "FAILED"),
+        ("refresh-fix", "Passed"),
+        ("redlock", "Passed"),
+        (&format!("{FIVE_SERVERS} --fencing off"), "FAILED"),
+        (&format!("{FIVE_SERVERS} --fencing on"), "FAILED"),
+        (&format!("{FIVE_SERVERS} --fencing reads"), "Passed"),
+    ] {
+        if case.contains(&filter) {
+            measure(case, expected)?;
+        }
+    }
+    if "untimed".contains(&filter) {
+        let ratio = measure("untimed", "Passed")? / measure("untimed-ActorModel", "Passed")?;
+        println!("\nWithout a clock, Fencepost takes {ratio:.2} times as long as `ActorModel`.");
+    }
+    Ok(())
+}
