@@ -67,13 +67,15 @@ impl Growth {
             .filter(|(actor, _)| actor.found_after > worlds / 2);
         if let Some((actor, name)) = growing.max_by_key(|(actor, _)| actor.states.len())
             && let Some(newest) = &actor.newest
+            && states <= 20 * worlds
         {
             format!(
                 "{name} still gains states ({} so far, the last is {newest:?}); set a `boundary`",
                 actor.states.len()
             )
         } else if states > 4 * worlds {
-            "most states differ only in their times; allow fewer pauses or less drift".to_owned()
+            "most states differ only in their times; widen the margins, allow fewer faults"
+                .to_owned()
         } else if self.most_messages > 1 {
             let symmetry = if settings.interchangeable.is_empty() {
                 ", declare servers `interchangeable`"
