@@ -248,6 +248,10 @@ fn decide<'a>(
             (Verdict::Proved, reason, Some(path))
         }
         (_, Some((reason, path))) => (Verdict::Unknown, reason, path),
+        (Some(_), None) if findings.never_ends(plan, property) => {
+            let reason = "the boundary ends every execution before its condition ends; widen it";
+            (Verdict::Unknown, reason.to_owned(), None)
+        }
         (Some((Evidence::Held, _)), None) => (Verdict::Proved, "never violated".to_owned(), None),
         (None, None) if is_sometimes => (Verdict::Violated, property.violation(), None),
         (None, None) => (Verdict::Vacuous, property.vacuity().to_owned(), None),

@@ -126,7 +126,7 @@ fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
 fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     let settings = &plan.machine.settings;
     let atomic = if settings.crashes_before_saves {
-        "can crash before a save"
+        "can crash between a send and a save"
     } else {
         "is atomic"
     };

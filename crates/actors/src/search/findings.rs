@@ -1,8 +1,9 @@
 //! What a search finds out.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::plan::{Plan, Property};
+use crate::semantics::countdown::Countdown;
 use crate::semantics::failure::Failure;
 use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::Path;
@@ -182,9 +183,25 @@ pub(crate) struct Findings {
     /// Whether every reachable state was covered, up to the full links.
     pub(crate) is_complete: bool,
     pub(crate) states: usize,
+    /// The watchdogs whose condition has ended in some step.
+    pub(super) ended: BTreeSet<usize>,
 }
 
 impl Findings {
+    pub(super) fn note_ended_conditions(&mut self, before: &World, after: &World) {
+        let is_running = |world: &World, index: usize| world.watchdogs[index] != Countdown::Never;
+        let has_ended = |index: &usize| is_running(before, *index) && !is_running(after, *index);
+        self.ended
+            .extend((0..after.watchdogs.len()).filter(has_ended));
+    }
+
+    /// Whether the property limits the time of a condition that no step has ended.
+    pub(crate) fn never_ends(&self, plan: &Plan, property: &Property) -> bool {
+        let mut watchdogs = plan.machine.watchdogs.iter();
+        let index = watchdogs.position(|(condition, _)| condition.name == property.name());
+        index.is_some_and(|index| !self.ended.contains(&index))
+    }
+
     pub(crate) fn is_in_doubt(&self, property: usize) -> bool {
         self.unconfirmed
             .keys()

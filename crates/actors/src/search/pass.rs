@@ -8,7 +8,7 @@
 use std::hash::{Hash, Hasher};
 use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use fencepost_dbm::Zone;
 use stateright::{Checker, Model, Property};
@@ -16,13 +16,13 @@ use stateright::{Checker, Model, Property};
 use super::findings::{Confirmed, Fact, Findings, Sightings};
 use super::limits::{self, Growth};
 use super::replay::replay;
-use super::stopped_clock::FirstDeliveries;
+use super::stopped_clock::{FirstDeliveries, is_instant_delivery, keeps_delivering};
 use super::store::{Fingerprint, Precision, Store, key};
 use super::zones::{Successor, let_time_pass, successors};
 use crate::limit::Limit::AtMost;
 use crate::plan::Plan;
 use crate::semantics::property::Evidence;
-use crate::semantics::step::{Input, Move, Path, Step};
+use crate::semantics::step::Path;
 use crate::semantics::world::World;
 
 /// Is told each counterexample when it is found, with the names of the properties.
@@ -144,10 +144,21 @@ impl Pass {
         let is_covered = self.store.covers(key, &world, &zone);
         let is_new_world = is_covered.is_none();
         if is_new_world && self.plan.contains(&world) == Ok(false) {
+            if let Some(from) = from
+                && self.findings.confirmed.lacks(&Fact::StoppedClock)
+                && keeps_delivering(&self.plan.machine, world)
+            {
+                self.confirm(vec![Fact::StoppedClock], |store| {
+                    store.trails(Some(from.number))
+                });
+            }
             return None;
         }
+        if let Some(from) = from {
+            self.findings.note_ended_conditions(&from.world, &world);
+        }
         if let Some(from) = from
-            && step.is_some_and(|step| self.is_instant_delivery(step))
+            && step.is_some_and(|step| is_instant_delivery(&self.plan.machine, step))
         {
             self.first_deliveries.add(from.key, key, from.number);
         }
@@ -177,22 +188,6 @@ impl Pass {
                 zone,
             }
         })
-    }
-
-    fn is_instant_delivery(&self, step: &Step) -> bool {
-        self.plan.machine.settings.delay == AtMost(Duration::ZERO)
-            && matches!(
-                step.moves(),
-                [
-                    Move {
-                        input: Input::Receive(_) | Input::Lose(_),
-                        fault: None,
-                        crash: None,
-                        ..
-                    },
-                    ..
-                ]
-            )
     }
 
     /// Returns whether the limits allow another state.

@@ -4,8 +4,49 @@
 //! first delivery of each world leads round a cycle.
 
 use std::collections::HashMap;
+use std::iter;
+use std::time::Duration;
 
 use foldhash::fast::FixedState;
+
+use crate::limit::Limit::AtMost;
+use crate::semantics::enabled::enabled;
+use crate::semantics::step::{Input, Move, Step};
+use crate::semantics::transition::Machine;
+use crate::semantics::world::World;
+
+/// Beyond a boundary, this many deliveries in one instant count as endless.
+const MAX_DELIVERIES: usize = 200;
+
+pub(super) fn is_instant_delivery(machine: &Machine, step: &Step) -> bool {
+    machine.settings.delay == AtMost(Duration::ZERO)
+        && matches!(
+            step.moves(),
+            [
+                Move {
+                    input: Input::Receive(_) | Input::Lose(_),
+                    fault: None,
+                    crash: None,
+                    ..
+                },
+                ..
+            ]
+        )
+}
+
+/// A loop that counts its rounds leaves the boundary instead of closing a cycle. This follows it.
+pub(super) fn keeps_delivering(machine: &Machine, outside: World) -> bool {
+    let next = |world: &World| {
+        let steps = enabled(machine, world);
+        let first = steps
+            .iter()
+            .find(|step| is_instant_delivery(machine, step))?;
+        Some(machine.next(world, first))
+    };
+    iter::successors(Some(outside), next)
+        .nth(MAX_DELIVERIES)
+        .is_some()
+}
 
 #[derive(Default)]
 pub(super) struct FirstDeliveries {

@@ -260,3 +260,36 @@ fn sometimes_needs_an_example_or_a_complete_search() {
     let report = reaches(5).max_states(3).check().unwrap();
     assert_eq!(report.verdict("reached"), Some(Verdict::Unknown));
 }
+
+#[test]
+fn a_boundary_hides_no_stopped_clock() {
+    let echo = |other: usize| {
+        toy(move |_, rounds, out| {
+            *rounds += 1;
+            out.send(other.into(), 0);
+        })
+    };
+    for most in [3, 20] {
+        let bounded = system([echo(1), echo(0)])
+            .boundary("few rounds", move |state| state.actor(0) <= Some(&most));
+        let report = bounded.check().unwrap();
+        assert_eq!(report.exit_code(), 3, "{report}");
+        assert_contains(report, "repeat for ever");
+    }
+}
+
+#[test]
+fn a_time_limit_needs_a_condition_that_ends_within_the_boundary() {
+    for (most, code) in [(3, 3), (9, 0)] {
+        let seconds = toy(|_, count, out| {
+            *count += 1;
+            out.set_timer(0, SECOND..SECOND);
+        });
+        let report = system([seconds])
+            .boundary("a low count", move |state| state.actor(0) <= Some(&most))
+            .never_longer_than("wait", 40 * SECOND, |state| state.actor(0) < Some(&6))
+            .check()
+            .unwrap();
+        assert_eq!(report.exit_code(), code, "{report}");
+    }
+}
