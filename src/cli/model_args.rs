@@ -91,7 +91,7 @@ impl OverrideArgs {
         }
     }
 
-    /// `--storage`, `--fencing`, each `--set` in order, then `--clients`. Setting a key twice is an error.
+    /// `--storage`, `--fencing`, each `--set` in order, then `--clients`. No key may come twice.
     fn all(&self) -> Result<Vec<Override>, CliError> {
         let storage = self
             .storage

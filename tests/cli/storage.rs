@@ -1,4 +1,4 @@
-//! `--storage`: the catalogue's locks with the library's storages, and fixes that can be carried out.
+//! `--storage`: the catalogue's locks with each storage, and fixes that can be carried out.
 
 use std::process::Output;
 

@@ -61,7 +61,10 @@ pub fn lossy_calls(program: &Program) -> impl Iterator<Item = &Call> {
 /// handler cannot wait, so the search would let that call fail at once.
 #[must_use]
 pub fn timeout_in_handler(program: &Program) -> Option<(&Code, usize)> {
-    let can_wait = |line: &Instruction| matches!(line, Instruction::Call(call) if fails_at_any_time(program, call));
+    let can_wait = |line: &Instruction| match line {
+        Instruction::Call(call) => fails_at_any_time(program, call),
+        _ => false,
+    };
     let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
     handlers.find_map(|handler| {
         let code = &program.codes[usize::from(handler.code)];

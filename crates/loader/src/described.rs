@@ -1,4 +1,4 @@
-//! The parameters of a configuration with their descriptions, for fixes, reports and the playground.
+//! The parameters of a configuration with their descriptions, for fixes and reports.
 
 use std::collections::BTreeMap;
 

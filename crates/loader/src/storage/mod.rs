@@ -146,7 +146,7 @@ pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
 }
 
 impl Model {
-    /// By default, the data and the work decide the check, together with the model's own properties.
+    /// By default, the data and the work decide the check, with the model's own properties.
     pub(crate) fn with_storage(
         mut self,
         storage: Storage,
