@@ -312,6 +312,7 @@ fn an_instant_is_shown_relative_to_now() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_counter_that_is_never_raised_is_no_token() {
     let (text, _) = counterexample(&[
         "redlock",

@@ -395,7 +395,7 @@ impl ModelFile {
         match (variant, storages.first()) {
             (Some(name), _) => self.variant(name)?.apply(&mut document)?,
             (None, Some((_, choice))) if !self.is_short() => {
-                self.as_shipped(&mut document, choice)?
+                self.as_shipped(&mut document, choice)?;
             }
             (None, _) => {}
         }

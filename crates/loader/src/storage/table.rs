@@ -33,7 +33,7 @@ pub(crate) const KEYS: &[Key] = &[
         .takes(words),
 ];
 
-/// Validates the table of a whole file. Its settings are validated when they apply.
+/// Validates the table of a whole file. Its variant and settings are validated when they apply.
 pub(crate) fn check(root: &Node, errors: &mut Errors) {
     let Some(entry) = root.entry("storage") else {
         return;
@@ -41,14 +41,9 @@ pub(crate) fn check(root: &Node, errors: &mut Errors) {
     let Some(fields) = errors.fields("storage", "", &entry.node, KEYS) else {
         return;
     };
-    let variants = root.items_of("variant").iter();
-    let variants = Vec::from_iter(variants.filter_map(|variant| variant.get("name")?.text()));
     let name_in = |table: &str, field: &Field<'_>| {
         let name = field.text()?;
-        let exists = match table {
-            "variant" => variants.contains(&name),
-            _ => root.entries_of(table).iter().any(|known| known.key == name),
-        };
+        let exists = root.entries_of(table).iter().any(|known| known.key == name);
         let error = || field.must_be(&format!("the name of a {table} of this model"));
         exists.then_some(()).ok_or_else(error)
     };
@@ -57,7 +52,7 @@ pub(crate) fn check(root: &Node, errors: &mut Errors) {
             continue;
         };
         errors.take(match *name {
-            "variant" | "service" => name_in(name, &field),
+            "service" => name_in(name, &field),
             "work" => name_in("parameter", &field),
             "set" | "token" => overrides::settings(&field).map(drop),
             "replaces" => field.list("parameters").and_then(|nodes| {
