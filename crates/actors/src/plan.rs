@@ -93,10 +93,7 @@ impl Property {
                 .holds(&machine.settings, world)?
                 .then_some(Evidence::Held)),
             Property::NeverLongerThan(own, _) => {
-                let index = machine
-                    .watchdogs
-                    .iter()
-                    .position(|(watched, _)| watched.name == own.name);
+                let index = machine.watchdog_of(&own.name);
                 Ok(
                     match world.watchdogs[index.expect("a checked limit has a watchdog")] {
                         Countdown::Never => None,

@@ -2,6 +2,8 @@
 
 use fencepost_language::document::node::{Entry, Node, Table, Value};
 
+use crate::settings::derived;
+
 const RULE: &str = "adversary.pauses";
 
 /// A parameter of that name takes precedence.
@@ -11,11 +13,7 @@ pub(super) fn is_key(root: &Node, key: &str) -> bool {
 
 /// The setting with its full key. It keeps the number of pauses, but allows one in a model that has none.
 pub(super) fn expanded(root: &Node, length: &Entry) -> Entry {
-    let entry = |key: &str, value: Value| {
-        let mut entry = length.clone();
-        (entry.key, entry.node.value) = (key.to_owned(), value);
-        entry
-    };
+    let entry = |key: &str, value: Value| derived(length, key, value);
     let is_off = |node: &Node| node.text() == Some("none") || node.whole() == Some(0);
     if is_off(&length.node) {
         return entry(RULE, Value::Text("none".into()));

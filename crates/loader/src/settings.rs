@@ -5,7 +5,7 @@ use std::fmt;
 
 use fencepost_language::collections::IntoTree;
 use fencepost_language::document::Override;
-use fencepost_language::document::node::{Node, Value};
+use fencepost_language::document::node::{Entry, Node, Value};
 
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
@@ -32,6 +32,13 @@ impl fmt::Display for Change {
             None => write!(f, "no {}", self.key),
         }
     }
+}
+
+/// Another setting with the same origin.
+pub(super) fn derived(origin: &Entry, key: &str, value: Value) -> Entry {
+    let mut entry = origin.clone();
+    (entry.key, entry.node.value) = (key.to_owned(), value);
+    entry
 }
 
 /// The values of a model's document, each with its `--set` key.

@@ -197,8 +197,7 @@ impl Findings {
 
     /// Whether the property limits the time of a condition that no step has ended.
     pub(crate) fn never_ends(&self, plan: &Plan, property: &Property) -> bool {
-        let mut watchdogs = plan.machine.watchdogs.iter();
-        let index = watchdogs.position(|(condition, _)| condition.name == property.name());
+        let index = plan.machine.watchdog_of(property.name());
         index.is_some_and(|index| !self.ended.contains(&index))
     }
 

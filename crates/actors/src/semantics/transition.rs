@@ -90,6 +90,12 @@ impl Machine {
         world
     }
 
+    /// The index of the watchdog that belongs to this property.
+    pub(crate) fn watchdog_of(&self, property: &str) -> Option<usize> {
+        let mut watchdogs = self.watchdogs.iter();
+        watchdogs.position(|(condition, _)| condition.name == property)
+    }
+
     fn watchdog(&self, longest: Duration) -> Result<Countdown, Failure> {
         match self.settings.ticks("a time limit", longest)?.checked_add(1) {
             Some(ticks) => Ok(Countdown::Ticks(ticks)),

@@ -21,7 +21,7 @@ pub(crate) fn waive<E>(
     mut check: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
 ) -> Result<(), E> {
     let (program, work) = (&plan.model.program, Property::WorkDone.into());
-    if failures(result).contains(&work) && failed_calls::counts_refusals(program) {
+    if failures(result).contains(&work) {
         let older = check(plan.rewritten(without_refusals, vec![work]))?;
         waive_passing(result, &older, Waiver::Refusals);
     }

@@ -15,6 +15,7 @@ use fencepost_language::document::wording::quoted;
 use fencepost_semantics::property::PropertyId;
 
 use crate::model::Model;
+use crate::settings::derived;
 pub use kinds::Storage;
 pub(crate) use kinds::needs_token;
 
@@ -42,13 +43,6 @@ pub fn storage_of(model: &Model) -> Option<Storage> {
 
 fn service(root: &Node) -> Option<&Node> {
     root.get("service")?.get(SERVICE)
-}
-
-/// Another setting with the same origin.
-fn derived(origin: &Entry, key: &str, value: Value) -> Entry {
-    let mut entry = origin.clone();
-    (entry.key, entry.node.value) = (key.to_owned(), value);
-    entry
 }
 
 /// Replaces the model's store by the one that the entry names, without fencing.
