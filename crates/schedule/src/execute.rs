@@ -1,5 +1,7 @@
 //! The tick loop that turns a [`Plan`] into a path of the model, or stops at the first [`Obstacle`].
 
+use std::cell::OnceCell;
+
 use fencepost_language::program::{ClientId, Ticks};
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Product, ThreadStatus};
@@ -27,6 +29,7 @@ pub fn execute(model: &Model, plan: &Plan) -> Result<Vec<Event>, Obstacle> {
     let product = Product::new(&model.program, PropertySet::EMPTY);
     let mut executor = Executor {
         node: product.initial(),
+        enabled: OnceCell::new(),
         product,
         model,
         plan,
@@ -66,7 +69,9 @@ impl Executor<'_> {
                 return Err(self.no_end());
             }
             self.run_background();
-            self.stopped_time().map_or(Ok(()), Err)?;
+            if !self.is_enabled(&Event::Tick) {
+                self.stopped_time().map_or(Ok(()), Err)?;
+            }
             let clients = self.model.client_ids();
             self.was_paused = clients.map(|client| self.is_paused(client)).collect();
             self.fire(Event::Tick);

@@ -1,5 +1,7 @@
 //! The state of a schedule in execution: current model state, path so far and each client's progress.
 
+use std::cell::OnceCell;
+
 use fencepost_language::program::{ClientId, Machine, PauseTarget, Sender, ThreadId};
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState, ThreadStatus};
@@ -12,6 +14,8 @@ pub(super) struct Executor<'a> {
     pub(super) product: Product,
     pub(super) plan: &'a Plan,
     pub(super) node: ProductState,
+    /// The events of `node`. Listing them executes each.
+    pub(super) enabled: OnceCell<Vec<Event>>,
     pub(super) tick: u64,
     pub(super) rounds_done: Vec<u16>,
     /// Indexed like `Plan::happens`.
@@ -101,7 +105,9 @@ impl Executor<'_> {
     }
 
     pub(super) fn enabled(&self) -> Vec<Event> {
-        self.product.events(&self.node)
+        self.enabled
+            .get_or_init(|| self.product.events(&self.node))
+            .clone()
     }
 
     pub(super) fn is_enabled(&self, event: &Event) -> bool {
@@ -147,7 +153,7 @@ impl Executor<'_> {
         for event in &events {
             // The later replay reports any model error in this step.
             match self.product.step_for_people(&self.node, event, &mut seen) {
-                Ok(step) => self.node = step.node,
+                Ok(step) => (self.node, self.enabled) = (step.node, OnceCell::new()),
                 Err(_) => self.has_failed = true,
             }
         }

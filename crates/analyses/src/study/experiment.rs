@@ -1,6 +1,6 @@
 //! A builder for variations of the study guide's baseline run (section 6.1).
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_language::program::ClientId;
@@ -32,10 +32,12 @@ impl Experiment {
     /// # Errors
     /// If the built-in schedule is invalid.
     pub fn guide() -> Result<Experiment, StudyError> {
+        static PLAN: OnceLock<Result<Plan, Vec<SpecError>>> = OnceLock::new();
         let file = file()?;
+        let plan = PLAN.get_or_init(|| file.plan(&file.in_model(&[])?));
         Ok(Experiment {
             overrides: Vec::new(),
-            plan: file.plan(&file.in_model(&[])?)?,
+            plan: plan.clone()?,
         })
     }
 

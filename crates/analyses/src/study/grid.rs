@@ -7,6 +7,8 @@
 //! The grid is computed in three ways: from that one schedule ([`written`]), by a search of all schedules
 //! ([`searched`]), and by comparing those ticks ([`is_corrupt`], [`can_be_stale`], [`can_lose_update`]).
 
+use std::sync::{Mutex, PoisonError};
+
 use fencepost_check::prelude::*;
 use fencepost_loader::Fencing;
 use fencepost_schedule::Execution;
@@ -63,11 +65,60 @@ pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyErr
 /// # Errors
 /// As [`run`].
 pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
-    cells(|ttl, pause| {
-        let execution = run(ttl, pause, fencing)?;
-        let violated = |property| execution.violations().contains(property);
-        Ok(outcome(violated))
-    })
+    Ok(runs(fencing)?.iter().map(|run| run.cell).collect())
+}
+
+/// What the sections need to know of a cell's run.
+#[derive(Clone)]
+pub(super) struct Run {
+    cell: Cell,
+    pub(super) leases: Leases,
+}
+
+/// How the leases of a run lie to each other.
+#[derive(Clone, Copy)]
+pub(super) struct Leases {
+    pub(super) overlap: bool,
+    /// Whether one begins in the tick in which another ends.
+    pub(super) touch: bool,
+}
+
+impl Leases {
+    pub(super) fn of(Execution { trace, .. }: &Execution) -> Leases {
+        let touch = trace.leases.iter().any(|lease| {
+            let end = (lease.lock, lease.server, lease.end);
+            let mut others = trace.leases.iter();
+            others.any(|other| (other.lock, other.server, Some(other.start)) == end)
+        });
+        let overlap = !trace.leases_are_disjoint();
+        Leases { overlap, touch }
+    }
+}
+
+/// Three sections use these, so they are executed once.
+pub(super) fn runs(fencing: Fencing) -> Result<Vec<Run>, StudyError> {
+    static KNOWN: Mutex<Vec<(Fencing, Vec<Run>)>> = Mutex::new(Vec::new());
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((_, runs)) = known.iter().find(|(rule, _)| *rule == fencing) {
+        return Ok(runs.clone());
+    }
+    let mut runs = Vec::new();
+    for ttl in TTLS {
+        for pause in PAUSES {
+            let execution = run(ttl, pause, fencing)?;
+            let outcome = outcome(|property| execution.violations().contains(property));
+            runs.push(Run {
+                cell: Cell {
+                    ttl,
+                    pause,
+                    outcome,
+                },
+                leases: Leases::of(&execution),
+            });
+        }
+    }
+    known.push((fencing, runs.clone()));
+    Ok(runs)
 }
 
 /// The grid by exhaustive search. A pauses once, anywhere, for up to the cell's length, and either
@@ -76,7 +127,38 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
 /// # Errors
 /// If the built-in model fails, or a search is cut off.
 pub fn searched(fencing: Fencing, searches: &SearchOptions<'_>) -> Result<Vec<Cell>, StudyError> {
-    cells(|ttl, pause| search(ttl, pause, fencing, searches))
+    let mut cells = Vec::new();
+    for ttl in TTLS {
+        let outcome = |pause| search(ttl, pause, fencing, searches);
+        let [shorter @ .., longest] = PAUSES;
+        let worst = outcome(longest)?;
+        let row = bisect(&shorter, Outcome::Clean, worst, &outcome)?;
+        let row = PAUSES.into_iter().zip(row.into_iter().chain([worst]));
+        cells.extend(row.map(|(pause, outcome)| Cell {
+            ttl,
+            pause,
+            outcome,
+        }));
+    }
+    Ok(cells)
+}
+
+/// The outcomes of pauses that lie between two known ones. A cell has every schedule of the cells
+/// to its left, so its outcome is at least as bad.
+fn bisect(
+    pauses: &[u16],
+    best: Outcome,
+    worst: Outcome,
+    outcome: &dyn Fn(u16) -> Result<Outcome, StudyError>,
+) -> Result<Vec<Outcome>, StudyError> {
+    if best == worst || pauses.is_empty() {
+        return Ok(vec![worst; pauses.len()]);
+    }
+    let middle = pauses.len() / 2;
+    let found = outcome(pauses[middle])?;
+    let shorter = bisect(&pauses[..middle], best, found, outcome)?;
+    let longer = bisect(&pauses[middle + 1..], found, worst, outcome)?;
+    Ok([shorter, vec![found], longer].concat())
 }
 
 /// One cell of [`searched`].
@@ -140,23 +222,6 @@ fn outcome(violated: impl Fn(Property) -> bool) -> Outcome {
     } else {
         Outcome::Clean
     }
-}
-
-fn cells(
-    outcome: impl Fn(u16, u16) -> Result<Outcome, StudyError>,
-) -> Result<Vec<Cell>, StudyError> {
-    let mut cells = Vec::new();
-    for ttl in TTLS {
-        for pause in PAUSES {
-            let outcome = outcome(ttl, pause)?;
-            cells.push(Cell {
-                ttl,
-                pause,
-                outcome,
-            });
-        }
-    }
-    Ok(cells)
 }
 
 /// How many cells have this outcome.

@@ -5,11 +5,11 @@ use fencepost_report::wrapped;
 use fencepost_schedule::Execution;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
-use fencepost_trace::{Step, Trace};
+use fencepost_trace::Step;
 
 use super::body::Body;
 use super::experiment::{A, B, Experiment};
-use super::grid::{self, PAUSES, TTLS};
+use super::grid::{self, Leases};
 use super::search::{Query, SearchOptions};
 use super::table::{table, write_of};
 use super::{StudyError, arithmetic, lease_lengths, recheck, servers, strict};
@@ -74,22 +74,12 @@ fn asks_after(execution: &Execution, tick: u64) -> usize {
 }
 
 fn half_open() -> Result<String, StudyError> {
-    let mut runs = servers::COUNTS
-        .into_iter()
-        .map(servers::run)
-        .collect::<Result<Vec<_>, _>>()?;
-    for ttl in TTLS {
-        for pause in PAUSES {
-            runs.push(grid::run(ttl, pause, Fencing::Off)?);
-        }
+    let mut runs = Vec::from_iter(grid::runs(Fencing::Off)?.iter().map(|run| run.leases));
+    for count in servers::COUNTS {
+        runs.push(Leases::of(&servers::run(count)?));
     }
-    let overlapping = runs
-        .iter()
-        .filter(|execution| !execution.trace.leases_are_disjoint());
-    let touching = runs
-        .iter()
-        .filter(|execution| touches(&execution.trace))
-        .count();
+    let overlapping = runs.iter().filter(|leases| leases.overlap);
+    let touching = runs.iter().filter(|leases| leases.touch).count();
     Ok(answered(
         "2. What exactly does \"no leases overlap\" say, and why half-open intervals?",
         &format!(
@@ -100,14 +90,6 @@ fn half_open() -> Result<String, StudyError> {
             overlapping.count(),
         ),
     ))
-}
-
-fn touches(trace: &Trace) -> bool {
-    trace.leases.iter().any(|lease| {
-        trace.leases.iter().any(|other| {
-            (other.lock, other.server, Some(other.start)) == (lease.lock, lease.server, lease.end)
-        })
-    })
 }
 
 fn shorter_lease() -> Result<String, StudyError> {

@@ -1,6 +1,8 @@
 //! Runs the study guide's exhaustive searches on built-in models, under shared limits.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use fencepost_catalogue as catalogue;
@@ -8,7 +10,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{self as check, Search, verdict_words};
 use fencepost_language::document::Override;
-use fencepost_loader::Model;
+use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
@@ -39,8 +41,14 @@ impl Query {
     }
 
     pub(super) fn model(&self) -> Result<Model, StudyError> {
+        // Parsing a file checks each of its variants, which takes longer than most searches.
+        static FILES: Mutex<BTreeMap<&str, Option<ModelFile>>> = Mutex::new(BTreeMap::new());
+        let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);
+        let file = files
+            .entry(self.model)
+            .or_insert_with(|| catalogue::get(self.model));
         let missing = || StudyError::defect(format!("there is no model {}", self.model));
-        let file = catalogue::get(self.model).ok_or_else(missing)?;
+        let file = file.as_ref().ok_or_else(missing)?;
         Ok(file.model(Some(self.variant), &self.overrides)?)
     }
 }
@@ -98,7 +106,7 @@ impl<'a> SearchOptions<'a> {
         query: &Query,
         asked: &[Property],
     ) -> Result<Vec<String>, StudyError> {
-        labels(query, &self.search(query, asked)?, asked)
+        Ok(labels(&self.search(query, asked)?, asked))
     }
 
     /// Searches variants of a model, each given with the label of its row. Returns a table of the verdicts, and the searches.
@@ -113,7 +121,7 @@ impl<'a> SearchOptions<'a> {
         for (label, variant) in variants {
             let query = Query::variant(model, variant);
             let search = self.search(&query, asked)?;
-            rows.push([vec![label.to_owned()], labels(&query, &search, asked)?].concat());
+            rows.push([vec![label.to_owned()], labels(&search, asked)].concat());
             searches.push(search);
         }
         let mut titles = vec![title];
@@ -123,10 +131,13 @@ impl<'a> SearchOptions<'a> {
     }
 }
 
-fn labels(query: &Query, search: &Search, asked: &[Property]) -> Result<Vec<String>, StudyError> {
-    let program = query.model()?.program;
-    let label = |id| verdict_words::label(id, &program, search.verdict(id).word()).to_owned();
-    Ok(asked.iter().map(|it| label((*it).into())).collect())
+fn labels(search: &Search, asked: &[Property]) -> Vec<String> {
+    let program = &search.query.model.program;
+    let label = |id| verdict_words::label(id, program, search.verdict(id).word()).to_owned();
+    asked
+        .iter()
+        .map(|property| label((*property).into()))
+        .collect()
 }
 
 /// Otherwise a property that was asked is proved.
