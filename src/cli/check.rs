@@ -18,13 +18,13 @@ use fencepost_trace::escape::printable;
 use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
-use super::output::{emit_report, emit_stderr, painted};
+use super::output::{emit_report, emit_stderr, painted, stderr_is_terminal};
 use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
 use super::watch::{self, Revision};
-use super::{CliError, CliResult, save_expect};
+use super::{CliError, CliResult, progress, save_expect};
 use crate::LoadError;
 use crate::resolve::{self, Input, Skipped};
 
@@ -155,6 +155,7 @@ impl Check {
         let mut gap = "";
         let is_outdated = || revision.is_some_and(Revision::is_outdated);
         let show = |stage, model: &[CheckResult]| {
+            progress::clear_notice();
             if is_outdated() {
                 // Ends the check. Nothing is printed, and `--watch` starts it again.
                 return Err(CliError::invalid("a model has changed"));
@@ -228,7 +229,11 @@ impl Check {
         if plans.iter().all(|it| it.model.program.timing.is_some()) {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
-        self.search.session(begin, revision)
+        progress::clear_notice();
+        Ok(Session {
+            notify: stderr_is_terminal().then_some(progress::show_notice),
+            ..self.search.session(begin, revision)?
+        })
     }
 
     /// Opens every model, or reports all that do not load.

@@ -1,19 +1,23 @@
 //! The progress of searches and sweeps, shown on standard error if that is a terminal.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, Once};
+use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use fencepost_check::Notice;
+use fencepost_report::explanation::cause;
+use fencepost_report::wrapped;
 use fencepost_search::memory::resident;
 use fencepost_search::{Limits, ProgressHandle};
+use fencepost_trace::escape::printable;
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
 use super::output::{emit_stderr, stderr_is_terminal};
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
 const HINT_AFTER: Duration = Duration::from_secs(3);
-const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
 
 const DEBUG_BUILD: &str = "note: this is a debug build. A release build searches about 20 times as fast:\n  cargo run --release -- …";
 
@@ -21,6 +25,33 @@ static HINT: Once = Once::new();
 
 /// Held by the search that shows its progress, if several run at once.
 static LINE: Mutex<()> = Mutex::new(());
+
+/// What is known so far. It stands above the counts until the report replaces it.
+static CAPTION: Mutex<String> = Mutex::new(String::new());
+
+fn caption() -> MutexGuard<'static, String> {
+    CAPTION.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+pub(super) fn show_notice(notice: Notice<'_>) {
+    let text = match notice {
+        Notice::Violation(row) => format!(
+            "{} is violated. {} The search goes on for the other verdicts.",
+            row.name(),
+            cause(row).unwrap_or_default()
+        ),
+        Notice::Fault {
+            name,
+            number,
+            count,
+        } => format!("Trying fault {number} of {count}: {name}"),
+    };
+    *caption() = wrapped(&printable(&text), "", "") + "\n";
+}
+
+pub(super) fn clear_notice() {
+    caption().clear();
+}
 
 /// Shows progress until dropped.
 pub(super) struct Progress {
@@ -53,18 +84,25 @@ impl Drop for Progress {
 fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
     let bar = ProgressBar::no_length().with_style(style(
-        "{spinner} {wide_msg}\n  Ctrl-C reports partial results",
+        "{prefix}{spinner} {wide_msg}\n  Ctrl-C reports partial results",
     ));
     let mut turn = None;
     while !is_over.load(Ordering::Relaxed) {
         std::thread::park_timeout(REFRESH_INTERVAL);
-        if turn.is_none() && begin.elapsed() >= SHOWN_AFTER {
+        let caption = caption().clone();
+        let delay = if caption.is_empty() {
+            SHOWN_AFTER
+        } else {
+            REFRESH_INTERVAL
+        };
+        if turn.is_none() && begin.elapsed() >= delay {
             turn = LINE.try_lock().ok();
         }
         if turn.is_some() {
             if cfg!(debug_assertions) && begin.elapsed() >= HINT_AFTER {
                 HINT.call_once(|| bar.suspend(|| emit_stderr(DEBUG_BUILD)));
             }
+            bar.set_prefix(caption);
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();
         }

@@ -11,6 +11,8 @@ use std::time::Duration;
 use fencepost_search::{Limit, Limits, Stop};
 use web_time::Instant;
 
+use crate::notice::{Notify, observer};
+use crate::pace;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::{Query, Search, SearchExt};
@@ -25,6 +27,8 @@ pub struct Budget {
     waiting: u32,
     /// The time that is kept for each of them.
     reserve: Duration,
+    /// Is told of violations while the searches run.
+    pub(crate) notify: Option<Notify>,
     /// Tests replace the clock.
     now: fn() -> Instant,
 }
@@ -45,6 +49,7 @@ impl Budget {
             may_repeat: true,
             waiting: 0,
             reserve: Duration::ZERO,
+            notify: None,
             now: Instant::now,
         }
     }
@@ -78,6 +83,10 @@ impl Budget {
         self.waiting = self.waiting.saturating_sub(searches);
     }
 
+    pub(crate) fn limits_states(&self) -> bool {
+        self.limits.states.is_some()
+    }
+
     pub(crate) fn spent_states(&self) -> usize {
         self.limits.spent.states
     }
@@ -97,13 +106,29 @@ impl Budget {
         result
     }
 
+    /// The unanswered queries of each plan.
+    fn slots(&self, plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
+        let of_plan = |plan: &Arc<CheckPlan>| {
+            let slot = |mut query: Query| {
+                query.hints.needs_fast_steps = pace::may_settle(plan, &query);
+                query.hints.observer = self.notify.map(|notify| observer(plan, &query, notify));
+                Slot {
+                    query,
+                    answer: None,
+                }
+            };
+            plan.queries().into_iter().map(slot).collect()
+        };
+        plans.iter().map(of_plan).collect()
+    }
+
     /// Answers the queries of the plans, one at a time.
     pub(crate) fn answer_in_turn<E>(
         &mut self,
         plans: &[Arc<CheckPlan>],
         search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
-        self.complete(plans, slots(plans), search)
+        self.complete(plans, self.slots(plans), search)
     }
 
     /// Answers the queries that have no answer yet, one at a time, and concludes each check.
@@ -261,16 +286,6 @@ pub(crate) fn limited(limits: &Limits, states: usize) -> Limits {
 fn search_count(plans: &[Arc<CheckPlan>]) -> u32 {
     let searches: usize = plans.iter().map(|it| it.search_count()).sum();
     u32::try_from(searches).unwrap_or(u32::MAX)
-}
-
-/// The unanswered queries of each plan.
-fn slots(plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
-    let slot = |query| Slot {
-        query,
-        answer: None,
-    };
-    let of_plan = |plan: &Arc<CheckPlan>| plan.queries().into_iter().map(slot).collect();
-    plans.iter().map(of_plan).collect()
 }
 
 fn lacks_a_violation(new: &Search, old: &Search) -> bool {

@@ -56,6 +56,7 @@ fn at_each_pace<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>)
     for (first, second) in open.into_iter().zip(second) {
         pace::merge(first, second);
     }
+    results.iter_mut().for_each(pace::note_settled);
     Ok(results)
 }
 

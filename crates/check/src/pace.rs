@@ -2,6 +2,9 @@
 //!
 //! A model in ticks is first searched in lockstep, which only finds counterexamples. A second
 //! check, of the [program without lockstep](pace::without_lockstep), decides all that is left.
+//! A large first search has tried that program itself, so little is left.
+
+use std::sync::Arc;
 
 use fencepost_language::pace;
 use fencepost_search::Verdict;
@@ -11,16 +14,51 @@ use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 use crate::older_files::lockstep;
 use crate::plan::CheckPlan;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::search::Query;
 
 /// The plan of the second check, unless it has nothing to decide.
 pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {
     let open = first.rows().filter(|row| is_open(row));
-    let properties = Vec::from_iter(open.map(|row| row.id));
+    let mut properties = Vec::from_iter(open.clone().map(|row| row.id));
+    // The status of a safety property can depend on the other verdicts of its search.
+    let unsettled = open.filter(|row| !is_settled(row));
+    let is_safety =
+        |row: &PropertyResult| row.id.built_in().is_some() && !row.check().is_liveness();
+    if !unsettled.clone().any(is_safety) {
+        properties = unsettled.map(|row| row.id).collect();
+    }
     (first.plan.needs_second_search() && !properties.is_empty()).then(|| {
         first
             .plan
             .rewritten(fencepost_loader::without_lockstep, properties)
     })
+}
+
+/// Whether the first check has searched the faster steps for it already.
+fn is_settled(row: &PropertyResult) -> bool {
+    let check = match row.verdict {
+        Verdict::Violated(_) => Property::StaleOverwrite.into(),
+        _ => row.check(),
+    };
+    row.search.found.with_fast_steps.contains(check)
+}
+
+/// Whether a query of the plan's first check may settle its properties.
+pub(super) fn may_settle(plan: &CheckPlan, query: &Query) -> bool {
+    let is_built_in = query.model.program.properties.selected.is_none();
+    plan.needs_second_search()
+        && plan.any_clients.is_none()
+        && (is_built_in || !plan.has_older_format())
+}
+
+/// Records the pace of the proofs, if the first check has left nothing for a second.
+pub(super) fn note_settled(first: &mut CheckResult) {
+    if first.with_fast_steps.is_none() && first.rows().any(is_settled) {
+        let plan = first
+            .plan
+            .rewritten(fencepost_loader::without_lockstep, Vec::new());
+        first.with_fast_steps = Some(Box::new(CheckResult::new(&Arc::new(plan), Vec::new())));
+    }
 }
 
 /// Whether a complete search has found no violation, or two holders whose harm depends on the
@@ -48,6 +86,7 @@ pub(super) fn merge(first: &mut CheckResult, second: CheckResult) {
     for row in first.properties.values_mut().filter(|it| is_open(it)) {
         let mut fast = match second.properties.get(&row.id) {
             Some(fast) => fast.clone(),
+            None if is_settled(row) => continue,
             None => row.after_model_error(),
         };
         if !changes(row, &fast) {

@@ -113,6 +113,17 @@ impl CheckResult {
         }
     }
 
+    /// Adds the results for other properties of the same configuration.
+    pub(super) fn extend(&mut self, other: CheckResult) {
+        self.searches.extend(other.searches);
+        self.properties.extend(other.properties);
+        match (&mut self.with_fast_steps, other.with_fast_steps) {
+            (Some(own), Some(other)) => own.extend(*other),
+            (own @ None, other) => *own = other,
+            (Some(_), None) => {}
+        }
+    }
+
     /// What was checked.
     #[must_use]
     pub fn plan(&self) -> &CheckPlan {

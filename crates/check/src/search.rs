@@ -8,7 +8,7 @@ use fencepost_oracle::Witness;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
     Abort, Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Pass,
-    Stop, Task, Undecided, Verdict,
+    Stop, Task, Undecided, Until, Verdict, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -26,6 +26,7 @@ pub struct Query {
     /// The properties.
     pub properties: Vec<PropertyId>,
     pub(super) method: Method,
+    pub(super) hints: Hints,
 }
 
 /// How a [`Query`] is answered.
@@ -98,12 +99,15 @@ impl Query {
         limits: &Limits,
     ) -> Result<Search, Failure> {
         let Method::Refuting(hints) = &self.method else {
-            return self.confirmed(
-                fencepost_search::check(engine, &self.keyed_task(), limits)?,
-                limits,
-            );
+            let (task, until) = (self.keyed_task(), Until::AllViolated);
+            let checked = driver::check_with(engine, &task, until, &self.hints, limits)?;
+            return self.confirmed(checked, limits);
         };
-        let checked = fencepost_search::driver::refute(engine, &self.keyed_task(), hints, limits)?;
+        let hints = Hints {
+            needs_fast_steps: self.hints.needs_fast_steps,
+            ..hints.clone()
+        };
+        let checked = driver::refute(engine, &self.keyed_task(), &hints, limits)?;
         let mut search = self.confirmed(checked, limits)?;
         if search.found.limit().is_none() && !search.found.violations.is_empty() {
             let open = search.found.open();
@@ -115,7 +119,7 @@ impl Query {
         Ok(search)
     }
 
-    fn confirmed(&self, checked: Checked, limits: &Limits) -> Result<Search, Failure> {
+    pub(super) fn confirmed(&self, checked: Checked, limits: &Limits) -> Result<Search, Failure> {
         let Checked {
             mut program,
             mut findings,
@@ -137,7 +141,7 @@ impl Query {
             Arc::make_mut(&mut program).remove_counter_keys();
         }
         let mut query = self.clone();
-        query.model.program = program;
+        (query.model.program, query.hints) = (program, Hints::default());
         // These are never dropped, because the last search may have a proof within smaller bounds.
         let earlier = earlier
             .into_iter()
@@ -156,6 +160,7 @@ pub impl Query {
             model,
             properties,
             method: Method::Ordinary,
+            hints: Hints::default(),
         }
     }
 
@@ -330,6 +335,11 @@ impl Engine for Local<'_> {
 
     fn threads(&self) -> usize {
         self.0.threads()
+    }
+
+    fn allows_splitting(&self) -> bool {
+        let Local(engine) = self;
+        engine.allows_splitting()
     }
 }
 

@@ -10,6 +10,7 @@ use fencepost_search::parallel::cluster::ClusterSession;
 use fencepost_search::{Abort, Engine, Failure, Fast, Findings, Limits, Pass};
 
 use crate::budget::{Budget, limited};
+use crate::notice::Notify;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::runtime_error::RuntimeError;
@@ -23,6 +24,8 @@ pub struct Session {
     pub budget: Budget,
     /// Called as each search begins. What it returns is dropped when the search ends.
     pub show_progress: ShowProgress,
+    /// Is told what is known before the results.
+    pub notify: Option<Notify>,
     /// If present, each check gets these limits anew, and each search the whole limit on states. No check follows a model error.
     pub limits_per_check: Option<Limits>,
 }
@@ -123,6 +126,7 @@ impl Session {
             backend,
             budget,
             show_progress: |_| Box::new(()),
+            notify: None,
             limits_per_check: None,
         }
     }
@@ -140,6 +144,16 @@ impl Session {
             }
             return Ok(checks);
         }
+        self.budget.notify = self.notify;
+        let checks = self.check_together(plans);
+        self.budget.notify = None;
+        checks
+    }
+
+    fn check_together(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+    ) -> Result<Vec<CheckResult>, SearchError> {
         let Backend::Fast(engine) = self.backend else {
             return self.budget.run(plans, |query, limits| {
                 self.backend.answer(query, limits, self.show_progress)

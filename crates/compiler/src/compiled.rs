@@ -18,7 +18,7 @@ use fencepost_semantics::next_state::{
 use fencepost_semantics::property::{Property, PropertySet, carrier, marks, response_conditions};
 
 use crate::ir::{Analysis, Evaluator, Findings, Procedure, Query, System, ThreadStatus, unite};
-use crate::{Coverage, Options, lower, symmetry, tick};
+use crate::{Coverage, Options, dead_slots, lower, symmetry, tick};
 
 /// A program as a state vector and transition groups.
 #[derive(Debug)]
@@ -40,6 +40,21 @@ pub struct Compiled {
     lists: Vec<Range<u16>>,
 }
 
+/// Like [`Compiled::new`], and resets the dead variables of services. The paths are those of the
+/// interpreter, but the states are fewer.
+///
+/// # Errors
+/// As [`Compiled::new`].
+pub fn without_dead_slots(
+    program: &Arc<Program>,
+    asked: PropertySet,
+    options: Options,
+) -> Result<Compiled, String> {
+    let mut system = lower(program, asked, options)?;
+    dead_slots::reset(&mut system);
+    Ok(Compiled::of(system))
+}
+
 impl Compiled {
     fn released_loops(&self) -> &[Vec<AcceptanceCondition<Property>>; 2] {
         let both = [&self.checks.acceptance, &self.checks.relaxed];
@@ -56,7 +71,10 @@ impl Compiled {
         asked: PropertySet,
         options: Options,
     ) -> Result<Compiled, String> {
-        let system = lower(program, asked, options)?;
+        lower(program, asked, options).map(Compiled::of)
+    }
+
+    fn of(system: System) -> Compiled {
         let mut analysis = Analysis::new(&system, &system.derived);
         let urgent_reads: Vec<_> = system
             .urgent
@@ -83,7 +101,7 @@ impl Compiled {
                 .extend(weak_fairness(&system, pending.len()).map(|(mark, fact, _)| (mark, fact)));
         }
         let first = system.monitor_slots.start;
-        Ok(Compiled {
+        Compiled {
             findings: Findings::new(&system.program),
             // Weak fairness names threads.
             symmetric_clients: match !relaxed.is_empty()
@@ -113,7 +131,7 @@ impl Compiled {
             released_loops: OnceLock::new(),
             pending,
             system,
-        })
+        }
     }
 
     /// The program after merging servers.

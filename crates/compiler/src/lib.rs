@@ -8,6 +8,7 @@
 
 mod compiled;
 mod coverage;
+mod dead_slots;
 mod describe;
 mod inspect;
 pub mod ir;
@@ -21,7 +22,7 @@ mod symmetry;
 mod tests;
 mod tick;
 
-pub use compiled::Compiled;
+pub use compiled::{Compiled, without_dead_slots};
 pub use coverage::Coverage;
 pub use describe::{Described, DescribedGroup, DescribedSlot};
 pub use lower::lower;

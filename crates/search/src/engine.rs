@@ -35,6 +35,9 @@ pub struct Pass {
     pub enough_states: Option<usize>,
     /// Whether a violated liveness property gets its lasso. Otherwise it may stay [open](Findings::open).
     pub builds_lassos: bool,
+    /// Whether a violation of safety gets its path. Otherwise it may stay
+    /// [undecided](Findings::undecided).
+    pub builds_paths: bool,
     /// Whether the compiler may assume that promises equal their grants.
     pub derives_promises: bool,
     /// Whether symmetry reduction may rename clients.
@@ -43,7 +46,7 @@ pub struct Pass {
     pub is_local: bool,
     /// Whether a large search may be replaced by a symbolic proof.
     pub tries_symbolically: bool,
-    /// What connects the search to those of similar timed programs.
+    /// What the caller hands to the search.
     pub hints: Hints,
     /// Why the search is needed.
     pub reason: &'static str,
@@ -61,6 +64,7 @@ impl Pass {
             until: Until::Complete,
             enough_states: None,
             builds_lassos: true,
+            builds_paths: true,
             derives_promises: true,
             renames_clients: true,
             is_local: false,
@@ -76,6 +80,13 @@ impl Pass {
             asked,
             ..self.clone()
         }
+    }
+
+    /// The same search of an over-approximation, whose violations are of no concern to the user.
+    pub(crate) fn widened(&self, program: Program, reason: &'static str) -> Pass {
+        let mut pass = self.clone().because(reason);
+        (pass.program, pass.hints.observer) = (Arc::new(program), None);
+        pass
     }
 
     /// The asked safety properties.

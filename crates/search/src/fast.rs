@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use fencepost_compiler::{Compiled, Options};
+use fencepost_compiler::{Compiled, Options, without_dead_slots};
 use fencepost_language::program::ClassId;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
@@ -149,7 +149,12 @@ impl Fast {
             derives_promises: pass.derives_promises,
             ..Options::default()
         };
-        let compiled = Compiled::new(&pass.program, pass.asked.into(), options)
+        let compile = if self.reductions == Reductions::ALL {
+            without_dead_slots
+        } else {
+            Compiled::new
+        };
+        let compiled = compile(&pass.program, pass.asked.into(), options)
             .map_err(|message| Failure::new(Cause::Model, message))?;
         let compiled = Arc::new(compiled);
         let findings = search(&Model::from(&compiled));

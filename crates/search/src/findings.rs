@@ -30,10 +30,15 @@ pub struct Findings {
     pub sketch: Option<Arc<Sketch>>,
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
     pub longest_pause: Option<LongestPause>,
+    /// Whether a timed search with every reduction has left progress open, so that repeating it
+    /// for progress alone would be in vain.
+    pub needs_fewer_reductions: bool,
     /// Whether some counterexample may not have the fewest faults and steps.
     pub may_be_suboptimal: bool,
     /// The properties that a complete search found no violation of. Only these can be proved.
     pub unviolated: CheckSet,
+    /// Those of them for which that search had faster steps, although the program is in lockstep.
+    pub with_fast_steps: CheckSet,
     /// The properties whose searches had all ended before a limit stopped the rest.
     pub finished: CheckSet,
     /// The properties that are neither violated nor unviolated, where the cause is known.
@@ -224,8 +229,10 @@ impl Findings {
             sketches,
             sketch: _,
             longest_pause,
+            needs_fewer_reductions,
             may_be_suboptimal,
             unviolated,
+            with_fast_steps,
             finished,
             undecided,
             cutoffs,
@@ -243,8 +250,10 @@ impl Findings {
         }
         self.sketches.extend(sketches);
         self.longest_pause = self.longest_pause.or(longest_pause);
+        self.needs_fewer_reductions |= needs_fewer_reductions;
         self.may_be_suboptimal |= may_be_suboptimal;
         self.unviolated = self.unviolated.union(unviolated);
+        self.with_fast_steps = self.with_fast_steps.union(with_fast_steps);
         self.finished = self.finished.union(finished);
         self.undecided.extend(undecided);
         self.cutoffs.extend(cutoffs);
@@ -272,6 +281,7 @@ impl Findings {
                 .filter_map(|it| Some((key(*it.0)?, it.1.clone())))
                 .collect(),
             unviolated: set(self.unviolated),
+            with_fast_steps: set(self.with_fast_steps),
             finished: set(self.finished),
             undecided: undecided
                 .filter_map(|it| Some((key(*it.0)?, *it.1)))

@@ -1,19 +1,46 @@
-//! What one search of a timed program hands to the next. This is only data; the zone engine makes and uses it.
+//! What a caller hands to a search, beside its task. None of it changes a verdict.
 
+use std::fmt;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
+use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{CheckSet, Property};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
-/// What the checks of similar timed programs pass on to a search, or want from it.
+use crate::counterexample::Counterexample;
+
+/// What the checks of similar programs pass on to a search, or want from it.
 #[derive(Clone, Debug, Default)]
 pub struct Hints {
     /// A counterexample that a large search tries first.
     pub sketch: Option<Arc<Sketch>>,
     /// The pauses to which a proof of safety is extended, as [`longest_pause`](crate::Findings::longest_pause).
     pub pauses: Option<PauseRange>,
+    /// Whether the caller needs the proofs for faster steps too. A large search then tries that
+    /// program first, and lists [what it has proved](crate::Findings::with_fast_steps).
+    pub needs_fast_steps: bool,
+    /// See [`Findings::needs_fewer_reductions`](crate::Findings::needs_fewer_reductions).
+    pub needs_fewer_reductions: bool,
+    /// Is told of violations of safety while the search goes on.
+    pub observer: Option<Observer>,
+}
+
+/// Gets counterexamples that are not confirmed yet, with the program in which they replay.
+#[derive(Clone)]
+pub struct Observer {
+    /// It may be called several times for one property.
+    pub notify: Arc<Notify>,
+}
+
+type Notify = dyn Fn(&Arc<Program>, CheckId, &Counterexample) + Send + Sync + RefUnwindSafe;
+
+impl fmt::Debug for Observer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Observer")
+    }
 }
 
 /// The lengths of a pause that a caller is interested in.

@@ -44,7 +44,7 @@ pub use failure::{Cause, Failure, INTERNAL_ERROR};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
-pub use hints::{Hints, LongestPause, PauseRange, Sketch};
+pub use hints::{Hints, LongestPause, Observer, PauseRange, Sketch};
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;

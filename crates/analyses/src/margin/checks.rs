@@ -56,6 +56,7 @@ impl<'a, E> Checks<'a, E> {
         let hints = Hints {
             sketch: self.sketch.clone(),
             pauses,
+            ..Hints::default()
         };
         let Some(check) = (self.searcher)(plan.refuting(hints))? else {
             return Ok(None);

@@ -10,7 +10,7 @@ use std::time::Duration;
 use fencepost_language::collections::OrderBy;
 use fencepost_search::{Limit, Limits};
 
-use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot, slots};
+use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot};
 
 /// As much as a main thread usually has.
 const STACK_BYTES: usize = 8 << 20;
@@ -35,7 +35,7 @@ impl Budget {
         threads: usize,
         search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
     ) -> Result<Vec<CheckResult>, E> {
-        let mut checks = slots(plans);
+        let mut checks = self.slots(plans);
         let threads = threads.min(checks.iter().map(Vec::len).sum());
         if threads > 1 && self.limits.states.is_none() && self.limits.memory.is_none() {
             Schedule::new(self, &mut checks).run(threads, &search)?;

@@ -50,8 +50,11 @@ impl<'a, E> Trials<'a, E> {
         plan: CheckPlan,
         sketch: Option<&Arc<Sketch>>,
     ) -> Result<Option<CheckResult>, E> {
-        let (sketch, pauses) = (sketch.cloned(), None);
-        self.check(plan.refuting(Hints { sketch, pauses }), 1)
+        let hints = Hints {
+            sketch: sketch.cloned(),
+            ..Hints::default()
+        };
+        self.check(plan.refuting(hints), 1)
     }
 
     /// `None` if the effort is used up. Each state of this check counts `weight` times.

@@ -6,12 +6,14 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
 use fencepost_loader::{ModelFile, Override};
-use fencepost_search::{Limit, Limits, Verdict};
+use fencepost_search::{Limit, Limits, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::fix::Assessment;
+use crate::harmless;
+use crate::notice::Notice;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::request::Request;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
@@ -19,7 +21,8 @@ use crate::search::{Query, is_progress};
 use crate::session::Session;
 use kinds::{Fault, Kind};
 
-/// Each search gets this many times the states of the check itself, within the limits below. With a limit of the user's,
+/// Each search gets this many times the states of the check itself, within the limits below.
+/// Where that leaves safety undecided, it then gets the upper limit. With a limit of the user's,
 /// the faults share that instead.
 const GROWTH: usize = 12;
 const STATES: (usize, usize) = (30_000, 1_000_000);
@@ -81,25 +84,126 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
     let (least, most) = plan.model.program.timing.as_ref().map_or(STATES, |_| ZONES);
     let states = states.clamp(least, most);
     let faults = kinds::all(&plan.model.program, file.is_short());
-    let faults_left = (1..=faults.len()).rev();
-    let row = |(fault, faults_left): (Fault, usize)| {
-        let max_states = |_: &Query, limits: &Limits, _| match limits.states {
-            Some(most) => most.saturating_sub(limits.spent.states) / faults_left,
-            None => states / fault.kind.servers(&plan.model.program),
-        };
-        let row = with_fault(base, file, &fault).and_then(|(plan, excused)| {
-            let check = session.check_repeatably(plan, &max_states);
-            let check = check.map_err(|_| undecided("the search had an internal error"))?;
-            Ok(judge(base, &fault, &check, &excused))
-        });
-        row.unwrap_or_else(|(outcome, reason)| FaultRow {
-            fault: fault.name,
-            outcome,
-            notes: vec![reason],
-            trial: None,
-        })
+    let mut searches = Searches {
+        base,
+        file,
+        session,
+        states,
     };
-    Ok(faults.into_iter().zip(faults_left).map(row).collect())
+    let mut rows = searches.round(&Vec::from_iter(&faults), states);
+    let (open, faults): (Vec<_>, Vec<_>) = rows
+        .iter_mut()
+        .zip(&faults)
+        .filter(|(row, _)| row.needs_more_states)
+        .unzip();
+    if states < most && !searches.session.budget.limits_states() {
+        for (row, again) in open.into_iter().zip(searches.round(&faults, most)) {
+            *row = again;
+        }
+    }
+    Ok(rows.into_iter().map(|tried| tried.row).collect())
+}
+
+struct Searches<'a> {
+    base: &'a CheckResult,
+    file: &'a ModelFile,
+    session: &'a mut Session,
+    /// The limit of each search for progress.
+    states: usize,
+}
+
+struct Tried {
+    row: FaultRow,
+    /// Whether the limit on states has left its safety undecided.
+    needs_more_states: bool,
+}
+
+impl Searches<'_> {
+    /// Tries each fault, with this many states for safety.
+    fn round(&mut self, faults: &[&Fault], states: usize) -> Vec<Tried> {
+        let count = faults.len();
+        let row = |(number, fault): (usize, &&Fault)| {
+            if let Some(notify) = self.session.notify {
+                let name = &fault.name;
+                notify(Notice::Fault {
+                    name,
+                    number,
+                    count,
+                });
+            }
+            let tried = self.try_fault(fault, states, count + 1 - number);
+            tried.unwrap_or_else(|(outcome, reason)| Tried {
+                row: FaultRow {
+                    fault: fault.name.clone(),
+                    outcome,
+                    notes: vec![reason],
+                    trial: None,
+                },
+                needs_more_states: false,
+            })
+        };
+        (1..).zip(faults).map(row).collect()
+    }
+
+    /// Checks safety, and then progress. A limit of the user's is shared by the faults left.
+    fn try_fault(
+        &mut self,
+        fault: &Fault,
+        states: usize,
+        faults_left: usize,
+    ) -> Result<Tried, Untried> {
+        let (plan, excused) = with_fault(self.base, self.file, fault)?;
+        let (program, plan) = (Arc::clone(&plan.model.program), Arc::new(plan));
+        let properties = plan.properties.iter();
+        let (progress, safety): (Vec<_>, Vec<_>) =
+            properties.partition(|id| id.is_liveness(&program));
+        let mut check = CheckResult::new(&plan, Vec::new());
+        // A state takes longer if it has messages to each of several servers.
+        let servers = fault.kind.servers(&program);
+        let links = program
+            .network
+            .links
+            .iter()
+            .filter(|link| link.server > 0)
+            .count();
+        let weight = if states > self.states {
+            1 + links
+        } else {
+            servers
+        };
+        for (properties, states) in [(safety, states / weight), (progress, self.states / servers)] {
+            if properties.is_empty() || check.error.is_some() {
+                continue;
+            }
+            let max_states = |_: &Query, limits: &Limits, _| match limits.states {
+                Some(most) => most.saturating_sub(limits.spent.states) / faults_left,
+                None => states,
+            };
+            let part = CheckPlan {
+                properties,
+                ..CheckPlan::clone(&plan)
+            };
+            match self.session.check_repeatably(part, &max_states) {
+                Ok(part) if part.error.is_some() => check = part,
+                Ok(part) => check.extend(part),
+                Err(_) => return Err(undecided("the search had an internal error")),
+            }
+        }
+        harmless::turn_into_notes(&mut check);
+        let row = judge(self.base, fault, &check, &excused);
+        let is_cut_off = |row: &PropertyResult| {
+            let is_limit = matches!(
+                row.verdict,
+                Verdict::Unknown(Undecided::Limit(Limit::States(_)))
+            );
+            is_limit && !row.check().is_liveness()
+        };
+        Ok(Tried {
+            needs_more_states: row.outcome == FaultOutcome::Undecided
+                && check.rows().any(is_cut_off),
+            row,
+        })
+    }
 }
 
 /// An outcome without a search, and its reason.
@@ -245,7 +349,13 @@ fn judge(
         let note = doubt.map(|_| "others undecided".to_owned());
         (FaultOutcome::Breaks, broken, Vec::from_iter(note))
     } else if let Some(reason) = doubt {
-        (FaultOutcome::Undecided, open, vec![reason])
+        let is_liveness = |id: &PropertyId| check.properties[id].check().is_liveness();
+        let note = if open.iter().all(is_liveness) && !proved.iter().all(is_liveness) {
+            format!("safety is proved, but not progress: {reason}")
+        } else {
+            reason
+        };
+        (FaultOutcome::Undecided, open, vec![note])
     } else if proved.is_empty() {
         let error = check
             .error

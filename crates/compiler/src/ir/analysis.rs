@@ -55,6 +55,21 @@ const OLD: usize = 1;
 /// Whether the variable has been written.
 const WRITTEN: usize = 2;
 
+/// The slots at the end of a command.
+pub(crate) struct Exit(State);
+
+impl Exit {
+    pub(crate) fn can_be(&self, slot: u16, value: u16) -> bool {
+        let Exit(state) = self;
+        Values(state[usize::from(slot)][NOW]).contains(value.into())
+    }
+
+    pub(crate) fn is_always_written(&self, slot: u16) -> bool {
+        let Exit(state) = self;
+        state[usize::from(slot)][WRITTEN] == Values::TRUE.0
+    }
+}
+
 /// Joins `other` into `state`, where `None` is unreachable. Returns whether `state` grew.
 fn join(state: &mut Option<State>, other: Option<State>) -> bool {
     let Some(other) = other else { return false };
@@ -158,6 +173,14 @@ impl<'a> Analysis<'a> {
         unite(&mut self.found.reads, &[]);
         unite(&mut self.found.writes, &[]);
         std::mem::take(&mut self.found)
+    }
+
+    /// What a command can leave in the slots, unless it never completes.
+    pub(crate) fn exit(&mut self, guard: &Query, body: &Procedure) -> Option<Exit> {
+        self.summarised.clear();
+        let state = self.guard(guard)?;
+        self.procedure(body, &[], state)
+            .map(|(state, _)| Exit(state))
     }
 
     fn guard(&mut self, guard: &Query) -> Option<State> {

@@ -28,7 +28,7 @@ use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
-pub(crate) use self::analysis::{Analysis, Footprint, Restriction, unite};
+pub(crate) use self::analysis::{Analysis, Exit, Footprint, Restriction, unite};
 use self::code::Code;
 pub(crate) use self::eval::{Evaluator, Findings};
 pub(crate) use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};

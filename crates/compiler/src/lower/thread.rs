@@ -4,7 +4,7 @@
 //! once per tick, not counting a step that only tests, and a ready thread blocks the tick unless its pace is `any`.
 
 use fencepost_language::analysis::steps::Progress;
-use fencepost_language::failed_calls::fails_at_any_time;
+use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::pace::{can_step_again, forgets_step};
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::properties::outlives_thread;
@@ -387,7 +387,9 @@ impl<'a> Builder<'a> {
                         .iter()
                         .zip(&replies)
                         .for_each(|(state, reply)| b.record_reply(state, reply));
-                    b.yield_with_timeout(scope, point.pc, call.within.as_ref());
+                    let counts_down = !forgets_timeout(b.program, call);
+                    let within = call.within.as_ref().filter(|_| counts_down);
+                    b.yield_with_timeout(scope, point.pc, within);
                 });
                 b.reset(states.iter().flat_map(Continuation::slots));
                 finish(b, &replies, false);

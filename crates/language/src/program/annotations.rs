@@ -49,6 +49,8 @@ pub struct Annotations {
     pub(crate) has_fast_steps: bool,
     /// See [`crate::failed_calls::fix_failure_times`].
     pub(crate) has_fixed_failure_times: bool,
+    /// See [`crate::failed_calls::forget_timeouts`].
+    pub(crate) forgets_timeouts: bool,
     /// See [`crate::failed_calls::ignore_refusals`].
     pub(crate) ignores_refusals: bool,
     /// The body of each `action`. See [`crate::actions`].

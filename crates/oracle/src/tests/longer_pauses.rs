@@ -33,6 +33,7 @@ fn longest(text: &str, count: u32, settings: &[&str]) -> Option<i64> {
         let hints = Hints {
             sketch: None,
             pauses,
+            ..Hints::default()
         };
         refute(&Reference, &task, &hints, &limits).unwrap().findings
     };

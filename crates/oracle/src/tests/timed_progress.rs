@@ -61,6 +61,7 @@ fn only_the_proofs_of_safety_extend_to_longer_pauses() {
             longest: 2_000_000,
             resolution: 1_000_000,
         }),
+        ..Hints::default()
     };
     let checked = refute(&Fast::default(), &task, &hints, &Limits::default()).unwrap();
     let extended = checked.findings.longest_pause.unwrap().proved;

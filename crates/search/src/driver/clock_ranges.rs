@@ -35,7 +35,7 @@ pub(super) fn cover(
         return Ok(findings);
     };
     wider.program = Arc::new(program);
-    wider.hints.pauses = None;
+    (wider.hints.pauses, wider.hints.observer) = (None, None);
     let covered = match wider.logged(|it| zones.search(it, limits)) {
         Err(restart @ Abort::Restart(_)) => return Err(restart),
         result => Proofs::of(result)?.unwrap_or_default(),

@@ -14,8 +14,6 @@
 //!
 //! Where the two programs disagree, the check restarts with exact queues. The verdict is *unknown* if one overflows.
 
-use std::sync::Arc;
-
 use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::property::CheckSet;
@@ -46,16 +44,14 @@ impl Driver<'_> {
             return Ok(None);
         };
         let pass = Pass {
-            program: Arc::new(wider),
-            reason: REASON,
             until: Until::AnyViolated,
             builds_lassos: false,
-            ..self.task.asking(asked)
+            ..self.task.asking(asked).widened(wider, REASON)
         };
         let mut driver = Driver::new(self.engine, pass.clone(), &self.limits);
         let (mut all, mut open) = (Findings::default(), asked);
         loop {
-            let wider = Proofs::of(driver.search_or_split(&pass.asking(open)))?;
+            let wider = Proofs::of(driver.search_or_widen(&pass.asking(open)))?;
             let Some(mut wider) = wider.filter(|it| !it.is_too_large()) else {
                 return Ok(None);
             };
@@ -97,12 +93,9 @@ impl Driver<'_> {
         let doubtful: CheckSet = findings.asked.iter().filter(is_doubtful).collect();
         if !doubtful.is_empty() && findings.limit().is_none() {
             let wider = self.task.program.with_repeated_handlers();
-            let pass = Pass {
-                program: Arc::new(wider.ok_or(Restart::MergedNotices)?),
-                is_local: true,
-                reason: REASON,
-                ..self.task.asking(doubtful)
-            };
+            let wider = wider.ok_or(Restart::MergedNotices)?;
+            let mut pass = self.task.asking(doubtful).widened(wider, REASON);
+            (pass.is_local, pass.hints.needs_fast_steps) = (true, false);
             let wider = Driver::new(self.engine, pass, &self.limits).run();
             let wider = Proofs::of(wider.map(|it| it.findings).map_err(Abort::from))?
                 .ok_or(Restart::MergedNotices)?;
@@ -119,6 +112,9 @@ impl Driver<'_> {
                 None if is_confirmed => {}
                 _ => return Err(Restart::MergedNotices.into()),
             }
+        }
+        if findings.limit().is_some() {
+            findings.finished = findings.finished.filter(|id| !doubtful.contains(id));
         }
         // Each of these is now confirmed, or unknown because of a limit or a cutoff.
         let undecided = &mut findings.undecided;

@@ -11,7 +11,8 @@
 //! | A timed search fills a link or a notice queue | With larger links, or merged notices | `in_flight.rs` |
 //! | Compared clocks have a range of offsets, or jump | With any offset and any part of each jump | `clock_ranges.rs` |
 //! | A liveness violation is possible | With only the monitors that its lasso needs | `lassos.rs`, or `stages.rs` if timed |
-//! | The model is large | One monitor at a time, symbolically, or with slow clients | `split.rs`, `pauses.rs` |
+//! | The model is not small | With faster steps, and slow clients in place of pauses | `wider.rs` |
+//! | The model is large | One monitor at a time, or symbolically | `split.rs` |
 //!
 //! The search of an over-approximation yields `Proofs` (`proofs.rs`), which cannot hold a counterexample. `--verbose`
 //! prints each `Pass` with its reason. In a cluster, all processes must run the same passes, so process 0 alone runs
@@ -21,13 +22,14 @@ mod clock_ranges;
 pub(crate) mod in_flight;
 mod lassos;
 mod merged_notices;
-mod pauses;
+pub(crate) mod pauses;
 mod probe;
 mod proofs;
 mod split;
 mod stages;
 #[cfg(test)]
 mod tests;
+mod wider;
 
 use std::cmp::max_by_key;
 use std::mem;
@@ -49,8 +51,6 @@ use crate::log::Log;
 use crate::reference::Reference;
 use crate::zones::Zones;
 use lassos::lasso_passes;
-#[cfg(test)]
-pub(crate) use pauses::equals_any_pace;
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -106,7 +106,11 @@ pub fn refute(
     check_with(engine, task, until, hints, limits)
 }
 
-fn check_with(
+/// Like [`check_until`], with hints.
+///
+/// # Errors
+/// As [`check`].
+pub fn check_with(
     engine: &dyn Engine,
     task: &Task,
     until: Until,
@@ -138,7 +142,7 @@ fn check_with(
 /// As [`check`], or the reason for such a restart.
 pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
     let mut driver = Driver::new(engine, pass.clone(), limits);
-    let findings = driver.search_or_split(pass)?;
+    let findings = driver.search_or_widen(pass)?;
     let findings = driver.qualify(findings);
     Ok(driver.finish(findings).findings)
 }
@@ -267,14 +271,14 @@ impl<'a> Driver<'a> {
     fn all_passes(&mut self, task: &Pass) -> Result<Findings, Abort> {
         let (safety, liveness) = (task.safety(), task.liveness());
         if task.program.timing.is_some() || liveness.is_empty() {
-            return self.search_or_split(&Pass {
+            return self.search_or_widen(&Pass {
                 builds_lassos: task.builds_lassos && (safety.is_empty() || liveness.is_empty()),
                 ..task.clone()
             });
         }
         let (mut all, mut open, mut are_suspected) = (None, liveness, false);
         if !safety.is_empty() {
-            let first = self.search_or_split(&Pass {
+            let first = self.search_or_widen(&Pass {
                 builds_lassos: false,
                 ..task.clone()
             })?;
@@ -287,7 +291,11 @@ impl<'a> Driver<'a> {
             &task.asking(open).because("a search for a loop"),
             are_suspected,
         ) {
-            let next = self.search_or_split(&pass)?;
+            let next = if safety.is_empty() {
+                self.search_or_widen(&pass)?
+            } else {
+                self.search_or_split(&pass)?
+            };
             match &mut all {
                 Some(all) => {
                     all.mark_finished();
@@ -303,6 +311,11 @@ impl<'a> Driver<'a> {
     fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let findings = self.call_engine(pass, limits)?;
         let findings = clock_ranges::cover(&self.zones, pass, findings, limits)?;
+        if let Some(observer) = &pass.hints.observer {
+            for (property, found) in &findings.violations {
+                (observer.notify)(&pass.program, *property, found);
+            }
+        }
         self.counterexamples.merge(Findings {
             violations: findings.violations.clone(),
             may_be_suboptimal: true,
@@ -387,7 +400,9 @@ impl<'a> Driver<'a> {
         let Pass { program, asked, .. } = &self.task;
         findings.asked = *asked;
         findings.bounds.extend(self.bounds.iter().cloned());
-        findings.bounds.extend(in_flight::bound(program, &findings));
+        let in_flight = in_flight::bound(program, &findings);
+        let in_flight = in_flight.filter(|bound| !findings.bounds.contains(bound));
+        findings.bounds.extend(in_flight);
         findings.cutoffs.extend(known_in_advance(program, *asked));
         if findings.unviolated.contains(Property::BeliefOverlap)
             && let Some(coverage) = &findings.coverage

@@ -22,6 +22,8 @@ pub(super) struct Proofs {
     pub(super) stop: Stop,
     pub(super) coverage: Option<Coverage>,
     pub(super) statistics: Statistics,
+    with_fast_steps: CheckSet,
+    finished: CheckSet,
     asked: CheckSet,
     without_subject: CheckSet,
     unfenced: Option<Unfenced>,
@@ -52,17 +54,22 @@ impl Proofs {
             stop: found.stop,
             coverage: found.coverage,
             statistics: found.statistics,
+            with_fast_steps: found.with_fast_steps,
+            finished: found.finished,
             asked: found.asked,
             without_subject: found.without_subject,
             unfenced: found.unfenced,
         }))
     }
 
-    /// Whether it reached a limit within which the program itself may still have a counterexample.
+    /// Whether it proves nothing because of a limit, within
+    /// which the program itself may still have a counterexample.
     pub(super) fn is_too_large(&self) -> bool {
-        self.stop
-            .limit()
-            .is_some_and(|it| !matches!(it, Limit::Time(_) | Limit::Interrupted))
+        self.finished.is_empty()
+            && self
+                .stop
+                .limit()
+                .is_some_and(|it| !matches!(it, Limit::Time(_) | Limit::Interrupted))
     }
 }
 
@@ -71,6 +78,8 @@ impl From<Proofs> for Findings {
         Findings {
             asked: proofs.asked,
             unviolated: proofs.proved,
+            finished: proofs.proved.filter(|id| proofs.finished.contains(id)),
+            with_fast_steps: proofs.with_fast_steps,
             cutoffs: proofs.cutoffs,
             bounds: proofs.bounds,
             stop: proofs.stop,

@@ -2,8 +2,7 @@
 //!
 //! Each monitor multiplies the states, but influences neither the model nor another verdict. So a large search gives
 //! each monitor a search of its own if the model itself is small, and otherwise drops the monitor of each property
-//! once it is violated. It also tries a shorter proof: a symbolic one if messages go to several servers, or one
-//! [without pauses](super::pauses).
+//! once it is violated. It also tries a symbolic proof if messages go to several servers.
 //!
 //! Every search here ends with all states of some cost, so every decision is deterministic.
 
@@ -13,7 +12,6 @@ use fencepost_language::collections::OrderBy;
 use fencepost_semantics::property::{CheckSet, Monitors};
 
 use super::Driver;
-use super::pauses::can_omit_pauses;
 use super::probe::{MANY_STATES, Probe};
 use crate::engine::{Abort, Pass, Until};
 use crate::findings::{Findings, Stop};
@@ -27,7 +25,7 @@ impl Driver<'_> {
         if !self.engine().allows_splitting() || self.limits.states.is_some() {
             return self.search(pass, &self.limits.clone());
         }
-        if !can_split && !can_omit_pauses(pass) {
+        if !can_split {
             return self.search_or_prove(pass.clone());
         }
         let mut all = match self.probe(pass, MANY_STATES)? {
@@ -87,9 +85,6 @@ impl Driver<'_> {
         if has_monitors(&pass) {
             pass.until = Until::AnyViolated;
         }
-        if can_omit_pauses(&pass) {
-            return self.search_without_pauses(&pass);
-        }
         self.search_or_prove(pass)
     }
 
@@ -100,7 +95,7 @@ impl Driver<'_> {
 }
 
 /// Whether delayed messages go to several servers.
-fn reaches_several_servers(pass: &Pass) -> bool {
+pub(super) fn reaches_several_servers(pass: &Pass) -> bool {
     pass.program.network.links.iter().any(|it| it.server > 0)
 }
 

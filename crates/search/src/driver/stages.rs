@@ -25,7 +25,10 @@ impl Driver<'_> {
         all.undecided.retain(|it, _| !open.contains(*it));
         if !open.is_empty() && self.needs_progress(&all) {
             self.task.reason = "progress, after safety";
-            let mut progress = self.stage(open)?;
+            self.task.hints.needs_fewer_reductions = all.needs_fewer_reductions;
+            let progress = self.stage(open);
+            self.task.hints.needs_fewer_reductions = false;
+            let mut progress = progress?;
             all.finished = self.task.asked.filter(|it| !open.contains(it));
             // The search for safety may have covered a relaxation.
             all.coverage = progress.coverage.take().or(all.coverage);

@@ -86,7 +86,9 @@ impl Job {
             self.budget.deadline().for_counterexamples().run(|| {
                 paths::to_error(&space, &summary.failed_states, self.threads)
                     .map_or(Ok(()), Err)?;
-                findings.violations = paths::to_violations(&space, first, self.threads);
+                if self.goal.builds_paths {
+                    findings.violations = paths::to_violations(&space, first, self.threads);
+                }
                 Ok(space)
             })
         };
@@ -101,7 +103,9 @@ impl Job {
         for property in violated.iter() {
             if !findings.violations.contains_key(&property) {
                 findings.undecided.insert(property, Undecided::NotRebuilt);
-                findings.limit().map_or_else(|| self.lost(), |_| Ok(()))?;
+                if self.goal.builds_paths && findings.limit().is_none() {
+                    self.lost()?;
+                }
             }
         }
         if let Some(space) = space.filter(|_| findings.stop == Stop::Complete) {

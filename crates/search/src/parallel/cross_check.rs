@@ -1,4 +1,4 @@
-//! How often debug builds recompute a state's successors without the transition cache and compare them.
+//! How often tests recompute a state's successors without the transition cache and compare them.
 
 use std::cell::Cell;
 
@@ -7,7 +7,7 @@ thread_local! {
 }
 
 /// Runs `search` with every state cross-checked instead of a sample. Meant for differential tests: it
-/// applies to searches started on this thread, and only with debug assertions.
+/// applies to searches started on this thread.
 #[doc(hidden)]
 pub fn cross_checked<T>(search: impl FnOnce() -> T) -> T {
     let before = EVERY_STATE.replace(true);
@@ -29,6 +29,12 @@ impl CrossCheck {
             period: if EVERY_STATE.get() { 1 } else { 64 },
             position: 0,
         }
+    }
+
+    /// With debug assertions, every search checks a sample.
+    #[inline]
+    pub(super) fn is_enabled(self) -> bool {
+        cfg!(debug_assertions) || self.is_complete()
     }
 
     pub(super) fn is_complete(self) -> bool {

@@ -9,6 +9,7 @@ pub(crate) struct Goal {
     pub(super) until: Until,
     /// It ends with the first level after which more states are stored.
     pub(super) enough_states: Option<usize>,
+    pub(super) builds_paths: bool,
     pub(super) mode: LivenessMode,
 }
 
@@ -17,6 +18,7 @@ impl Goal {
         Goal {
             until: pass.until,
             enough_states: pass.enough_states,
+            builds_paths: pass.builds_paths,
             mode: match pass.builds_lassos {
                 true => LivenessMode::FindLassos,
                 false => LivenessMode::RuleOut,
@@ -39,6 +41,7 @@ impl Goal {
         Goal {
             until: Until::Complete,
             enough_states: None,
+            builds_paths: true,
             mode,
         }
     }

@@ -10,7 +10,8 @@ use fencepost_test_support::rng::seeds;
 use fencepost_test_support::{catalogue, random_model};
 
 use super::{findings, load};
-use crate::driver::{equals_any_pace, run_pass};
+use crate::driver::pauses::{can_omit_pauses, reduced};
+use crate::driver::run_pass;
 use crate::fast::{Fast, Reductions};
 use crate::{Abort, Cause, Findings, Limits, Pass, Task, Verdict};
 
@@ -62,10 +63,10 @@ fn random_programs_have_the_same_violations_errors_and_coverage_at_any_pace() {
     let pauses = [Override::parse("adversary.pauses=any").unwrap()];
     let compared = random_model::each(seeds(16, 100), |text| {
         let program = ModelFile::parse("test.toml", text).and_then(|it| it.program(None, &pauses));
-        let Some(program) = program.ok().filter(|it| equals_any_pace(it)) else {
+        let Some(program) = program.ok().filter(|it| can_omit_pauses(it)) else {
             return Ok(false);
         };
-        let slow = Arc::new(program.at_any_pace());
+        let slow = Arc::new(reduced(&program, safety().checks()).unwrap());
         lockstep(&slow, safety(), whole(), 50)?;
         compare(&program, &slow)
     });
@@ -108,7 +109,7 @@ pauses = 'any'";
 fn a_handler_is_as_slow_as_a_pause_makes_it() {
     let program = load(EVICTION).unwrap();
     let mut slow = program.at_any_pace();
-    assert!(equals_any_pace(&program));
+    assert!(can_omit_pauses(&program));
     assert_eq!(compare(&program, &Arc::new(slow.clone())), Ok(true));
 
     slow.properties.annotations.has_slow_handlers = false;
@@ -122,11 +123,10 @@ fn pauses_stay_if_they_are_limited_or_a_handler_can_stop_time() {
         ("pauses = 'any'", "pauses = { count = 9, length = 'any' }"),
         ("pauses = 'any'", "A.pauses = 'any'"),
         ("pauses = 'any'", "worker.main.pauses = 'any'"),
-        ("[adversary]", "[network.lock]\ndelay = 1\n[adversary]"),
         ("  stop main", "  send lock.take"),
     ] {
         let program = load(&EVICTION.replace(from, to)).expect(to);
-        assert!(!equals_any_pace(&program), "{to}");
+        assert!(!can_omit_pauses(&program), "{to}");
     }
 }
 

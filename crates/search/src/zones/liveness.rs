@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::collections::HashMap;
 
+use fencepost_language::collections::OrderBy;
 use fencepost_semantics::property::CheckId;
 
 use super::abstraction::Abstraction;
@@ -71,8 +72,20 @@ pub(super) fn is_excluded(
 ) -> bool {
     Condition::of(automaton, property).is_some_and(|conditions| {
         let candidates = candidates(automaton, &conditions, reachable, facts);
-        refine(automaton, candidates, reachable, ATTEMPTS[0]).is_empty()
+        are_spurious(automaton, candidates, reachable)
     })
+}
+
+/// Whether the first attempt leaves nothing of the candidates. The smallest are tried first.
+fn are_spurious(
+    automaton: &mut Automaton,
+    mut candidates: Vec<Candidate<'_>>,
+    reachable: &Reach,
+) -> bool {
+    candidates.order_by(|(_, part)| part.edges.len());
+    let is_spurious =
+        |candidate| refine(automaton, vec![candidate], reachable, ATTEMPTS[0]).is_empty();
+    candidates.into_iter().all(is_spurious)
 }
 
 pub(super) fn candidates<'a>(
@@ -115,6 +128,14 @@ fn attempt(
         return Answer::Undecided;
     };
     let mut candidates = candidates(automaton, &conditions, reachable, facts);
+    // The exact conditions cost less than a second attempt.
+    if automaton.renames_clients() {
+        return if are_spurious(automaton, candidates, reachable) {
+            Answer::Impossible
+        } else {
+            Answer::Undecided
+        };
+    }
     // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
     // A cycle of a reduced automaton is no cycle of the program.
     let only_proves = automaton.program().annotations().may_lack_marks || automaton.is_reduced();
@@ -126,10 +147,6 @@ fn attempt(
         candidates = refine(automaton, candidates, reachable, attempt);
         if candidates.is_empty() {
             return Answer::Impossible;
-        }
-        // The exact conditions cost less than the next attempt.
-        if automaton.renames_clients() {
-            return Answer::Undecided;
         }
         if only_proves {
             // The next attempt would cost more than the lasso that the full automaton probably has.

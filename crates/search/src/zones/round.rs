@@ -111,18 +111,11 @@ impl<'a> Round<'a> {
     /// Prepares another round, after the reductions have left a property undecided. Progress gives up one at a time.
     fn reduce_less(&mut self) {
         let has_liveness = self.asked.iter().any(CheckId::is_liveness);
-        let Strategy {
-            symmetric,
-            merges_wakeups,
-            ..
-        } = self.strategy;
-        if !(has_liveness && *merges_wakeups && self.automaton.symmetry.is_some()) {
-            (*symmetric, *merges_wakeups) = (Interchangeable::default(), false);
-        } else if symmetric.services.is_empty() {
-            symmetric.clients.clear();
+        let strategy = &mut *self.strategy;
+        if has_liveness && strategy.merges_wakeups && self.automaton.symmetry.is_some() {
+            strategy.drop_one_reduction();
         } else {
-            // With several servers, symmetry saves more than merging does.
-            *merges_wakeups = false;
+            (strategy.symmetric, strategy.merges_wakeups) = (Interchangeable::default(), false);
         }
     }
 
@@ -249,6 +242,7 @@ impl<'a> Round<'a> {
         let untimed = match program.network.is_instant() {
             true if has_incidental && !is_pace_free => Some(2 * LARGE),
             true => Some(usize::MAX),
+            false if has_incidental => None,
             false => {
                 (is_settled && has_failed && !is_pace_free && !fills_links).then_some(2 * LARGE)
             }
@@ -448,6 +442,13 @@ impl<'a> Round<'a> {
     }
 
     fn record(&mut self, property: CheckId, counterexample: Counterexample, is_cheapest: bool) {
+        if let Some(observer) = &self.strategy.observer {
+            (observer.notify)(
+                &self.automaton.product.world.program,
+                property,
+                &counterexample,
+            );
+        }
         self.suspects.remove(&Some(property));
         self.findings.violations.insert(property, counterexample);
         self.findings.may_be_suboptimal |= !is_cheapest;

@@ -12,7 +12,7 @@ use super::conditions::Condition;
 use super::relaxed::Relaxation;
 use super::symmetry;
 use crate::engine::{Pass, Until};
-use crate::hints::Sketch;
+use crate::hints::{Observer, Sketch};
 
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
@@ -29,6 +29,7 @@ pub(super) struct Strategy {
     pub(super) sketch: Option<Arc<Sketch>>,
     /// Whether it comes from a large search, so that this one is probably large too.
     pub(super) expects_large: bool,
+    pub(super) observer: Option<Observer>,
     pub(super) threads: usize,
 }
 
@@ -40,7 +41,7 @@ impl Strategy {
             false => Interchangeable::default(),
         };
         symmetric.clients.retain(|_| pass.renames_clients);
-        Strategy {
+        let mut strategy = Strategy {
             symmetric,
             merges_wakeups: reduces,
             fills_links: false,
@@ -52,7 +53,21 @@ impl Strategy {
                 .as_ref()
                 .is_some_and(|it| it.is_from_large_search),
             failures: BTreeMap::new(),
+            observer: pass.hints.observer.clone(),
             threads,
+        };
+        if pass.hints.needs_fewer_reductions {
+            strategy.drop_one_reduction();
+        }
+        strategy
+    }
+
+    /// With several servers, symmetry saves more than merging does.
+    pub(super) fn drop_one_reduction(&mut self) {
+        if self.symmetric.services.is_empty() {
+            self.symmetric.clients.clear();
+        } else {
+            self.merges_wakeups = false;
         }
     }
 

@@ -2,7 +2,7 @@
 //! handler. Also resumes the blocked operations of instant calls.
 
 use fencepost_language::analysis::steps::Progress;
-use fencepost_language::failed_calls::fails_at_any_time;
+use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::pace::forgets_step;
 use fencepost_language::program::{
     Base, Call, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
@@ -170,7 +170,9 @@ impl Run<'_> {
                 if self.waits_for(frame, call, &outcomes)? {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
-                    return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
+                    let counts_down = !forgets_timeout(self.program(), call);
+                    let within = call.within.as_ref().filter(|_| counts_down);
+                    return Ok(Next::Yield(pc, self.timeout(frame, within)?));
                 }
                 self.answer(frame, call, &outcomes)?;
                 *progress = Progress::Effective;

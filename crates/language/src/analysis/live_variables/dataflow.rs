@@ -163,7 +163,10 @@ impl LiveSets<'_> {
                 let before = &self.lines[at];
                 live.reads.extend(&before.reads);
                 live.grants.extend(&before.grants);
-                if call.within.is_some() || pc == code.rests_first() {
+                let program = self.flow.program;
+                let can_be_answered =
+                    program.network.delay(call.service).is_some() || program.callee(call).waits;
+                if call.within.is_some() && can_be_answered || pc == code.rests_first() {
                     live.add(before);
                 }
                 live

@@ -16,7 +16,7 @@ use crate::parallel::queue::Queue;
 use crate::sequential::Cost;
 use crate::{Cause, Failure, Limit, threads};
 
-/// The leader does smaller rounds alone. Small in debug builds, so that tests use several threads.
+/// The leader does smaller rounds alone. Small with debug assertions, so that tests use several threads.
 const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
     16
 } else {

@@ -94,7 +94,7 @@ impl Successors {
             out.select(&all, &(0..all.len()).filter(is_valid).collect::<Vec<_>>());
             out.expanded = all.expanded;
         }
-        if cfg!(debug_assertions) {
+        if self.cross_check.is_enabled() {
             self.cross_check(states, keeps, out);
         }
         failed.into_iter().collect()
@@ -199,7 +199,7 @@ impl Successors {
         }
         for (index, (facts, start)) in all.iter().zip(facts.iter_mut().zip(&self.starts)) {
             *facts = lookups.lists()[*start as usize];
-            if cfg!(debug_assertions) && self.cross_check.selects_next() {
+            if self.cross_check.is_enabled() && self.cross_check.selects_next() {
                 let uncached = lookups.learner.attempt(states, *index, |it| Ok(it.facts()));
                 assert_eq!(uncached, Ok(*facts), "cached and uncached facts differ");
             }

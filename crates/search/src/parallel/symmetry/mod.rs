@@ -251,19 +251,24 @@ impl Layout {
     fn sort_servers(&self, state: &mut [u64], spare: &mut [u64]) {
         for service in &self.services {
             let (columns, references) = (&service.columns, &service.references);
-            let before: &[u64] = state;
-            let column = |server: usize| {
-                let own = columns[server].iter().map(|span| span.of(before));
-                let is_named = move |it: &Reference| {
-                    u64::from(it.field.of(before) == it.offset + narrow(server))
-                };
-                own.chain(references.iter().map(is_named))
-            };
-            let mut order: Order = (0..columns.len()).collect();
-            order.sort_by(|one, other| column(*one).cmp(column(*other)));
-            if order.is_sorted() {
+            let length = columns.first().map_or(0, Vec::len) + references.len();
+            let mut keys = SmallVec::<[u64; 64]>::from_elem(0, columns.len() * length);
+            for (server, key) in keys.chunks_exact_mut(length.max(1)).enumerate() {
+                let (own, names) = key.split_at_mut(columns[server].len());
+                for (word, span) in own.iter_mut().zip(&columns[server]) {
+                    *word = span.of(state);
+                }
+                for (word, name) in names.iter_mut().zip(references) {
+                    *word = u64::from(name.field.of(state) == name.offset + narrow(server));
+                }
+            }
+            let keys = keys.as_slice();
+            let key = |server: usize| &keys[server * length..][..length];
+            if (1..columns.len()).all(|server| key(server - 1) <= key(server)) {
                 continue;
             }
+            let mut order: Order = (0..columns.len()).collect();
+            order.sort_by_key(|server| key(*server));
             spare.copy_from_slice(state);
             let mut renamed: SmallVec<[u16; 8]> = SmallVec::from_elem(0, order.len());
             for (new, old) in order.iter().enumerate() {

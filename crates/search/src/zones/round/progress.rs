@@ -53,6 +53,10 @@ impl Round<'_> {
             {
                 self.findings.violations.insert(property, lasso);
                 self.findings.may_be_suboptimal = true;
+            } else {
+                self.findings.needs_fewer_reductions = reach.zones >= LARGE
+                    && automaton.renames_clients()
+                    && automaton.options.merges_wakeups;
             }
         }
     }
