@@ -13,6 +13,7 @@ mod check;
 mod command;
 mod memory;
 mod models;
+mod promela;
 mod speed;
 mod spin;
 mod symbolic;
@@ -45,7 +46,9 @@ struct Options {
 
 #[derive(Clone, Copy, PartialEq, ValueEnum)]
 enum Name {
-    /// One thread against SPIN, which must be installed with a C compiler
+    /// One thread against SPIN on Promela written for it; needs SPIN and a C compiler
+    Promela,
+    /// The same, on the exports of lock services
     Spin,
     /// The same, on published algorithms
     Published,
@@ -59,7 +62,7 @@ enum Name {
     Symbolic,
     /// Bytes per state
     Bytes,
-    /// Four processes against one, by peak memory
+    /// Four processes against one, by peak memory, processor time and traffic; needs Linux
     Cluster,
     /// All variants of each system, on two threads
     Systems,
@@ -93,6 +96,7 @@ fn main() -> Fallible<()> {
     let mut failed = 0;
     for name in names {
         let result = match name {
+            Name::Promela => promela::against_spin(&options),
             Name::Spin => speed::against_spin(&options, &models::SAFETY),
             Name::Published => speed::against_spin(&options, &models::PUBLISHED),
             Name::OneCommand => speed::against_spin(&options, &models::ONE_COMMAND),

@@ -1,4 +1,4 @@
-//! Builds and runs SPIN's verifier for an exported model, with its fastest exact settings.
+//! Builds and runs SPIN's verifier.
 
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -8,7 +8,8 @@ use tempfile::TempDir;
 use crate::check::with_safety;
 use crate::command::{Fallible, Fencepost, Run};
 
-const BUILD: [&str; 2] = [
+/// The fastest settings that visit the same states as Fencepost.
+const UNREDUCED: [&str; 2] = [
     "spin -o2 -a model.pml",
     "cc -O3 -w -DNOCOMP -DSAFETY -DNOREDUCE -DNOFAIR -DNOBOUNDCHECK -DVECTORSZ=4096 -o pan pan.c",
 ];
@@ -25,14 +26,24 @@ pub(crate) struct Verifier {
 impl Verifier {
     /// The hash table and the stack are sized for this model, by a first run that is not measured.
     pub(crate) fn build(fencepost: &Fencepost, model: &str, states: u64) -> Fallible<Verifier> {
-        let directory = TempDir::new()?;
         let export = fencepost.run(&format!(
             "export {} --repeat-notices --format promela",
             with_safety(model)
         ))?;
-        std::fs::write(directory.path().join("model.pml"), export.output)?;
+        Verifier::compile(&export.output, UNREDUCED, states)
+    }
+
+    /// With SPIN's default reductions.
+    pub(crate) fn of_promela(text: &str) -> Fallible<Verifier> {
+        let build = ["spin -a model.pml", "cc -O2 -w -DSAFETY -o pan pan.c"];
+        Verifier::compile(text, build, 1 << 20)
+    }
+
+    fn compile(text: &str, build: [&str; 2], states: u64) -> Fallible<Verifier> {
+        let directory = TempDir::new()?;
+        std::fs::write(directory.path().join("model.pml"), text)?;
         let begin = Instant::now();
-        for line in BUILD {
+        for line in build {
             let words: Vec<_> = line.split(' ').collect();
             let status = Command::new(words[0])
                 .args(&words[1..])
@@ -50,7 +61,8 @@ impl Verifier {
             depth: (4 * states).max(20_000_000),
             width: states.ilog2() + 2,
         };
-        let output = verifier.search()?.0.output;
+        let (Run { output, .. }, states) = verifier.search()?;
+        verifier.width = states.ilog2() + 2;
         let depth = output
             .split("depth reached ")
             .nth(1)
