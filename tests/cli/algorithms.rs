@@ -7,7 +7,8 @@ use crate::process::{run, shows, stdout};
 /// The number of states, and of levels of the breadth-first search.
 fn size(model: &str, processes: u8, options: &str) -> (u64, u64) {
     let output = run(&format!(
-        "check {model} --variant as-published --set processes={processes} --format json {options}"
+        "check {model} --variant as-published --set processes={processes} --format json --no-reductions \
+         {options}"
     ));
     shows(&output, 0, &[]);
     let report: Value = serde_json::from_str(&stdout(&output)).unwrap();
@@ -42,4 +43,18 @@ fn the_broken_filter_lock_has_the_states_and_the_path_of_beem() {
 #[ignore = "exhaustive"]
 fn lamports_mutex_has_the_states_and_depth_of_tlc() {
     assert_eq!(size("lamport-mutex", 3, ""), (724_274, 61));
+}
+
+#[test]
+fn forgetting_dead_variables_saves_states_and_keeps_the_counterexample() {
+    for (model, variant) in [("filter-lock", "passes-equals"), ("mcs-lock", "split-swap")] {
+        let [reduced, plain] = ["", "--no-reductions"].map(|option| {
+            let line = format!("check {model} --variant {variant} --set processes=3 --format json");
+            let output = stdout(&run(&format!("{line} {option}")));
+            serde_json::from_str::<Value>(&output).unwrap()["runs"][0].take()
+        });
+        assert_eq!(reduced["properties"][0]["verdict"], "violated");
+        assert_eq!(reduced["properties"], plain["properties"]);
+        assert!(reduced["states"].as_u64() < plain["states"].as_u64());
+    }
 }

@@ -53,6 +53,16 @@ fn every_report_fits_80_columns() {
     }
 }
 
+/// The search for progress takes seconds.
+#[test]
+#[ignore = "needs script"]
+fn a_failure_of_safety_is_shown_before_the_report() {
+    let check = "TERM=xterm \"$BINARY\" check etcd-mutex --variant defaults --set pause=2m";
+    let text = in_terminal(80, check);
+    let (before, _) = text.split_once("FAILED").expect(&text);
+    assert!(before.contains(" is violated. A "), "{text}");
+}
+
 #[test]
 #[ignore = "needs script"]
 fn a_folded_command_can_be_pasted() {

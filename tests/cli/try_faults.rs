@@ -34,6 +34,7 @@ const EMPTY_SERVER: &str = "breaks stale-overwrite lost-update grant-overlap dou
 const GRANTS: &str = "breaks grant-overlap double-grant";
 const STUCK: &str = "breaks stuck-lock work-done leaked-lock";
 const LARGE: &str = "undecided too many states";
+const SAFE: &str = "undecided safety is proved";
 const ABSENT: &str = "does not apply";
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
@@ -111,14 +112,14 @@ fn the_template_has_no_margin_for_clocks() {
 fn the_default_model_is_decided_where_its_servers_agree() {
     let others = [
         ("any pauses of clients", "already enabled"),
-        ("1 crash of lock", LARGE),
-        ("1 lost request to lock", LARGE),
+        ("1 crash of lock", SAFE),
+        ("1 lost request to lock", SAFE),
         ("1 duplicate to lock, delay 1 tick", LARGE),
         ("any delay of lock, 2 in flight", LARGE),
-        ("1 partition of any length", LARGE),
+        ("1 partition of any length", SAFE),
         ("clock drift of 25%", LARGE),
         ("clock offsets of 1 tick", ABSENT),
-        ("1 clock jump of 1 tick", LARGE),
+        ("1 clock jump of 1 tick", "breaks grant-overlap"),
     ];
     assert_table("--fencing reads", 20, &others);
 }

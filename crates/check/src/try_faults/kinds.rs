@@ -208,6 +208,15 @@ fn time(program: &Program, length: i64) -> (String, String) {
 }
 
 impl Kind {
+    /// Whether it gives each of several servers messages or a clock of its own, all the time.
+    /// A few times more states are then rarely enough.
+    pub(super) fn multiplies_servers(&self, program: &Program) -> bool {
+        matches!(
+            self,
+            Kind::Drift | Kind::Delay(_) | Kind::Message(_, LossKind::Nothing)
+        ) && self.servers(program) > 1
+    }
+
     /// How much of this fault a program allows. A setting that does not raise it adds nothing.
     pub(super) fn extent(&self, program: &Program) -> i64 {
         let (adversary, clocks) = (&program.adversary, &program.adversary.clocks.all);

@@ -22,11 +22,13 @@ use crate::session::Session;
 use kinds::{Fault, Kind};
 
 /// Each search gets this many times the states of the check itself, within the limits below.
-/// Where that leaves safety undecided, it then gets the upper limit. With a limit of the user's,
-/// the faults share that instead.
+/// With a limit of the user's, the faults share that instead.
 const GROWTH: usize = 12;
 const STATES: (usize, usize) = (30_000, 1_000_000);
 const ZONES: (usize, usize) = (5_000, 50_000);
+
+/// The rows whose safety is still undecided share this many times the upper limit.
+const SECOND_ROUND: usize = 12;
 
 /// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
 pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
@@ -94,8 +96,11 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
     let (open, faults): (Vec<_>, Vec<_>) = rows
         .iter_mut()
         .zip(&faults)
-        .filter(|(row, _)| row.needs_more_states)
+        .filter(|(row, fault)| {
+            row.needs_more_states && !fault.kind.multiplies_servers(&plan.model.program)
+        })
         .unzip();
+    let most = SECOND_ROUND * most / faults.len().max(4);
     if states < most && !searches.session.budget.limits_states() {
         for (row, again) in open.into_iter().zip(searches.round(&faults, most)) {
             *row = again;
@@ -158,19 +163,8 @@ impl Searches<'_> {
         let (progress, safety): (Vec<_>, Vec<_>) =
             properties.partition(|id| id.is_liveness(&program));
         let mut check = CheckResult::new(&plan, Vec::new());
-        // A state takes longer if it has messages to each of several servers.
         let servers = fault.kind.servers(&program);
-        let links = program
-            .network
-            .links
-            .iter()
-            .filter(|link| link.server > 0)
-            .count();
-        let weight = if states > self.states {
-            1 + links
-        } else {
-            servers
-        };
+        let weight = if states > self.states { 1 } else { servers };
         for (properties, states) in [(safety, states / weight), (progress, self.states / servers)] {
             if properties.is_empty() || check.error.is_some() {
                 continue;

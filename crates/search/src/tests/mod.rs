@@ -1,6 +1,7 @@
 //! Differential tests: the engines must agree on small, random and mutated models.
 
 mod choices;
+mod dead_slots;
 mod engines;
 mod forgotten_grants;
 mod initial_state;
@@ -13,6 +14,7 @@ mod timed_threads;
 mod user_properties;
 mod vacuity;
 mod wide_commands;
+mod wider;
 mod zeno;
 
 use std::ops::Range;

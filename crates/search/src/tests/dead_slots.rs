@@ -1,0 +1,68 @@
+//! Resetting the dead variables of a service changes no verdict and no path.
+
+use fencepost_semantics::property::CheckSet;
+use fencepost_test_support::FORMAT;
+use fencepost_test_support::rng::{Rng, each_seed, seeds};
+
+use super::{findings, load};
+use crate::Limits;
+use crate::fast::{Fast, Reductions};
+
+/// Two processes, whose steps read and write their own variables, and sometimes each other's.
+fn processes(seed: u64) -> String {
+    let (mut rng, mut actions) = (Rng::new(seed), String::new());
+    for step in 0..6 {
+        let phase = step % 4;
+        actions += &format!("action step-{step} for any p in 0..1, when phase[p] is {phase}\n");
+        let statements = [
+            "x[p] = common",
+            "x[p] = 2 - common",
+            "x[p] = 1",
+            "common = x[p]",
+            "common = p",
+            "if common is 1\n    x[p] = 2",
+            "assert x[p] + common < 4",
+            "x[1 - p] = common",
+            "if common is 2\n    phase[1 - p] = 3",
+            "if x[p] is 2\n    common = 1",
+        ];
+        let next = if step < 4 {
+            (step + 1) % 4
+        } else {
+            rng.below(4)
+        };
+        actions += &format!("  {}\n  phase[p] = {next}\n", rng.one(&statements));
+    }
+    format!(
+        "{FORMAT}name = 'processes'\n[service.s]\ncode = '''\nstate\n  phase: 0..3 per 0..1\n  \
+         x: 0..2 per 0..1 = 2\n  common: 0..2\n{actions}'''\n"
+    )
+}
+
+#[test]
+fn random_processes_have_the_same_errors_and_coverage() {
+    let is_smaller = each_seed(seeds(60, 1_000), |seed| {
+        let text = processes(seed);
+        let program = load(&text)?;
+        let [reduced, plain] = [Reductions::ALL, Reductions::NONE].map(|reductions| {
+            let engine = Fast {
+                threads: 1,
+                reductions,
+            };
+            findings(
+                &engine,
+                &program,
+                CheckSet::EMPTY.into(),
+                &Limits::default(),
+            )
+        });
+        match (reduced, plain) {
+            (Ok(reduced), Ok(plain)) if reduced.coverage == plain.coverage => {
+                Ok(reduced.statistics.states < plain.statistics.states)
+            }
+            (Err(reduced), Err(plain)) if reduced == plain => Ok(false),
+            results => Err(format!("{results:?}\n{text}")),
+        }
+    });
+    assert!(10 * is_smaller.iter().filter(|is_smaller| **is_smaller).count() > is_smaller.len());
+}
