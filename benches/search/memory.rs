@@ -3,7 +3,7 @@
 use fencepost_harness::server::free_ports;
 use tempfile::NamedTempFile;
 
-use crate::check::Check;
+use crate::check::{Check, with_safety};
 use crate::command::Fallible;
 use crate::table::{self, count, range};
 use crate::{Options, models};
@@ -36,13 +36,12 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
         "Largest of 4 (MB)",
         "Largest / 1 process",
         "1 process (s)",
-        "4 processes (s)",
+        "Processor time of 4 / 1",
+        "Bytes sent/state",
     ];
-    let shares = table::print(&columns, &options.select(models::VIOLATED), |model| {
-        let one = Check::new(&options.fencepost, model, 1)?;
-        if one.properties.iter().all(|it| it["verdict"] != "violated") {
-            return Err("no counterexample".into());
-        }
+    let shares = table::print(&columns, &options.select(models::CLUSTER), |model| {
+        let model = &with_safety(model);
+        let (one, seconds, _) = with_usage(|| Check::new(&options.fencepost, model, 1))?;
         let hosts = loopback_hosts()?;
         let process = |index: usize| {
             let mut command = Check::command(&options.fencepost, model, 1);
@@ -50,25 +49,39 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
             command.arg(hosts.path());
             command
         };
-        let four = Check::of(&mut (0..PROCESSES).map(process).collect::<Vec<_>>())?;
+        let mut commands = Vec::from_iter((0..PROCESSES).map(process));
+        let (four, together, bytes) = with_usage(|| Check::of(&mut commands))?;
         one.compare_states("the cluster", four.states)?;
         if four.properties != one.properties {
             return Err("the cluster found other verdicts or counterexamples".into());
         }
         let share = 100.0 * four.run.bytes / one.run.bytes;
         let cells = format!(
-            "{} | {:.0} | {:.0} | {share:.0}% | {:.1} | {:.1}",
+            "{} | {:.0} | {:.0} | {share:.0}% | {seconds:.1} | {:.2} | {:.0}",
             count(one.states),
             one.run.megabytes(),
             four.run.megabytes(),
-            one.run.seconds,
-            four.run.seconds
+            together / seconds,
+            bytes / one.states as f64
         );
         Ok((cells, share))
     })?;
     let (least, most) = range(&shares);
     println!("\nThe largest of four processes needs {least:.0}% to {most:.0}% of one's memory.");
     Ok(())
+}
+
+/// Also returns the processor seconds of the commands, and the bytes sent over loopback meanwhile.
+fn with_usage(run: impl FnOnce() -> Fallible<Check>) -> Fallible<(Check, f64, f64)> {
+    let usage = || -> Fallible<(f64, f64)> {
+        let stat = std::fs::read_to_string("/proc/self/stat")?;
+        // `cutime` and `cstime`, in hundredths of a second.
+        let ticks = stat.split(' ').skip(15).take(2).map(str::parse::<f64>);
+        let sent = std::fs::read_to_string("/sys/class/net/lo/statistics/tx_bytes")?;
+        Ok((ticks.sum::<Result<f64, _>>()? / 100.0, sent.trim().parse()?))
+    };
+    let ((seconds_before, bytes_before), check, (seconds, bytes)) = (usage()?, run()?, usage()?);
+    Ok((check, seconds - seconds_before, bytes - bytes_before))
 }
 
 /// A file for `--hosts`.

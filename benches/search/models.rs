@@ -43,8 +43,8 @@ pub(crate) const ALL_PROPERTIES: [&str; 3] = [
     "kubernetes-lease --variant pauses --set lease-duration=9 --set renew-deadline=6 --set retry-period=2",
 ];
 
-/// Millions of states are cheaper than the counterexample.
-pub(crate) const VIOLATED: [&str; 2] = [
-    "redis-single --variant as-documented --set ttl=100 --set client.worker.copies=3 --property lost-update",
-    "kubernetes-lease --variant pauses --set lease-duration=100 --set client.candidate.copies=3 --property belief-overlap",
+/// Large proofs: one with pauses in lockstep, and one without pauses at both paces.
+pub(crate) const CLUSTER: [&str; 2] = [
+    "redis-single --variant as-documented --set ttl=450 --set client.*.pace=lockstep",
+    "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20",
 ];

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
+use fencepost_check::prelude::*;
 use fencepost_check::{
     Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
 };
@@ -14,6 +15,7 @@ use fencepost_report::formats::files::place;
 use fencepost_report::formats::text;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
+use indexmap::IndexSet;
 
 use super::errors::{cluster_error, plan_failure};
 use super::invocation::invocation;
@@ -230,13 +232,14 @@ impl Check {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
         progress::clear_notice();
-        Ok(Session {
-            notify: stderr_is_terminal().then_some(progress::show_notice),
-            ..self.search.session(begin, revision)?
-        })
+        let mut session = self.search.session(begin, revision)?;
+        session.notify = stderr_is_terminal().then_some(progress::show_notice);
+        if matches!(session.backend, Backend::Cluster(..)) && !session.is_worker() {
+            emit_notes(unshared(plans).as_slice());
+        }
+        Ok(session)
     }
 
-    /// Opens every model, or reports all that do not load.
     fn load<T>(
         &self,
         open: fn(Input) -> Result<T, LoadError>,
@@ -291,6 +294,29 @@ impl Check {
 
 fn origins<'a>(files: &[&'a ModelFile]) -> Vec<&'a str> {
     files.iter().map(|it| it.origin.as_str()).collect()
+}
+
+/// What a cluster leaves to process 0.
+fn unshared(plans: &[Arc<CheckPlan>]) -> Option<String> {
+    let mut parts = IndexSet::new();
+    for plan in plans {
+        let program = &plan.model.program;
+        let has_progress = plan.properties.iter().any(|id| id.is_liveness(program));
+        parts.extend(has_progress.then_some("the properties of progress"));
+        parts.extend(program.timing.is_some().then_some("timed variants"));
+        parts.extend(plan.has_any_clients().then_some("any number of clients"));
+        parts.extend(
+            program
+                .has_ambiguous_snapshots()
+                .then_some("snapshots of tables"),
+        );
+    }
+    let parts = Vec::from_iter(parts).join(", and for ");
+    (!parts.is_empty()).then(|| {
+        format!(
+            "process 0 searches alone for {parts}. If that does not fit, the other verdicts stand"
+        )
+    })
 }
 
 /// The exit code. In a cluster, every process gets that of process 0.

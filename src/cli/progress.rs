@@ -19,7 +19,7 @@ const SHOWN_AFTER: Duration = Duration::from_secs(1);
 const HINT_AFTER: Duration = Duration::from_secs(3);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
 
-const DEBUG_BUILD: &str = "note: this is a debug build. A release build searches about 20 times as fast:\n  cargo run --release -- …";
+const DEBUG_BUILD: &str = "note: this is a debug build. A release build can be twice as fast:\n  cargo run --release -- …";
 
 static HINT: Once = Once::new();
 

@@ -14,7 +14,7 @@ use fencepost_check::{Backend, CheckPlan, Session};
 use fencepost_explore::CheckRequest;
 use fencepost_language::document::{duration, read};
 use fencepost_search::fast::{Fast, Reductions};
-use fencepost_search::parallel::cluster::Cluster;
+use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
 use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
@@ -91,9 +91,13 @@ impl SearchArgs {
             None => self.limits(&ctrl_c::register(None)),
         };
         limits.spent.since = Some(begin);
+        let backend = self.backend(cluster, &limits)?;
+        if let Backend::Cluster(_, cluster) = &backend {
+            agree_on_limits(cluster, &mut limits).map_err(cluster_error)?;
+        }
         Ok(Session {
             show_progress: |limits| Box::new(Progress::show(limits)),
-            ..Session::new(self.backend(cluster, &limits)?, &limits)
+            ..Session::new(backend, &limits)
         })
     }
 

@@ -50,7 +50,7 @@ pub(crate) fn observer(plan: &Arc<CheckPlan>, query: &Query, notify: Notify) -> 
             },
             earlier: Vec::new(),
         };
-        if let Ok(search) = query.confirmed(checked, &Limits::default())
+        if let Ok(search) = query.confirmed(checked, None, &Limits::default())
             && let Some(row) = CheckResult::new(&plan, vec![search]).properties.get(&id)
             && row.status == Status::Violated
         {

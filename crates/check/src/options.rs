@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use fencepost_loader::{ModelFile, Override, SpecError};
 use fencepost_semantics::property::PropertyId;
+use serde::{Deserialize, Serialize};
 
-use crate::fix::WantedFixes;
 use crate::named_properties;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::plan_error::RequestError;
@@ -37,6 +37,20 @@ pub enum Mode {
     Configuration,
     /// Always one, with the configured number of clients even if its variant asks for any number.
     FixedClients,
+}
+
+/// The fixes that the reports will print.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WantedFixes {
+    /// No report has a fix.
+    None,
+    /// Only in a check of one configuration.
+    #[default]
+    OfConfiguration,
+    /// Also for variants that are all as expected, unless several models are checked.
+    OfOneModel,
+    /// Likewise, for any number of models.
+    All,
 }
 
 /// The result of [`Options::plan`].

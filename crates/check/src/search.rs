@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use fencepost_loader::{FileFormat, Model};
 use fencepost_oracle::Witness;
+use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
     Abort, Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Pass,
@@ -34,7 +35,7 @@ pub struct Query {
 pub(super) enum Method {
     /// By the driver, with the engine that was asked for.
     Ordinary,
-    /// Likewise, but in one process, because the query follows from results that the others of a cluster lack.
+    /// Likewise, as a [`Local`] search.
     Local,
     /// Like `Ordinary`, but a large search may end at its first violation, and leave out the other properties.
     Refuting(Hints),
@@ -71,7 +72,7 @@ impl Query {
         let engine = match &self.method {
             Method::Ordinary | Method::Refuting(_) => engine,
             Method::Local => &Local(engine),
-            Method::Views(family) => return self.search_views(family, limits),
+            Method::Views(family) => return self.search_views(family, engine, limits),
         };
         if self.model.format.number < FileFormat::CURRENT {
             return self.search_with_guesses(engine, limits);
@@ -80,9 +81,14 @@ impl Query {
     }
 
     /// The findings have only the size of the search and its limit.
-    fn search_views(&self, family: &ClientFamily, limits: &Limits) -> Result<Search, Failure> {
+    fn search_views(
+        &self,
+        family: &ClientFamily,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Search, Failure> {
         let begin = Instant::now();
-        let views = family.prove(self.checks(), limits)?;
+        let views = on_process_0(engine.cluster(), || family.prove(self.checks(), limits))??;
         let mut findings = Findings::default();
         findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
         findings.statistics.time = begin.elapsed();
@@ -101,14 +107,14 @@ impl Query {
         let Method::Refuting(hints) = &self.method else {
             let (task, until) = (self.keyed_task(), Until::AllViolated);
             let checked = driver::check_with(engine, &task, until, &self.hints, limits)?;
-            return self.confirmed(checked, limits);
+            return self.confirmed(checked, engine.cluster(), limits);
         };
         let hints = Hints {
             needs_fast_steps: self.hints.needs_fast_steps,
             ..hints.clone()
         };
         let checked = driver::refute(engine, &self.keyed_task(), &hints, limits)?;
-        let mut search = self.confirmed(checked, limits)?;
+        let mut search = self.confirmed(checked, engine.cluster(), limits)?;
         if search.found.limit().is_none() && !search.found.violations.is_empty() {
             let open = search.found.open();
             search
@@ -119,13 +125,18 @@ impl Query {
         Ok(search)
     }
 
-    pub(super) fn confirmed(&self, checked: Checked, limits: &Limits) -> Result<Search, Failure> {
+    pub(super) fn confirmed(
+        &self,
+        checked: Checked,
+        cluster: Option<&ClusterSession>,
+        limits: &Limits,
+    ) -> Result<Search, Failure> {
         let Checked {
             mut program,
             mut findings,
             earlier,
         } = checked;
-        fencepost_search::confirm_in_time(&mut findings, limits, |property, found| {
+        let confirm = |property: CheckId, found: &Counterexample| {
             let Counterexample { choices, loop_from } = found;
             let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
             confirmed.map_err(|why| Failure {
@@ -136,16 +147,21 @@ impl Query {
                 ),
                 choices: choices.clone(),
             })
-        })?;
+        };
+        // A timeout can drop a counterexample, and all processes must then agree on that.
+        let findings = on_process_0(cluster, || {
+            fencepost_search::confirm_in_time(&mut findings, limits, confirm).map(|()| findings)
+        })??;
         if program.keyed_classes().next().is_some() {
             Arc::make_mut(&mut program).remove_counter_keys();
         }
         let mut query = self.clone();
         (query.model.program, query.hints) = (program, Hints::default());
         // These are never dropped, because the last search may have a proof within smaller bounds.
-        let earlier = earlier
-            .into_iter()
-            .map(|it| self.confirmed(it, &Limits::default()).map(Arc::new));
+        let earlier = earlier.into_iter().map(|it| {
+            self.confirmed(it, cluster, &Limits::default())
+                .map(Arc::new)
+        });
         Ok(Search {
             earlier: earlier.collect::<Result<_, _>>()?,
             ..Search::new(query, findings)
@@ -319,7 +335,7 @@ pub impl Search {
     }
 }
 
-/// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
+/// For passes that follow from findings, which the peers of a [custom](Engine::is_custom) engine lack.
 pub(super) struct Local<'a>(pub &'a dyn Engine);
 
 impl Engine for Local<'_> {
@@ -340,6 +356,11 @@ impl Engine for Local<'_> {
     fn allows_splitting(&self) -> bool {
         let Local(engine) = self;
         engine.allows_splitting()
+    }
+
+    fn cluster(&self) -> Option<&ClusterSession> {
+        let Local(engine) = self;
+        engine.cluster()
     }
 }
 

@@ -6,11 +6,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use fencepost_loader::Model;
 use fencepost_search::fast::Distributed;
-use fencepost_search::parallel::cluster::ClusterSession;
+use fencepost_search::parallel::cluster::{ClusterSession, on_process_0, require_same};
 use fencepost_search::{Abort, Engine, Failure, Fast, Findings, Limits, Pass};
 
 use crate::budget::{Budget, limited};
 use crate::notice::Notify;
+use crate::options::Options;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::runtime_error::RuntimeError;
@@ -62,7 +63,7 @@ impl Backend {
     }
 }
 
-/// Keeps a model error as the answer, so that other checks still run. A cluster aborts instead.
+/// Keeps a model error as the answer, so that other checks still run.
 fn answer(
     engine: &dyn Engine,
     query: &Query,
@@ -72,8 +73,8 @@ fn answer(
     let _progress = show(limits);
     query.search(engine, limits).map(Ok).or_else(|failure| {
         match RuntimeError::of(&failure, &query.model) {
-            Some(error) if !engine.is_distributed() => Ok(Err(error)),
-            _ => Err(Box::new((failure, query.model.clone()))),
+            Some(error) => Ok(Err(error)),
+            None => Err(Box::new((failure, query.model.clone()))),
         }
     })
 }
@@ -180,8 +181,8 @@ impl Session {
         })
     }
 
-    /// Checks one plan in this process. `max_states` gets each query, its limits, and the states of the plan's earlier searches. That
-    /// limit must always stop a search at the same point, so a model in ticks gets one thread.
+    /// Checks one plan. `max_states` gets each query, its limits, and the states of the plan's earlier searches. That
+    /// limit must always stop a search at the same point, so a single process gives a model in ticks one thread.
     pub(crate) fn check_repeatably(
         &mut self,
         plan: CheckPlan,
@@ -197,13 +198,61 @@ impl Session {
         let mut spent = 0;
         self.budget.run_one(plan, |query, limits| {
             let limits = limited(limits, max_states(query, limits, spent));
-            let answer = answer(&engine, query, &limits, self.show_progress)?;
+            let mut query = query.clone();
+            query.hints.finishes_levels = true;
+            let answer = match &self.backend {
+                cluster @ Backend::Cluster(..) => {
+                    cluster.answer(&query, &limits, self.show_progress)?
+                }
+                _ => answer(&engine, &query, &limits, self.show_progress)?,
+            };
             spent += answer.as_ref().map_or(0, |it| it.found.statistics.states);
             Ok(answer)
         })
     }
 
-    /// Whether another process of the cluster has the results.
+    /// The options with the advice that process 0 wants, which depends on its reports.
+    ///
+    /// # Errors
+    /// If a process of the cluster has other plans.
+    pub fn agree(
+        &self,
+        plans: &[Arc<CheckPlan>],
+        options: &Options,
+    ) -> Result<Options, SearchError> {
+        let Backend::Cluster(engine, cluster) = &self.backend else {
+            return Ok(options.clone());
+        };
+        let mut subject = format!("{:?}", options.compare);
+        for plan in plans {
+            let passing = (
+                &plan.criterion,
+                plan.denies_warnings,
+                plan.model.format.number,
+                plan.any_clients.is_some(),
+            );
+            subject += &format!("{:?}", (&plan.model.program, &plan.properties, passing));
+        }
+        let advice = require_same(cluster, &subject, engine.reductions)
+            .and_then(|()| on_process_0(Some(cluster), || (options.fixes, options.try_faults)));
+        let (fixes, try_faults) = advice.map_err(|failure| (failure, plans[0].model.clone()))?;
+        Ok(Options {
+            fixes,
+            try_faults,
+            ..options.clone()
+        })
+    }
+
+    /// Advice survives a failed search, but the command must not survive a lost peer.
+    pub fn check_peers(&self, plan: &CheckPlan) -> Result<(), SearchError> {
+        let Backend::Cluster(_, cluster) = &self.backend else {
+            return Ok(());
+        };
+        on_process_0(Some(cluster), || ())
+            .map_err(|failure| Box::new((failure, plan.model.clone())))
+    }
+
+    /// Whether another process of the cluster writes the reports.
     pub fn is_worker(&self) -> bool {
         matches!(&self.backend, Backend::Cluster(_, session) if !session.reports())
     }

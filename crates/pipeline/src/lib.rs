@@ -48,15 +48,22 @@ pub fn check<E>(
 ) -> Result<(Reports, Session), Error<E>> {
     let mut plans = options.plan(files).map_err(Error::Plan)?;
     let mut session = start(&plans.all).map_err(Error::Caller)?;
+    let options = session.agree(&plans.all, options).map_err(Error::Search)?;
     session.budget.reserve_for(&plans.all);
+    let mut show = |session: &Session, stage, checks: &[CheckResult]| {
+        session
+            .check_peers(checks[0].plan())
+            .map_err(Error::Search)?;
+        if session.is_worker() {
+            return Ok(());
+        }
+        show(stage, checks).map_err(Error::Caller)
+    };
 
     let mut models = Vec::<Vec<_>>::new();
     for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
         // Search, confirm, decide, and pass or fail. The later steps change no verdict.
         let mut checks = session.check(model).map_err(Error::Search)?;
-        if session.is_worker() {
-            continue;
-        }
         let is_only_model = model.len() == plans.all.len();
         // A report on variants begins with their fix, for which the search is short.
         let has_variants = model[0].checks_expectations();
@@ -65,7 +72,7 @@ pub fn check<E>(
         }
         // With `try_faults`, later models wait for the advice on the first.
         if !options.try_faults || models.is_empty() {
-            show(Stage::Verdicts, &checks).map_err(Error::Caller)?;
+            show(&session, Stage::Verdicts, &checks)?;
         }
         if !has_variants {
             advise(&mut checks, options.fixes, is_only_model, &mut session);
@@ -74,7 +81,7 @@ pub fn check<E>(
             check_compared(&mut checks[0], variant, &mut session).map_err(Error::Search)?;
         }
         if !options.try_faults {
-            show(Stage::Advice, &checks).map_err(Error::Caller)?;
+            show(&session, Stage::Advice, &checks)?;
         }
         models.push(checks);
     }
@@ -83,10 +90,10 @@ pub fn check<E>(
     if options.try_faults {
         for (index, checks) in models.iter_mut().enumerate() {
             if index > 0 {
-                show(Stage::Verdicts, checks).map_err(Error::Caller)?;
+                show(&session, Stage::Verdicts, checks)?;
             }
             try_faults(checks, &mut session);
-            show(Stage::Advice, checks).map_err(Error::Caller)?;
+            show(&session, Stage::Advice, checks)?;
         }
     }
 

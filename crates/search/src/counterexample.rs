@@ -1,9 +1,10 @@
 //! [`Counterexample`]: the path to a violation.
 
 use fencepost_semantics::choice::Choice;
+use serde::{Deserialize, Serialize};
 
 /// A path from the initial state that violates a property.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
     /// The index of each transition among those of its state, as in Explorer URLs. Unless the path
     /// is a lasso, the last one violates the property.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
+use serde::{Deserialize, Serialize};
 use web_time::Instant;
 
 use crate::failure::Failure;
@@ -11,6 +12,7 @@ use crate::findings::Findings;
 use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::log::{Entry, Log};
+use crate::parallel::cluster::ClusterSession;
 
 /// A program and the properties to check.
 #[derive(Clone, Debug)]
@@ -42,8 +44,10 @@ pub struct Pass {
     pub derives_promises: bool,
     /// Whether symmetry reduction may rename clients.
     pub renames_clients: bool,
-    /// Whether the other processes of a cluster take no part.
+    /// Whether it follows from findings, which the peers of a [custom](Engine::is_custom) engine lack.
     pub is_local: bool,
+    /// Whether the program needs the interpreter.
+    pub is_interpreted: bool,
     /// Whether a large search may be replaced by a symbolic proof.
     pub tries_symbolically: bool,
     /// What the caller hands to the search.
@@ -68,6 +72,8 @@ impl Pass {
             derives_promises: true,
             renames_clients: true,
             is_local: false,
+            // The compiled model does not record which of several values a snapshot is of.
+            is_interpreted: task.program.timing.is_none() && task.program.has_ambiguous_snapshots(),
             tries_symbolically: false,
             hints: Hints::default(),
             reason: "first search",
@@ -145,7 +151,7 @@ impl Until {
 }
 
 /// Why a search must be repeated. `docs/internals/soundness.md` has a table of these.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Restart {
     /// A promise differed from the grant that it was derived from.
     UnderivedPromise,
@@ -176,7 +182,7 @@ impl Restart {
 }
 
 /// Why a search has no findings.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Abort {
     /// An assumption of the search failed, so nothing that it found is valid.
     Restart(Restart),
@@ -204,8 +210,14 @@ pub trait Engine {
     /// If the search fails or must be repeated.
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort>;
 
-    /// Whether other processes run the same passes, so that none may be skipped.
-    fn is_distributed(&self) -> bool {
+    /// The processes that run the same passes, and get the same findings.
+    fn cluster(&self) -> Option<&ClusterSession> {
+        None
+    }
+
+    /// Whether a library user has written it. Other processes may then run the same passes without
+    /// getting their findings, so none may be skipped.
+    fn is_custom(&self) -> bool {
         false
     }
 

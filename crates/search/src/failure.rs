@@ -3,9 +3,10 @@
 use std::fmt;
 
 use fencepost_semantics::choice::Choice;
+use serde::{Deserialize, Serialize};
 
 /// An error that ended a search.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
     /// The kind of error.
     pub cause: Cause,
@@ -17,7 +18,7 @@ pub struct Failure {
 }
 
 /// The kind of a [`Failure`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cause {
     /// A run-time error of the model, such as a value out of range.
     Model,

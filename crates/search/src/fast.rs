@@ -14,10 +14,10 @@ use web_time::Instant;
 
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};
-use crate::failure::{Cause, Failure};
+use crate::failure::{Cause, Failure, INTERNAL_ERROR};
 use crate::findings::{Findings, Stop};
 use crate::limits::Limits;
-use crate::parallel::cluster::ClusterSession;
+use crate::parallel::cluster::{ClusterSession, on_process_0};
 use crate::parallel::{Goal, Model, ParallelSearch};
 pub use crate::reductions::Reductions;
 use crate::sequential::guarded;
@@ -98,7 +98,7 @@ pub(crate) fn prove_symbolically(pass: &Pass, limits: &Limits, visited: u64) -> 
     Deadline::new(limits, Instant::now()).run(prove).ok()?
 }
 
-/// [`Fast`] on a cluster. Process 0 gets the findings; the others get empty ones.
+/// [`Fast`] on a cluster. Every process gets the findings.
 #[derive(Clone, Copy, Debug)]
 pub struct Distributed<'a> {
     /// The engine of each process.
@@ -109,21 +109,42 @@ pub struct Distributed<'a> {
 
 impl Engine for Distributed<'_> {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        if pass.is_local {
-            return self.engine.search(pass, limits);
+        let alone =
+            |pass: &Pass| on_process_0(self.cluster(), || self.engine.search(pass, limits))?;
+        let progress = pass.asking(pass.liveness());
+        // Cycle detection needs all states in one process.
+        if !progress.asked.is_empty() && (pass.builds_lassos || pass.safety().is_empty()) {
+            return alone(pass);
         }
-        let parallel = self.engine.parallel(pass);
-        let goal = Goal::in_cluster(pass);
+        let (parallel, goal) = (self.engine.parallel(pass), Goal::without_cycles(pass));
         let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
-        self.engine.compile_and(pass, search)
+        let own = self.engine.compile_and(pass, search);
+        if matches!(&own, Err(Abort::Failure(failure)) if ![Cause::Model, INTERNAL_ERROR].contains(&failure.cause))
+        {
+            return own;
+        }
+        let mut all = on_process_0(self.cluster(), || own)??;
+        if all.stop == Stop::Complete && !progress.asked.is_empty() {
+            all.mark_finished();
+            let progress = Pass {
+                enough_states: None,
+                ..progress
+            };
+            all.merge(alone(&progress)?.uncounted());
+        }
+        Ok(all)
     }
 
     fn threads(&self) -> usize {
         self.engine.threads
     }
 
-    fn is_distributed(&self) -> bool {
-        true
+    fn allows_splitting(&self) -> bool {
+        self.engine.allows_splitting()
+    }
+
+    fn cluster(&self) -> Option<&ClusterSession> {
+        Some(self.session)
     }
 }
 

@@ -11,6 +11,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, CheckSet, Subjects};
 use fencepost_semantics::vacuity;
+use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
 use crate::hints::{LongestPause, Sketch};
@@ -18,17 +19,20 @@ use crate::limits::Limit;
 use crate::log::Log;
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Findings {
     /// The properties that were checked.
     pub asked: CheckSet,
     /// A counterexample for each violated property.
     pub violations: BTreeMap<CheckId, Counterexample>,
     /// The outlines of the timed counterexamples to built-in safety properties, or of one with a longer pause.
+    #[serde(skip)]
     pub sketches: Vec<Arc<Sketch>>,
     /// The first of them, in the result of the driver.
+    #[serde(skip)]
     pub sketch: Option<Arc<Sketch>>,
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
+    #[serde(skip)]
     pub longest_pause: Option<LongestPause>,
     /// Whether a timed search with every reduction has left progress open, so that repeating it
     /// for progress alone would be in vain.
@@ -58,11 +62,12 @@ pub struct Findings {
     /// The size of the search.
     pub statistics: Statistics,
     /// The searches of the driver.
+    #[serde(skip)]
     pub log: Log,
 }
 
 /// Why a search ended.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stop {
     /// It had the counterexamples that it was looking for, or [enough states](crate::Pass::enough_states).
     #[default]
@@ -83,7 +88,7 @@ impl Stop {
 }
 
 /// Why a property is neither proved nor violated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Undecided {
     /// A limit stopped the search.
     Limit(Limit),
@@ -164,7 +169,7 @@ impl fmt::Display for Undecided {
 }
 
 /// A restriction of the executions that a proof covers.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Bound {
     /// These counters are real numbers up to a maximum, because their ranks were inexact.
     Counters(Vec<String>, i64),
@@ -182,7 +187,7 @@ impl fmt::Display for Bound {
 }
 
 /// The size of a search. It influences no verdict.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Statistics {
     /// Distinct states. After [`Stop::Answered`], those that cost no more than the last violation.
     pub states: usize,

@@ -24,6 +24,9 @@ pub struct Hints {
     pub needs_fast_steps: bool,
     /// See [`Findings::needs_fewer_reductions`](crate::Findings::needs_fewer_reductions).
     pub needs_fewer_reductions: bool,
+    /// Whether the limit on states waits for the end of a level, so that any number of processes
+    /// stop at the same point.
+    pub finishes_levels: bool,
     /// Is told of violations of safety while the search goes on.
     pub observer: Option<Observer>,
 }

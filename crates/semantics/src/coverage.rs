@@ -8,6 +8,7 @@ use crate::interpreter::Event;
 use crate::property::{CheckId, Property};
 use crate::vacuity;
 use fencepost_language::program::{CodeId, Expr, Instruction, Pc, Program};
+use serde::{Deserialize, Serialize};
 
 /// Coverage bits per instruction, shared by all search threads.
 #[derive(Debug)]
@@ -43,7 +44,7 @@ impl CoverageRecorder {
 }
 
 /// The coverage of a complete search.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Coverage {
     /// Uncovered code, in program order.
     pub never: Vec<Uncovered>,
@@ -52,7 +53,7 @@ pub struct Coverage {
 }
 
 /// An action without which a property holds vacuously.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Trigger {
     /// A lock is granted.
     Grant,
@@ -136,7 +137,7 @@ fn triggers(line: &Instruction) -> &'static [Trigger] {
 }
 
 /// A piece of uncovered code.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Uncovered {
     /// The code that it belongs to.
     pub code: CodeId,
@@ -147,7 +148,7 @@ pub struct Uncovered {
 }
 
 /// The kind of a coverage gap.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum UncoveredKind {
     /// A whole operation, internal action, fault or thread.
     Code,

@@ -107,6 +107,38 @@ fn two_processes_print_the_single_process_report() {
     }
 }
 
+/// Faster steps, slow clients, fixes, tried faults, timed variants and any number of clients.
+#[test]
+#[ignore = "exhaustive"]
+fn four_processes_share_every_kind_of_search() {
+    for (line, expected) in [
+        ("redis-single --variant as-documented --set ttl=20", 1),
+        (
+            "--fencing reads --set lock.servers=1 --set lock.ttl=3 --try-faults",
+            0,
+        ),
+        ("--fencing reads --clients any", 0),
+        ("shedlock --verbose", 0),
+    ] {
+        assert_single_process_report(4, &Vec::from_iter(line.split(' ')), expected);
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_proof_that_does_not_fit_one_process_fits_four() {
+    let line = "redis-single --variant as-documented --set ttl=330 --set client.*.pace=lockstep \
+                --property grant-overlap,double-grant --no-reductions --max-memory 160";
+    let arguments = Vec::from_iter(line.split(' '));
+    let alone = wait(start(&arguments));
+    assert_eq!(code(&alone), Some(3));
+    assert!(stdout(&alone).contains("160 MiB"));
+    let (_list, members) = start_all(4, &arguments);
+    for output in members.into_iter().map(wait) {
+        assert_eq!(code(&output), Some(0), "{}", stdout(&output));
+    }
+}
+
 /// Every variant of two model files: many searches one after another.
 #[test]
 #[ignore = "exhaustive"]
@@ -164,19 +196,103 @@ fn ctrl_c_ends_the_wait_for_peers() {
 fn a_killed_peer_is_reported_as_lost() {
     let model = large();
     for victim in [0, 1] {
-        let (_list, mut members) = start_all(2, &[path(&model), "--no-reductions"]);
+        let (_list, mut members) = start_all(3, &[path(&model), "--no-reductions"]);
         members.iter_mut().for_each(wait_until_searching);
         members[victim].kill().expect("it runs");
-        let output = wait(members.remove(1 - victim));
-        assert_eq!(code(&output), Some(3));
+        wait(members.remove(victim));
+        for message in assert_lost(members, victim) {
+            assert!(!message.contains("no heartbeat"), "{message}");
+        }
+    }
+}
+
+/// Each ends without a report, and names the victim. Returns their messages.
+#[cfg(unix)]
+fn assert_lost(survivors: Vec<Child>, victim: usize) -> Vec<String> {
+    let message = |output: Output| {
         let message = stderr(&output);
-        assert!(
-            message.contains(&format!("process {victim} (")),
+        assert_eq!(
+            (code(&output), stdout(&output).as_str()),
+            (Some(3), ""),
             "{message}"
         );
-        assert!(message.contains("was lost"), "{message}");
-        assert!(!message.contains("no heartbeat"), "{message}");
-        members.into_iter().for_each(|victim| drop(wait(victim)));
+        assert!(
+            message.contains(&format!("error: process {victim} (")),
+            "{message}"
+        );
+        assert!(
+            message.contains("was lost") && !message.contains("panic"),
+            "{message}"
+        );
+        message
+    };
+    survivors.into_iter().map(wait).map(message).collect()
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "exhaustive"]
+fn a_stopped_peer_is_reported_as_lost() {
+    let model = large();
+    let (_list, mut members) = start_all(3, &[path(&model), "--no-reductions"]);
+    members.iter_mut().for_each(wait_until_searching);
+    let victim = members.remove(1);
+    signal(&victim, "-STOP");
+    assert_lost(members, 1);
+    signal(&victim, "-CONT");
+    assert_eq!(code(&wait(victim)), Some(3));
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "needs root and iproute2"]
+fn a_partition_between_network_namespaces_ends_both_sides() {
+    use std::process::Command;
+
+    let ip = |line: String| {
+        let status = Command::new("ip").args(line.split(' ')).status();
+        assert!(status.expect("iproute2 has `ip`").success(), "ip {line}");
+    };
+    let names = [0, 1].map(|side| format!("fencepost-{}-{side}", std::process::id()));
+    let [left, right] = &names;
+    names
+        .iter()
+        .for_each(|name| ip(format!("netns add {name}")));
+    ip(format!(
+        "-n {left} link add wire type veth peer name wire netns {right}"
+    ));
+    let (model, list) = (large(), file("192.0.2.1:4100\n192.0.2.2:4100"));
+    let start = |(process, name): (usize, &String)| {
+        ip(format!(
+            "-n {name} address add 192.0.2.{}/24 dev wire",
+            process + 1
+        ));
+        ip(format!("-n {name} link set wire up"));
+        Command::new("ip")
+            .args([
+                "netns",
+                "exec",
+                name,
+                env!("CARGO_BIN_EXE_fencepost"),
+                "check",
+                path(&model),
+            ])
+            .args(["--no-reductions", "--threads", "1", "--hosts", path(&list)])
+            .args(["--process", &process.to_string()])
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .expect("a process")
+    };
+    let mut members = Vec::from_iter(names.iter().enumerate().map(start));
+    members.iter_mut().for_each(wait_until_searching);
+    ip(format!("-n {left} link set wire down"));
+    // Each namespace lasts until its process ends.
+    names
+        .iter()
+        .for_each(|name| ip(format!("netns delete {name}")));
+    for (member, other) in members.into_iter().zip([1, 0]) {
+        assert_lost(vec![member], other);
     }
 }
 

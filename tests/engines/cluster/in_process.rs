@@ -1,6 +1,6 @@
 //! Cluster members within one process: results match a local search, and mismatched peers are rejected.
 
-use std::io::Write;
+use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -372,6 +372,13 @@ fn connections_without_a_handshake_are_ignored() {
             .write_all(b"GET / HTTP/1.1\r\n\r\n")
             .expect("it is open");
     }
+    let refusal = BufReader::new(&connections[10]).lines().next();
+    assert!(
+        refusal
+            .unwrap()
+            .unwrap()
+            .starts_with("refused: this port is for")
+    );
     assert!(other.search().expect("no failure").is_none());
     let found = one.join().expect("no panic").expect("no failure");
     assert_eq!(found.expect("the outcome").limit(), None);

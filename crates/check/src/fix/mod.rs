@@ -20,6 +20,7 @@ use fencepost_loader::{Model, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::options::WantedFixes;
 use crate::plan::CheckPlanExt;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::session::Session;
@@ -46,20 +47,6 @@ const MAX_ZONES_OF_CHECK: usize = 25_000;
 const STATES_WITH_STORAGE: usize = 20_000_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
 const MAX_STATES_WITH_FAST_STEPS: usize = 6_000_000;
-
-/// The fixes that the reports will print.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum WantedFixes {
-    /// No report has a fix.
-    None,
-    /// Only in a check of one configuration.
-    #[default]
-    OfConfiguration,
-    /// Also for variants that are all as expected, unless several models are checked.
-    OfOneModel,
-    /// Likewise, for any number of models.
-    All,
-}
 
 /// Gives the checks of one model their [`Advice`].
 pub fn advise(

@@ -9,17 +9,14 @@
 use std::sync::Arc;
 
 use super::proofs::Proofs;
-use crate::engine::{Abort, Engine, Pass};
+use crate::engine::{Abort, Pass};
 use crate::findings::{Findings, Undecided};
-use crate::limits::Limits;
-use crate::zones::Zones;
 
 /// Searches an over-approximation for the proofs among the findings, if instants can tell these values apart.
 pub(super) fn cover(
-    zones: &Zones,
     pass: &Pass,
     mut findings: Findings,
-    limits: &Limits,
+    search: &dyn Fn(&Pass) -> Result<Findings, Abort>,
 ) -> Result<Findings, Abort> {
     let unviolated = findings.unviolated.iter();
     let open = unviolated.filter(|it| !findings.undecided.contains_key(it));
@@ -36,7 +33,7 @@ pub(super) fn cover(
     };
     wider.program = Arc::new(program);
     (wider.hints.pauses, wider.hints.observer) = (None, None);
-    let covered = match wider.logged(|it| zones.search(it, limits)) {
+    let covered = match search(&wider) {
         Err(restart @ Abort::Restart(_)) => return Err(restart),
         result => Proofs::of(result)?.unwrap_or_default(),
     };

@@ -30,14 +30,14 @@ impl Driver<'_> {
     /// up in the merged program, and then the search starts again without that property.
     ///
     /// `None` if the merged program must be searched first: the two disagree, a counterexample is expensive because it
-    /// needs times, or the processes of a cluster would not know which pass is next.
+    /// needs times, or the peers of a custom engine would not know which pass is next.
     pub(super) fn search_with_repeated_handlers(
         &mut self,
         asked: CheckSet,
     ) -> Result<Option<Findings>, Abort> {
         let applies = self.task.program.timing.is_none()
             && self.task.until != Until::Complete
-            && !self.engine().is_distributed()
+            && !self.engine().is_custom()
             && !asked.is_empty();
         let wider = applies.then(|| self.task.program.with_repeated_handlers());
         let Some(wider) = wider.flatten() else {

@@ -15,8 +15,8 @@
 //! | The model is large | One monitor at a time, or symbolically | `split.rs` |
 //!
 //! The search of an over-approximation yields `Proofs` (`proofs.rs`), which cannot hold a counterexample. `--verbose`
-//! prints each `Pass` with its reason. In a cluster, all processes must run the same passes, so process 0 alone runs
-//! any search that depends on its own results.
+//! prints each `Pass` with its reason. In a cluster, all processes get the findings of each pass, so they
+//! choose the same next one.
 
 mod clock_ranges;
 pub(crate) mod in_flight;
@@ -48,6 +48,7 @@ use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::log::Log;
+use crate::parallel::cluster::on_process_0;
 use crate::reference::Reference;
 use crate::zones::Zones;
 use lassos::lasso_passes;
@@ -172,9 +173,6 @@ impl<'a> Driver<'a> {
         let zones = Zones {
             threads: engine.threads(),
         };
-        // The compiled model does not record which of several values a snapshot is of.
-        let is_ambiguous = task.program.timing.is_none() && task.program.has_ambiguous_snapshots();
-        let engine = if is_ambiguous { &Reference } else { engine };
         Driver {
             engine,
             zones,
@@ -192,8 +190,22 @@ impl<'a> Driver<'a> {
     fn engine(&self) -> &dyn Engine {
         match self.task.program.timing {
             Some(_) => &self.zones,
+            None if self.task.is_interpreted => &Reference,
             None => self.engine,
         }
+    }
+
+    /// Process 0 alone runs an engine that a cluster cannot share.
+    fn run_engine(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let engine = self.engine();
+        let search = || pass.logged(|pass| engine.search(pass, limits));
+        if engine.is_custom() || engine.cluster().is_some() {
+            return search();
+        }
+        on_process_0(self.engine.cluster(), || match limits.is_over(self.begin) {
+            Some(limit) => Ok(Findings::stopped(pass.asked, limit)),
+            None => search(),
+        })?
     }
 
     /// Runs all passes, from the start after each restart.
@@ -283,8 +295,8 @@ impl<'a> Driver<'a> {
                 ..task.clone()
             })?;
             open = open.filter(|it| !first.unviolated.contains(it));
-            // A cluster leaves every liveness property open, and a symbolic search may give up on one.
-            are_suspected = first.statistics.is_reduced && !self.engine().is_distributed();
+            // A custom engine may leave every liveness property open, and a symbolic search may give up on one.
+            are_suspected = first.statistics.is_reduced && !self.engine().is_custom();
             all = Some(first);
         }
         for pass in lasso_passes(
@@ -310,7 +322,8 @@ impl<'a> Driver<'a> {
     /// Searches the current program, and keeps its counterexamples.
     fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let findings = self.call_engine(pass, limits)?;
-        let findings = clock_ranges::cover(&self.zones, pass, findings, limits)?;
+        let findings =
+            clock_ranges::cover(pass, findings, &|wider| self.run_engine(wider, limits))?;
         if let Some(observer) = &pass.hints.observer {
             for (property, found) in &findings.violations {
                 (observer.notify)(&pass.program, *property, found);
@@ -328,13 +341,8 @@ impl<'a> Driver<'a> {
     fn call_engine(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         loop {
-            if !self.engine().is_distributed()
-                && let Some(limit) = limits.is_over(self.begin)
-            {
-                return Ok(Findings::stopped(pass.asked, limit));
-            }
             pass.derives_promises = self.task.derives_promises;
-            match pass.logged(|it| self.engine().search(it, limits)) {
+            match self.run_engine(&pass, limits) {
                 Err(Abort::Restart(Restart::UnderivedPromise)) if pass.derives_promises => {
                     self.task.derives_promises = false;
                     pass.reason = Restart::UnderivedPromise.reason();
@@ -357,12 +365,11 @@ impl<'a> Driver<'a> {
         self.task.reason = reason.reason();
         let program = match reason {
             Restart::TooManyIds => {
-                self.engine = &Reference;
+                self.task.is_interpreted = true;
                 return Ok(());
             }
             Restart::InexactRanks(class) => self.with_finer_counters(class),
             Restart::MergedNotices => {
-                // Only the reporting process of a cluster gets here.
                 (self.is_unmerged, self.task.is_local) = (true, true);
                 self.task.program.without_merged_notices()
             }

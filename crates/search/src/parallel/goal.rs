@@ -10,6 +10,7 @@ pub(crate) struct Goal {
     /// It ends with the first level after which more states are stored.
     pub(super) enough_states: Option<usize>,
     pub(super) builds_paths: bool,
+    pub(super) finishes_levels: bool,
     pub(super) mode: LivenessMode,
 }
 
@@ -19,6 +20,7 @@ impl Goal {
             until: pass.until,
             enough_states: pass.enough_states,
             builds_paths: pass.builds_paths,
+            finishes_levels: pass.hints.finishes_levels,
             mode: match pass.builds_lassos {
                 true => LivenessMode::FindLassos,
                 false => LivenessMode::RuleOut,
@@ -26,14 +28,11 @@ impl Goal {
         }
     }
 
-    /// Only process 0 would know that it can skip a later pass, so a cluster looks for cycles only if it builds lassos.
-    pub(crate) fn in_cluster(pass: &Pass) -> Goal {
-        match pass.builds_lassos {
-            true => Goal::of(pass),
-            false => Goal {
-                mode: LivenessMode::LeaveOpen,
-                ..Goal::of(pass)
-            },
+    /// The part of a pass that a cluster can share.
+    pub(crate) fn without_cycles(pass: &Pass) -> Goal {
+        Goal {
+            mode: LivenessMode::LeaveOpen,
+            ..Goal::of(pass)
         }
     }
 
@@ -42,6 +41,7 @@ impl Goal {
             until: Until::Complete,
             enough_states: None,
             builds_paths: true,
+            finishes_levels: false,
             mode,
         }
     }

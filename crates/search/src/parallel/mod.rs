@@ -149,7 +149,7 @@ impl ParallelSearch {
     ) -> Result<Findings, Failure> {
         let job = Job::new(model, limits, *self, goal)?;
         threads::check(job.threads)?;
-        let explored = explore::explore(&job, None, is_proved)?;
+        let explored = explore::explore(&job, None, None, is_proved)?;
         job.conclude(explored.store, &explored.summary, explored.edges)
     }
 }

@@ -1,14 +1,18 @@
 //! Collects the successors that other processes of a cluster own.
 
+use fencepost_dataflow::Payload;
+
 use super::Job;
-use super::cluster::Lists;
 use super::transitions::Transitions;
+
+/// Concatenated states, by the faults of their transition.
+type Lists = Vec<Vec<u64>>;
 
 /// One worker's successors that other processes own.
 #[derive(Debug)]
 pub(super) struct Outbox {
     process: usize,
-    /// For each process, its states by the faults of their transition.
+    /// For each process.
     states: Vec<Lists>,
     /// The transitions of a batch that stay in this process, and their indices.
     own: (Transitions, Vec<usize>),
@@ -37,17 +41,17 @@ impl Outbox {
         own
     }
 
-    /// Moves its states to the lists of their processes. Returns whether it had any.
-    pub(super) fn drain_into(&mut self, outgoing: &mut [Lists]) -> bool {
-        let mut has_any = false;
-        for (from, to) in self.states.iter_mut().zip(outgoing) {
-            for (faults, states) in from.iter_mut().enumerate() {
-                has_any |= !states.is_empty();
-                append(to, faults, states);
-                states.clear();
+    /// Turns its states into messages for their processes.
+    pub(super) fn drain_into(&mut self, outgoing: &mut Vec<(usize, Payload)>) {
+        for (process, lists) in self.states.iter_mut().enumerate() {
+            for (faults, list) in (0..=u8::MAX).zip(lists) {
+                if !list.is_empty() {
+                    let words = list.clone();
+                    outgoing.push((process, Payload::States { faults, words }));
+                    list.clear();
+                }
             }
         }
-        has_any
     }
 }
 
@@ -56,5 +60,7 @@ fn append(lists: &mut Lists, list: usize, words: &[u64]) {
     if lists.len() <= list {
         lists.resize(list + 1, Vec::new());
     }
-    lists[list].extend_from_slice(words);
+    // For a few words, this is faster than a call of `memcpy`.
+    let list = &mut lists[list];
+    words.iter().for_each(|word| list.push(*word));
 }

@@ -61,6 +61,7 @@ use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
+use serde::{Deserialize, Serialize};
 use web_time::Instant;
 
 use self::closure::Closure;
@@ -87,7 +88,7 @@ pub const PROPERTIES: [Property; 5] = [
 ];
 
 /// What the view abstraction established. It never shows that a property is violated.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
@@ -116,7 +117,7 @@ pub struct ViewFindings {
 }
 
 /// A construct for which the abstraction has no soundness argument.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unsupported {
     /// A noun phrase, such as "the length of a queue of clients".

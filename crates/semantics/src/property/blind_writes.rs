@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use fencepost_language::collections::IntoTree;
 use fencepost_language::program::control_flow::reach_from;
 use fencepost_language::program::{Basis, ClientId, Instruction, LockId, Program};
+use serde::{Deserialize, Serialize};
 
 use super::uses::Uses;
 
 /// Why a proof of `stale-overwrite` does not show that two holders are harmless. The later one is the stronger reason.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Unfenced {
     /// No write is ever refused, except under the newest grant.
     NeverRefused,

@@ -1,6 +1,8 @@
 //! [`CheckId`]: the key of a property in monitors, engines, the oracle and traces, and sets of such keys.
 
 use fencepost_language::program::Program;
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{Level, Property, PropertyId};
 
@@ -18,6 +20,20 @@ pub enum CheckId {
     UserSafety,
     /// A response without a deadline.
     UserLiveness,
+}
+
+/// As a number, so that it can be a key in JSON.
+impl Serialize for CheckId {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.bit().serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for CheckId {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<CheckId, D::Error> {
+        let first = CheckSet(u32::deserialize(deserializer)?).iter().next();
+        first.ok_or_else(|| D::Error::custom("unknown property"))
+    }
 }
 
 impl CheckId {
@@ -112,7 +128,9 @@ impl From<Property> for CheckId {
 }
 
 /// A set of [`CheckId`]s.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize,
+)]
 pub struct CheckSet(u32);
 
 impl CheckSet {

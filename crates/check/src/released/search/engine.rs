@@ -161,8 +161,25 @@ impl Fast {
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Outcome, Failure> {
+        self.together(&Pass::new(task), limits, session)
+    }
+
+    fn together(
+        self,
+        pass: &Pass,
+        limits: &Limits,
+        session: &ClusterSession,
+    ) -> Result<Outcome, Failure> {
         let engine = self.inner();
-        run_pass(&Distributed { engine, session }, &Pass::new(task), limits)
+        match run_pass(&Distributed { engine, session }, pass, limits) {
+            result if session.reports() => result,
+            // All processes must learn of a reason to restart.
+            Ok(outcome) if outcome.lagged.is_some() || outcome.has_met(Cutoff::LiveIds) => {
+                Ok(outcome)
+            }
+            Err(failure) if failure.cause != Cause::Model => Err(failure),
+            _ => Ok(Outcome::default()),
+        }
     }
 
     /// Like [`Engine::explore_and_rule_out`], on a cluster. It reports nothing as ruled out: only
@@ -178,8 +195,13 @@ impl Fast {
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Outcome, Failure> {
-        let (engine, pass) = (self.inner(), ruling_out(task, liveness));
-        run_pass(&Distributed { engine, session }, &pass, limits)
+        let mut outcome = self.together(&ruling_out(task, liveness), limits, session)?;
+        outcome.asked = outcome
+            .asked
+            .iter()
+            .filter(|id| task.asked.contains(*id))
+            .collect();
+        Ok(outcome)
     }
 }
 
@@ -275,8 +297,7 @@ impl<E: Engine + ?Sized> inner::Engine for Custom<'_, E> {
         Ok(findings)
     }
 
-    /// It may be.
-    fn is_distributed(&self) -> bool {
+    fn is_custom(&self) -> bool {
         true
     }
 }

@@ -1,118 +1,148 @@
-//! The exchange of messages among all processes, during one search.
+//! The dataflow as a search uses it. Every wait ends with an error if a peer is lost.
 
-use std::io;
-use std::net::TcpStream;
 use std::sync::Arc;
+use std::time::Duration;
 
+use fencepost_dataflow::{Dataflow, Event, Payload};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::handshake::error_text;
 use super::heartbeat::Peers;
-use super::link::Link;
-use super::session::ClusterSession;
-use crate::{Cause, Failure};
+use crate::failure::{Cause, Failure, INTERNAL_ERROR};
 
-/// The bulk of a message, such as packed states.
-pub(in crate::parallel) type Lists = Vec<Vec<u64>>;
+/// The longest wait between checks for lost peers.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
+#[derive(Debug)]
 pub(in crate::parallel) struct Channel {
-    /// One for each other process, in order.
-    links: Vec<Link>,
-    position: usize,
+    dataflow: Dataflow,
     peers: Arc<Peers>,
+    /// Whether this process has closed the current epoch.
+    is_closed: bool,
 }
 
 impl Channel {
-    pub(super) fn open(
-        session: &ClusterSession,
-        streams: Vec<Option<TcpStream>>,
-    ) -> Result<Channel, Failure> {
-        let open =
-            |(peer, stream): (_, Option<_>)| Some(Link::open(stream?, session.cluster.name(peer)));
-        let links: io::Result<_> = streams.into_iter().enumerate().filter_map(open).collect();
-        Ok(Channel {
-            links: links.map_err(|error| Failure::new(Cause::Start, error_text(&error)))?,
-            position: session.cluster.process,
-            peers: Arc::clone(&session.peers),
-        })
-    }
-
-    pub(super) fn close(self) {
-        for link in self.links {
-            link.close(&self.peers);
+    pub(super) fn new(dataflow: Dataflow, peers: &Arc<Peers>) -> Channel {
+        Channel {
+            dataflow,
+            peers: Arc::clone(peers),
+            is_closed: false,
         }
     }
 
     /// This process's position, and the number of processes.
     pub(in crate::parallel) fn process(&self) -> (usize, usize) {
-        (self.position, self.links.len() + 1)
+        (self.peers.cluster.process, self.peers.cluster.hosts.len())
     }
 
-    /// Sends the header and its own lists to each process, this one included, and waits for the message of each.
-    pub(in crate::parallel) fn exchange<H: Serialize + DeserializeOwned>(
+    /// Sends states of the current level, and passes on those that have arrived, with their faults.
+    /// If `is_last`, this process has no more to send, and waits for a message. Returns whether the
+    /// level has ended.
+    pub(in crate::parallel) fn exchange(
         &mut self,
-        header: &H,
-        lists: Vec<Lists>,
-    ) -> Result<Vec<(H, Lists)>, Failure> {
-        let header = serde_json::to_string(header).map_err(|_| invalid())?;
-        let received = self.exchange_text(&header, lists)?.into_iter();
-        let parse =
-            |(header, lists): (String, _)| Some((serde_json::from_str(&header).ok()?, lists));
-        received.map(|it| parse(it).ok_or_else(invalid)).collect()
+        outgoing: Vec<(usize, Payload)>,
+        is_last: bool,
+        store: &mut dyn FnMut(u8, Vec<u64>),
+    ) -> Result<bool, Failure> {
+        assert!(
+            outgoing.is_empty() || !self.is_closed,
+            "the level is closed"
+        );
+        self.dataflow.send(outgoing);
+        let mut first = is_last.then(|| self.close_and_wait()).transpose()?;
+        while let Some(event) = first.take().or_else(|| self.receive(Duration::ZERO)) {
+            match event {
+                Event::Message(_, Payload::States { faults, words }) => store(faults, words),
+                Event::Message(peer, _) => return Err(self.out_of_step(peer)),
+                Event::EpochEnd => return Ok(true),
+            }
+        }
+        self.check_peers().map(|()| false)
     }
 
-    /// As [`Channel::exchange`], without lists.
-    pub(super) fn broadcast<H: Serialize + DeserializeOwned>(
+    /// Sends a value to all processes, and returns that of each, in their order.
+    pub(in crate::parallel) fn broadcast<T: Serialize + DeserializeOwned>(
         &mut self,
-        header: &H,
-    ) -> Result<Vec<H>, Failure> {
-        let received = self.exchange(header, vec![Lists::new(); self.links.len() + 1])?;
-        Ok(received.into_iter().map(|it| it.0).collect())
-    }
-
-    fn exchange_text(
-        &self,
-        header: &str,
-        mut lists: Vec<Lists>,
-    ) -> Result<Vec<(String, Lists)>, Failure> {
-        let own = lists.remove(self.position);
-        for (link, lists) in self.links.iter().zip(lists) {
-            link.send(encode(header, &lists).ok_or_else(invalid)?);
+        value: &T,
+    ) -> Result<Vec<T>, Failure> {
+        let text = serde_json::to_string(value);
+        let text = text.map_err(|error| Failure::new(INTERNAL_ERROR, error.to_string()))?;
+        let mut values = Vec::new();
+        for (peer, text) in self.broadcast_text(text)?.iter().enumerate() {
+            values.push(serde_json::from_str(text).map_err(|_| self.out_of_step(peer))?);
         }
-        let mut received = Vec::new();
-        for link in &self.links {
-            received.push(decode(&link.receive(&self.peers)?).ok_or_else(invalid)?);
+        Ok(values)
+    }
+
+    fn broadcast_text(&mut self, text: String) -> Result<Vec<String>, Failure> {
+        self.check_peers()?;
+        self.send_to_all(&Payload::Value(text));
+        let mut texts = vec![String::new(); self.peers.cluster.hosts.len()];
+        loop {
+            match self.close_and_wait()? {
+                Event::Message(peer, Payload::Value(text)) => texts[peer] = text,
+                Event::Message(peer, _) => return Err(self.out_of_step(peer)),
+                Event::EpochEnd => return Ok(texts),
+            }
         }
-        received.insert(self.position, (header.to_owned(), own));
-        Ok(received)
     }
-}
 
-fn invalid() -> Failure {
-    Failure::new(Cause::Lost, "a message between the processes was invalid")
-}
-
-/// One line of JSON with the lengths of the lists and the header, then the words of the lists.
-fn encode(header: &str, lists: &Lists) -> Option<Vec<u8>> {
-    let lengths: Vec<_> = lists.iter().map(Vec::len).collect();
-    let mut bytes = serde_json::to_vec(&(&lengths, header)).ok()?;
-    bytes.reserve(1 + size_of::<u64>() * lengths.iter().sum::<usize>());
-    bytes.push(b'\n');
-    for word in lists.iter().flatten() {
-        bytes.extend_from_slice(&word.to_le_bytes());
+    /// Tells all that this process will start no further search.
+    pub(super) fn announce_end(&self) {
+        self.send_to_all(&Payload::Finished);
     }
-    Some(bytes)
-}
 
-fn decode(message: &[u8]) -> Option<(String, Lists)> {
-    let (line, rest) = message.split_at(message.iter().position(|it| *it == b'\n')? + 1);
-    let (lengths, header): (Vec<usize>, _) = serde_json::from_slice(line).ok()?;
-    let mut words = rest.as_chunks().0;
-    let list = |len: usize| {
-        let list = words.split_off(..len)?;
-        Some(list.iter().copied().map(u64::from_le_bytes).collect())
-    };
-    let lists = lengths.into_iter().map(list).collect::<Option<_>>()?;
-    Some((header, lists))
+    /// Waits until every process has said so, and hence has received everything.
+    pub(super) fn await_end(&mut self) -> Result<(), Failure> {
+        for _ in 0..self.peers.cluster.hosts.len() {
+            while !matches!(self.wait()?, Event::Message(_, Payload::Finished)) {}
+        }
+        Ok(())
+    }
+
+    fn send_to_all(&self, payload: &Payload) {
+        let all = 0..self.peers.cluster.hosts.len();
+        self.dataflow
+            .send(all.map(|peer| (peer, payload.clone())).collect());
+    }
+
+    fn close_and_wait(&mut self) -> Result<Event, Failure> {
+        if !std::mem::replace(&mut self.is_closed, true) {
+            self.dataflow.close_epoch();
+        }
+        self.wait()
+    }
+
+    /// What a peer has sent before it left still arrives, since that may say why it left.
+    fn wait(&mut self) -> Result<Event, Failure> {
+        loop {
+            let health = self.check_peers();
+            if let Some(event) = self.receive(POLL_INTERVAL) {
+                return Ok(event);
+            }
+            health?;
+        }
+    }
+
+    fn receive(&mut self, timeout: Duration) -> Option<Event> {
+        let event = self.dataflow.receive(timeout)?;
+        self.is_closed &= event != Event::EpochEnd;
+        Some(event)
+    }
+
+    fn check_peers(&self) -> Result<(), Failure> {
+        if let Some(peer) = self.dataflow.disconnected() {
+            self.peers.lose(peer, "it closed the connection");
+        }
+        self.peers.check()
+    }
+
+    fn out_of_step(&self, peer: usize) -> Failure {
+        let name = self.peers.cluster.name(peer);
+        let message = format!(
+            "{name} does not make the same searches as this process: were both started with the \
+             same command?"
+        );
+        self.peers.fail(Failure::new(Cause::Mismatch, message))
+    }
 }

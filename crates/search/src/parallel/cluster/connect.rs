@@ -1,4 +1,5 @@
-//! Cluster start-up: builds the full mesh of heartbeat connections. Each process dials those before
+//! Cluster start-up: connects each pair of processes twice, for heartbeats and for data.
+//! Each process dials those before
 //! it in the host list and accepts those after it.
 
 use std::net::TcpStream;
@@ -14,12 +15,21 @@ use super::listener::{Incoming, Listener};
 use crate::{Cause, Failure, Limit, Limits};
 
 pub(super) struct Mesh {
-    pub(super) listener: Listener,
     /// One connection per process; `None` for this one.
     pub(super) heartbeats: Vec<Option<TcpStream>>,
+    pub(super) data: Vec<Option<TcpStream>>,
 }
 
-const RETRY_INTERVAL: Duration = Duration::from_millis(50);
+impl Mesh {
+    fn stream(&mut self, process: usize, purpose: Purpose) -> &mut Option<TcpStream> {
+        match purpose {
+            Purpose::Heartbeat => &mut self.heartbeats[process],
+            Purpose::Data => &mut self.data[process],
+        }
+    }
+}
+
+const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 const NOTICE_DELAY: Duration = Duration::from_secs(1);
 
@@ -31,13 +41,14 @@ pub(super) fn meet(
     notice: &dyn Fn(&str),
 ) -> Result<Mesh, Failure> {
     let begin = Instant::now();
+    let mut listener = Listener::open(cluster)?;
     let mut builder = MeshBuilder {
         cluster,
         begin,
         limits,
         own: Handshake::own(cluster, threads, Purpose::Heartbeat),
         mesh: Mesh {
-            listener: Listener::open(cluster)?,
+            data: cluster.hosts.iter().map(|_| None).collect(),
             heartbeats: cluster.hosts.iter().map(|_| None).collect(),
         },
         last_errors: vec![String::new(); cluster.hosts.len()],
@@ -53,11 +64,7 @@ pub(super) fn meet(
             notice(&format!("waiting for {}", builder.who(missing)));
         }
         builder.call_all()?;
-        while let Some(incoming) = builder
-            .mesh
-            .listener
-            .incoming(|line| line.purpose == Purpose::Heartbeat)
-        {
+        for incoming in listener.incoming() {
             builder.accept(incoming)?;
         }
         std::thread::sleep(RETRY_INTERVAL);
@@ -89,7 +96,7 @@ struct MeshBuilder<'a> {
 impl MeshBuilder<'_> {
     fn missing(&self) -> Option<usize> {
         let mut peers = (0..self.cluster.hosts.len()).filter(|one| *one != self.cluster.process);
-        peers.find(|other| self.mesh.heartbeats[*other].is_none())
+        peers.find(|peer| self.mesh.heartbeats[*peer].is_none() || self.mesh.data[*peer].is_none())
     }
 
     /// A peer that disconnects early has printed an error of its own.
@@ -135,15 +142,21 @@ impl MeshBuilder<'_> {
 
     fn call_all(&mut self) -> Result<(), Failure> {
         for process in 0..self.cluster.process {
-            let has_time = self.limits.is_over(self.begin).is_none();
-            if has_time && self.mesh.heartbeats[process].is_none() {
-                self.call(process)?;
+            for purpose in [Purpose::Heartbeat, Purpose::Data] {
+                let has_time = self.limits.is_over(self.begin).is_none();
+                if has_time && self.mesh.stream(process, purpose).is_none() {
+                    self.call(process, purpose)?;
+                }
+                if self.mesh.stream(process, purpose).is_none() {
+                    break;
+                }
             }
         }
         Ok(())
     }
 
-    fn call(&mut self, process: usize) -> Result<(), Failure> {
+    fn call(&mut self, process: usize, purpose: Purpose) -> Result<(), Failure> {
+        self.own.purpose = purpose;
         let host = self.cluster.hosts[process].as_str();
         let begin = Instant::now();
         let keep_waiting =
@@ -171,23 +184,24 @@ impl MeshBuilder<'_> {
             let message = format!("{name} claims to be process {says}: use the same host list");
             return Err(Failure::new(Cause::Hosts, message));
         }
-        self.mesh.heartbeats[process] = Some(stream);
+        *self.mesh.stream(process, purpose) = Some(stream);
         Ok(())
     }
 
     fn accept(&mut self, Incoming { line, stream }: Incoming) -> Result<(), Failure> {
+        self.own.purpose = line.purpose;
         let _ = send(&stream, &self.own);
         self.own.agrees_with(&line, self.cluster)?;
         let (process, me) = (line.process, self.cluster.process);
         let is_behind = process > me && process < self.cluster.hosts.len();
-        if !is_behind || self.mesh.heartbeats[process].is_some() {
+        if !is_behind || self.mesh.stream(process, line.purpose).is_some() {
             let message = format!(
                 "a peer claiming to be process {process} connected to process {me}: \
                  check the process numbers and use the same host list"
             );
             return Err(Failure::new(Cause::Hosts, message));
         }
-        self.mesh.heartbeats[process] = Some(stream);
+        *self.mesh.stream(process, line.purpose) = Some(stream);
         Ok(())
     }
 }

@@ -6,9 +6,10 @@
 
 use std::collections::{BTreeMap, HashSet};
 
+use fencepost_dataflow::Payload;
 use foldhash::fast::FixedState;
 
-use super::channel::{Channel, Lists};
+use super::channel::Channel;
 use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::expand::{Expander, after};
@@ -45,30 +46,32 @@ pub(super) fn fetch_paths(
         summary,
         hashes: BTreeMap::new(),
     };
-    let ((process, processes), deadline) = (
-        channel.process(),
-        job.budget.deadline().for_counterexamples(),
-    );
+    let (process, _) = channel.process();
+    let deadline = job.budget.deadline().for_counterexamples();
     let (mut limit, mut scratch) = (None, Scratch::default());
     for (cost, level) in levels.into_iter().rev().filter(|it| Some(it.0) <= last) {
         let marked = deadline.run(|| marks.in_level(cost, &level));
         limit = limit.or(marked.as_ref().err().copied());
         let states = marked.unwrap_or_default();
         let hashes = states.chunks(job.packing.words());
-        let hashes = hashes.map(|state| hash(state.iter().copied())).collect();
-        let mut lists: Vec<Lists> = vec![vec![hashes]; processes];
-        lists[0].extend((process > 0).then_some(states));
-        let received = channel.exchange(&limit, lists)?;
-        if let Some(limit) = received.iter().find_map(|it| it.0) {
+        let hashes = Vec::from_iter(hashes.map(|state| hash(state.iter().copied())));
+        let received = channel.broadcast(&(limit, hashes))?;
+        if let Some(limit) = received.iter().find_map(|(limit, _)| *limit) {
             return Ok(Some(limit));
         }
-        for (_, lists) in received {
-            let mut lists = lists.into_iter();
-            if let Some(hashes) = lists.next().filter(|it| !it.is_empty()) {
-                marks.hashes.entry(cost).or_default().extend(hashes);
-            }
-            limit = limit.or_else(|| store.add(&lists.next()?, &mut scratch).err());
+        let hashes = HashSet::from_iter(received.into_iter().flat_map(|(_, hashes)| hashes));
+        if hashes.is_empty() {
+            continue;
         }
+        marks.hashes.insert(cost, hashes);
+        let payload = Payload::States {
+            faults: 0,
+            words: states,
+        };
+        let mut outgoing = Vec::from_iter((process > 0).then_some((0, payload)));
+        let mut add =
+            |_, states: Vec<u64>| limit = limit.or_else(|| store.add(&states, &mut scratch).err());
+        while !channel.exchange(std::mem::take(&mut outgoing), true, &mut add)? {}
     }
     Ok(limit)
 }

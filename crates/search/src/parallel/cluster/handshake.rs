@@ -1,9 +1,9 @@
 //! The cluster handshake. Every connection starts with one line of text from each side, and both
-//! must agree on version, cluster size, thread count and model.
+//! must agree on version, cluster size and thread count.
 //!
 //! ```text
 //! fencepost 0.1.0 process 1 of 2 threads 4 meets
-//! fencepost 0.1.0 process 1 of 2 threads 4 searches 00f3a9c2b4d5e6f7 reductions all
+//! fencepost 0.1.0 process 1 of 2 threads 4 exchanges
 //! ```
 
 use std::io::{self, ErrorKind, Read, Write};
@@ -13,7 +13,6 @@ use std::time::Duration;
 use fencepost_language::document::wording::counted;
 
 use super::Cluster;
-use crate::parallel::Reductions;
 use crate::{Cause, Failure};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,18 +24,11 @@ pub(super) struct Handshake {
     pub(super) purpose: Purpose,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
     Heartbeat,
-    Search(Subject),
-}
-
-/// Identifies a search; must be equal on all processes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Subject {
-    /// Hash of the model, properties and state layout.
-    pub(super) digest: u64,
-    pub(super) reductions: String,
+    /// The connection that timely gets.
+    Data,
 }
 
 pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -44,16 +36,6 @@ pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) const MAX_LINE_BYTES: usize = 256;
-
-pub(super) fn word(reductions: Reductions) -> String {
-    let word = match reductions {
-        Reductions::ALL => "all",
-        Reductions::NONE => "none",
-        Reductions { servers: true, .. } => "servers",
-        Reductions { .. } => "clients",
-    };
-    word.to_string()
-}
 
 impl Handshake {
     pub(super) fn own(cluster: &Cluster, threads: usize, purpose: Purpose) -> Handshake {
@@ -75,10 +57,8 @@ impl Handshake {
             ..
         } = self;
         let purpose = match &self.purpose {
-            Purpose::Heartbeat => "meets".to_string(),
-            Purpose::Search(Subject { digest, reductions }) => {
-                format!("searches {digest:016x} reductions {reductions}")
-            }
+            Purpose::Heartbeat => "meets",
+            Purpose::Data => "exchanges",
         };
         format!(
             "fencepost {version} process {process} of {processes} threads {threads} {purpose}\n"
@@ -108,10 +88,7 @@ impl Handshake {
             threads: threads.parse().ok()?,
             purpose: match purpose {
                 ["meets"] => Purpose::Heartbeat,
-                ["searches", digest, "reductions", reductions] => Purpose::Search(Subject {
-                    digest: u64::from_str_radix(digest, 16).ok()?,
-                    reductions: (*reductions).to_string(),
-                }),
+                ["exchanges"] => Purpose::Data,
                 _ => return None,
             },
         })
@@ -119,39 +96,20 @@ impl Handshake {
 
     /// Fails with the first difference between the two handshakes.
     pub(super) fn agrees_with(&self, theirs: &Handshake, cluster: &Cluster) -> Result<(), Failure> {
-        let differs = match (&theirs.purpose, &self.purpose) {
-            _ if theirs.version != self.version => {
-                format!("is fencepost {}, this is {}", theirs.version, self.version)
-            }
-            _ if theirs.processes != self.processes => {
-                let (theirs, ours) = (theirs.processes, self.processes);
-                format!("lists {}, this one {ours}", counted(theirs, "host"))
-            }
-            _ if theirs.threads != self.threads => {
-                let (theirs, ours) = (theirs.threads, self.threads);
-                format!("has {}, this one {ours}", counted(theirs, "thread"))
-            }
-            (Purpose::Search(theirs), Purpose::Search(ours)) => match differs(theirs, ours) {
-                Some(what) => what,
-                None => return Ok(()),
-            },
-            _ => return Ok(()),
+        let differs = if theirs.version != self.version {
+            format!("is fencepost {}, this is {}", theirs.version, self.version)
+        } else if theirs.processes != self.processes {
+            let (theirs, ours) = (theirs.processes, self.processes);
+            format!("lists {}, this one {ours}", counted(theirs, "host"))
+        } else if theirs.threads != self.threads {
+            let (theirs, ours) = (theirs.threads, self.threads);
+            format!("has {}, this one {ours}", counted(theirs, "thread"))
+        } else {
+            return Ok(());
         };
         let name = cluster.name(theirs.process);
         Err(Failure::new(Cause::Mismatch, format!("{name} {differs}")))
     }
-}
-
-fn differs(theirs: &Subject, ours: &Subject) -> Option<String> {
-    if theirs.reductions != ours.reductions {
-        let (theirs, ours) = (&theirs.reductions, &ours.reductions);
-        return Some(format!(
-            "uses different reductions ({theirs}) than this one ({ours}): was --no-reductions \
-             given to every process?"
-        ));
-    }
-    let is_other = theirs.digest != ours.digest;
-    is_other.then(|| "checks a different model or different properties".to_string())
 }
 
 pub(super) fn dial(host: &str) -> io::Result<TcpStream> {
@@ -226,11 +184,7 @@ mod tests {
 
     #[test]
     fn a_handshake_round_trips() {
-        let subject = Subject {
-            digest: 0xf3a9,
-            reductions: word(Reductions::ALL),
-        };
-        for line in [line(Purpose::Heartbeat), line(Purpose::Search(subject))] {
+        for line in [line(Purpose::Heartbeat), line(Purpose::Data)] {
             assert_eq!(Handshake::parse(&line.text()), Some(line));
         }
         assert_eq!(Handshake::parse("GET / HTTP/1.1\r\n"), None);

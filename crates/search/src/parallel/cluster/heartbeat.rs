@@ -4,10 +4,11 @@
 //! peer that stays silent too long counts as lost. The same connections carry interrupts and the
 //! exit code.
 
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
-use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
@@ -15,10 +16,11 @@ use web_time::Instant;
 
 use super::Cluster;
 use super::handshake::{error_text, is_retryable};
+use crate::{Cause, Failure, threads};
 
 const INTERVAL: Duration = Duration::from_millis(200);
 
-const TIMEOUT: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long to wait for the peer to close after sending the exit code.
 const LINGER: Duration = Duration::from_secs(2);
@@ -26,88 +28,83 @@ const LINGER: Duration = Duration::from_secs(2);
 /// One-byte messages. The last message is a digit: the exit code.
 const ALIVE: u8 = b'.';
 const INTERRUPTED: u8 = b'^';
-const DONE: u8 = b'd';
 
 #[derive(Debug)]
 pub(super) struct Peers {
-    /// Set when a peer is lost and the search must abort.
-    is_aborted: AtomicBool,
-    /// Set by a local or remote interrupt.
+    pub(super) cluster: Cluster,
+    /// Ends the heartbeats.
+    has_left: AtomicBool,
+    /// Set by a local or remote interrupt, and by a failure, which must end a local search too.
     pub(super) interrupt: Arc<AtomicBool>,
-    /// The message for the first lost peer.
-    loss: OnceLock<String>,
-    /// Per process: 0, [`DONE`] or its exit digit.
-    received: Vec<AtomicU8>,
-    is_done: AtomicBool,
-    exit_digit: OnceLock<u8>,
+    /// The first reason why the processes cannot go on together.
+    failure: OnceLock<Failure>,
+    /// When each peer was last heard.
+    heard: Mutex<BTreeMap<usize, Instant>>,
+    /// That of process 0, once it is known here.
+    exit_code: OnceLock<u8>,
 }
 
 impl Peers {
-    pub(super) fn new(processes: usize, interrupt: Arc<AtomicBool>) -> Arc<Peers> {
+    pub(super) fn new(cluster: &Cluster, interrupt: Arc<AtomicBool>) -> Arc<Peers> {
         Arc::new(Peers {
-            is_aborted: AtomicBool::new(false),
+            cluster: cluster.clone(),
+            has_left: AtomicBool::new(false),
             interrupt,
-            loss: OnceLock::new(),
-            received: (0..processes).map(|_| AtomicU8::new(0)).collect(),
-            is_done: AtomicBool::new(false),
-            exit_digit: OnceLock::new(),
+            failure: OnceLock::new(),
+            heard: Mutex::default(),
+            exit_code: OnceLock::new(),
         })
     }
 
-    pub(super) fn lose(&self, message: String) {
-        let _ = self.loss.set(message); // Keep the first.
-        self.leave();
+    /// A peer that leaves while another is silent has only given up on that one sooner.
+    pub(super) fn lose(&self, peer: usize, how: &str) {
+        let heard = threads::lock(&self.heard).clone().into_iter();
+        let longest = heard.map(|(peer, time)| (time.elapsed(), peer)).max();
+        let (peer, how) = match longest.filter(|(silence, _)| *silence > TIMEOUT / 2) {
+            Some((silence, peer)) => (
+                peer,
+                format!("no heartbeat for {:.0} seconds", silence.as_secs_f64()),
+            ),
+            None => (peer, how.to_owned()),
+        };
+        let message = format!("{} was lost: {how}", self.cluster.name(peer));
+        self.fail(Failure::new(Cause::Lost, message));
+    }
+
+    /// Ends the session, and returns its argument.
+    pub(super) fn fail(&self, failure: Failure) -> Failure {
+        if self.exit_code().is_none() && !self.has_left.load(Ordering::SeqCst) {
+            self.failure.get_or_init(|| failure.clone());
+            self.leave();
+            self.interrupt.store(true, Ordering::Relaxed);
+        }
+        failure
+    }
+
+    pub(super) fn check(&self) -> Result<(), Failure> {
+        self.failure.get().cloned().map_or(Ok(()), Err)
     }
 
     /// Stops the heartbeats, so that peers notice an early exit.
     pub(super) fn leave(&self) {
-        self.is_aborted.store(true, Ordering::SeqCst);
+        self.has_left.store(true, Ordering::SeqCst);
     }
 
-    pub(super) fn is_lost(&self) -> bool {
-        self.is_aborted.load(Ordering::SeqCst)
-    }
-
-    pub(super) fn loss(&self) -> Option<&String> {
-        self.loss.get()
-    }
-
-    /// Whether a process has finished all its searches.
-    pub(super) fn is_done(&self, process: usize) -> bool {
-        self.received[process].load(Ordering::SeqCst) != 0
-    }
-
-    pub(super) fn exit_code(&self, process: usize) -> Option<u8> {
-        let received = self.received[process].load(Ordering::SeqCst);
-        received.is_ascii_digit().then(|| received - b'0')
-    }
-
-    pub(super) fn finish(&self) {
-        self.is_done.store(true, Ordering::SeqCst);
+    pub(super) fn exit_code(&self) -> Option<u8> {
+        self.exit_code.get().copied()
     }
 
     /// `exit_code` must be a single digit.
     pub(super) fn send_exit_code(&self, exit_code: u8) {
-        let _ = self.exit_digit.set(b'0' + exit_code); // Keep the first.
+        self.exit_code.get_or_init(|| exit_code);
     }
 
-    fn words(&self) -> Vec<u8> {
-        let is_done = self.is_done.load(Ordering::SeqCst);
-        let is_interrupted = self.interrupt.load(Ordering::Relaxed);
-        let words = [
-            (ALIVE, true),
-            (INTERRUPTED, is_interrupted),
-            (DONE, is_done),
-        ];
-        let received = words.iter().filter(|(_, is_so)| *is_so);
-        received.map(|(word, _)| *word).collect()
-    }
-
-    fn receive(&self, process: usize, words: &[u8]) {
+    fn receive(&self, peer: usize, words: &[u8]) {
+        threads::lock(&self.heard).insert(peer, Instant::now());
         for word in words {
             match *word {
                 INTERRUPTED => self.interrupt.store(true, Ordering::Relaxed),
-                DONE | b'0'..=b'9' => self.received[process].store(*word, Ordering::SeqCst),
+                b'0'..=b'9' => self.send_exit_code(word - b'0'),
                 _ => {}
             }
         }
@@ -115,19 +112,19 @@ impl Peers {
 }
 
 /// Starts one heartbeat thread per peer. They run until an exit code is sent or a peer is lost.
-pub(super) fn listen(
-    cluster: &Cluster,
-    streams: Vec<Option<TcpStream>>,
-    peers: &Arc<Peers>,
-) -> Vec<JoinHandle<()>> {
+pub(super) fn listen(streams: Vec<Option<TcpStream>>, peers: &Arc<Peers>) -> Vec<JoinHandle<()>> {
     let streams = streams.into_iter().enumerate();
     let streams = streams.filter_map(|(peer, stream)| stream.map(|stream| (peer, stream)));
     streams
         .map(|(peer, stream)| {
-            let (peers, name) = (Arc::clone(peers), cluster.name(peer));
+            let peers = Arc::clone(peers);
             std::thread::spawn(move || {
                 if let Err(how) = listen_to(peer, &stream, &peers) {
-                    peers.lose(format!("{name} was lost: {how}"));
+                    peers.lose(peer, &how);
+                }
+                // The others must notice the lost peer before they notice that this one leaves.
+                if peers.check().is_err() {
+                    std::thread::sleep(2 * INTERVAL);
                 }
             })
         })
@@ -138,35 +135,30 @@ fn listen_to(peer: usize, mut stream: &TcpStream, peers: &Peers) -> Result<(), S
     let broken = |error: std::io::Error| error_text(&error);
     stream.set_read_timeout(Some(INTERVAL)).map_err(broken)?;
     stream.set_write_timeout(Some(TIMEOUT)).map_err(broken)?;
-    let mut heard = Instant::now();
+    peers.receive(peer, &[]);
     let mut bytes = [0; 64];
-    while !peers.is_lost() {
-        if let Some(word) = peers.exit_digit.get() {
-            send_exit_code(stream, *word);
+    while !peers.has_left.load(Ordering::SeqCst) {
+        if let Some(code) = peers.exit_code() {
+            send_exit_code(stream, b'0' + code);
             return Ok(());
         }
+        let is_interrupted = peers.interrupt.load(Ordering::Relaxed) && peers.check().is_ok();
         // Leave errors to the read: the peer's exit code may still be buffered.
-        let _ = stream.write_all(&peers.words());
+        let _ = stream.write_all(&[if is_interrupted { INTERRUPTED } else { ALIVE }]);
         match stream.read(&mut bytes) {
             Ok(0) => return Err("it closed the connection".to_string()),
             Ok(read) => {
                 peers.receive(peer, &bytes[..read]);
-                if peers.exit_code(peer).is_some() {
-                    return Ok(());
-                }
-                heard = Instant::now();
                 std::thread::sleep(INTERVAL / 4);
             }
             Err(error) if is_retryable(error.kind()) => {
-                if heard.elapsed() > TIMEOUT {
-                    let seconds = TIMEOUT.as_secs();
-                    return Err(format!("no heartbeat for {seconds} seconds"));
+                if threads::lock(&peers.heard)[&peer].elapsed() > TIMEOUT {
+                    return Err("no heartbeat".to_owned());
                 }
             }
             Err(error) => return Err(broken(error)),
         }
     }
-    // Stay silent after a loss, so that the other peers give up too.
     Ok(())
 }
 

@@ -1,17 +1,15 @@
 //! Non-blocking TCP listener for cluster peers.
 //!
-//! Anyone can connect to the port. A connection without a valid, timely handshake is dropped and
-//! never delays the others.
+//! Anyone can connect to the port. A connection without a valid, timely handshake is refused and
+//! never delays the others. The port is closed once all peers have connected.
 
-use std::io::{ErrorKind, Read};
+use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 
 use web_time::Instant;
 
 use super::Cluster;
-use super::handshake::{
-    HANDSHAKE_TIMEOUT, Handshake, MAX_LINE_BYTES, Purpose, error_text, is_retryable,
-};
+use super::handshake::{HANDSHAKE_TIMEOUT, Handshake, MAX_LINE_BYTES, error_text, is_retryable};
 use crate::{Cause, Failure};
 
 #[derive(Debug)]
@@ -19,8 +17,6 @@ pub(super) struct Listener {
     listener: TcpListener,
     /// Connections whose handshake is incomplete.
     pending: Vec<PendingConnection>,
-    /// Connections with a handshake that have not been claimed yet.
-    arrived: Vec<Incoming>,
 }
 
 #[derive(Debug)]
@@ -54,13 +50,12 @@ impl Listener {
         Ok(Listener {
             listener,
             pending: Vec::new(),
-            arrived: Vec::new(),
         })
     }
 
-    /// Returns a matching connection, if any. Other search connections are kept for later; unwanted
-    /// heartbeat connections are dropped.
-    pub(super) fn incoming(&mut self, is_wanted: impl Fn(&Handshake) -> bool) -> Option<Incoming> {
+    /// The connections whose handshake has arrived since the last call.
+    pub(super) fn incoming(&mut self) -> Vec<Incoming> {
+        let mut arrived = Vec::new();
         while let Ok((stream, _)) = self.listener.accept() {
             let is_set = stream.set_nonblocking(true);
             self.pending
@@ -69,23 +64,26 @@ impl Listener {
         for connection in std::mem::take(&mut self.pending) {
             match connection.listen() {
                 ReadResult::Incomplete(connection) => self.pending.push(connection),
-                ReadResult::Handshake(incoming) => self.arrived.push(incoming),
-                ReadResult::Invalid => {}
+                ReadResult::Handshake(incoming) => arrived.push(incoming),
+                ReadResult::Invalid(stream) => refuse(stream),
             }
         }
-        let wanted = self.arrived.iter().position(|one| is_wanted(&one.line));
-        if wanted.is_none() {
-            self.arrived
-                .retain(|one| one.line.purpose != Purpose::Heartbeat);
-        }
-        wanted.map(|place| self.arrived.remove(place))
+        arrived
     }
+}
+
+/// Closing with unread data would reset the connection and lose the refusal.
+fn refuse(mut stream: TcpStream) {
+    let _ = stream
+        .set_nonblocking(true)
+        .and_then(|()| stream.read(&mut [0; 4096]));
+    let _ = stream.write_all(b"refused: this port is for the processes of a fencepost cluster\n");
 }
 
 enum ReadResult {
     Incomplete(PendingConnection),
     Handshake(Incoming),
-    Invalid,
+    Invalid(TcpStream),
 }
 
 impl PendingConnection {
@@ -109,7 +107,7 @@ impl PendingConnection {
                 {
                     return ReadResult::Incomplete(self);
                 }
-                _ => return ReadResult::Invalid,
+                _ => return ReadResult::Invalid(self.stream),
             }
         }
         let line = Handshake::parse(&String::from_utf8_lossy(&self.received));
@@ -118,7 +116,7 @@ impl PendingConnection {
                 line,
                 stream: self.stream,
             }),
-            _ => ReadResult::Invalid,
+            _ => ReadResult::Invalid(self.stream),
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Distributed search: one process per machine, all started with the same command and host list.
 //!
-//! The processes `connect` once and monitor each other (`heartbeat`) for a whole `session`. Each
-//! search opens a `link` per pair for its `channel`. Process 0 computes the result, from the states that `fetch` gets.
+//! The processes `connect` once, and monitor each other (`heartbeat`) for a whole `session`. All
+//! else goes through one timely dataflow, the `channel`. Process 0 concludes each `search`, from the
+//! states that `fetch` gets, and tells the others its findings. So all choose the same next search.
 //! A missing or lost peer ends in an error on every process.
 
 mod channel;
@@ -10,11 +11,10 @@ mod fetch;
 mod handshake;
 mod heartbeat;
 mod hosts;
-mod link;
 mod listener;
 mod search;
 mod session;
 
-pub(super) use self::channel::{Channel, Lists};
+pub(super) use self::channel::Channel;
 pub use self::hosts::Cluster;
-pub use self::session::ClusterSession;
+pub use self::session::{ClusterSession, agree_on_limits, on_process_0, require_same};

@@ -1,19 +1,17 @@
 //! Runs one search on all processes of a cluster.
 
-use std::hash::{BuildHasher, Hasher};
 use std::sync::Arc;
 
 use fencepost_semantics::next_state::NextState;
-use foldhash::fast::FixedState;
 
 use super::channel::Channel;
-use super::handshake::Subject;
-use super::session::ClusterSession;
-use super::{fetch, handshake};
+use super::fetch;
+use super::session::{ClusterSession, require_same};
 use crate::parallel::Model;
-use crate::parallel::explore::{Explored, Summary, explore};
-use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch, word};
+use crate::parallel::explore::{Explored, explore};
+use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch};
 use crate::result::SearchResult;
+use crate::sequential::Cost;
 use crate::{Failure, Findings, Limits, threads};
 
 impl ParallelSearch {
@@ -69,74 +67,75 @@ impl ParallelSearch {
         };
         let job = Job::new(model, &limits, local, goal)?;
         threads::check(job.threads)?;
-        let subject = Subject {
-            digest: digest(&job),
-            reductions: handshake::word(self.reductions),
-        };
-        let mut channel = Channel::open(session, session.connect(&subject)?)?;
+        require_same(session, &subject(&job), self.reductions)?;
+        // Cycle detection needs all states in one process.
+        if goal.mode != LivenessMode::LeaveOpen && !job.system.checks().acceptance.is_empty() {
+            let alone = || local.search_unless(model, &limits, goal, &mut |_| false);
+            return session.reports().then(alone).transpose();
+        }
         // After a failure, the others must not wait for this process.
-        let explored = explore_all(&job, &mut channel)
-            .inspect_err(|failure| session.peers.lose(failure.message.clone()))?;
-        channel.close();
-        if !session.reports() {
-            return Ok(None);
-        }
-        match explored {
-            Some(explored) => job
-                .conclude(explored.store, &explored.summary, None)
-                .map(Some),
-            None => {
-                drop(job);
-                local
-                    .search_unless(model, &limits, goal, &mut |_| false)
-                    .map(Some)
-            }
-        }
+        let explored = explore_all(&job, &mut threads::lock(&session.channel))
+            .map_err(|failure| session.peers.fail(failure))?;
+        let conclude = || job.conclude(explored.store, &explored.summary, None);
+        session.reports().then(conclude).transpose()
     }
 }
 
-/// Explores with the other processes, and sums up their results. `None` if cycle detection must follow. That needs
-/// all states in one process, and exploring them there costs less than sending them.
-fn explore_all(job: &Job, channel: &mut Channel) -> Result<Option<Explored>, Failure> {
-    let mut explored = explore(job, Some(channel), &mut |_| false)?;
-    let (system, mut all) = (&job.system, Summary::default());
-    let own = (explored.summary, system.doubts(), system.executed());
+/// Explores with the other processes, sums up their results, and fetches the paths.
+fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
+    let mut explored = explore_to(job, channel, None)?;
+    let mut all = explored.summary.clone();
+    let violations = all
+        .first
+        .values()
+        .copied()
+        .filter(|_| job.goal.builds_paths);
+    let errors = all.failed_states.iter().map(|failed| failed.cost);
+    if let Some(last) = violations.chain(errors).max().filter(|_| !job.is_void()) {
+        // Only the first levels were kept, because a proof needs none.
+        if explored.levels.last().is_none_or(|(cost, _)| *cost < last) {
+            drop(explored);
+            explored = explore_to(job, channel, Some(last))?;
+        }
+        let levels = std::mem::take(&mut explored.levels);
+        let limit = fetch::fetch_paths(job, channel, &explored.store, levels, &all)?;
+        all.cut_off = all.cut_off.or(explored.summary.cut_off).or(limit);
+    }
+    explored.summary = all;
+    Ok(explored)
+}
+
+/// The summary is that of all processes.
+fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Explored, Failure> {
+    let mut explored = explore(job, Some(channel), last, &mut |_| false)?;
+    let system = &job.system;
+    let own = (
+        std::mem::take(&mut explored.summary),
+        system.doubts(),
+        system.executed(),
+    );
     for (summary, doubts, executed) in channel.broadcast(&own)? {
-        all.merge(summary);
+        explored.summary.merge(summary);
         system.doubt(doubts);
         system.execute(&executed);
     }
-    let is_complete = all.cut_off.is_none() && !all.is_answered && all.failed_states.is_empty();
-    if is_complete
-        && job.goal.mode != LivenessMode::LeaveOpen
-        && !system.checks().acceptance.is_empty()
-    {
-        return Ok(None);
-    }
-    if !job.is_void() {
-        let levels = std::mem::take(&mut explored.levels);
-        let limit = fetch::fetch_paths(job, channel, &explored.store, levels, &all)?;
-        all.cut_off = all.cut_off.or(limit);
-    }
-    explored.summary = all;
-    Ok(Some(explored))
+    Ok(explored)
 }
 
-/// Hashes everything that the processes must agree on.
-fn digest(job: &Job) -> u64 {
-    let system = &job.system;
-    let text = format!(
-        "{} {:?} {:?} {:?} {:?} {:?} {:?}",
+/// Everything that the processes must agree on. The initial state shows the layout.
+fn subject(job: &Job) -> String {
+    let (system, checks) = (&job.system, job.system.checks());
+    let model = (
         system.subject(),
         system.slots(),
         system.groups(),
         system.parts(),
-        &system.checks().acceptance,
-        system.checks().asked,
-        job.reductions
     );
-    let mut hasher = FixedState::with_seed(0).build_hasher();
-    hasher.write(text.as_bytes());
-    hasher.write_u64(word::hash(job.initial.canonical.iter().copied())); // The layout too.
-    hasher.finish()
+    let search = (
+        &checks.acceptance,
+        checks.asked,
+        job.goal,
+        &job.initial.canonical,
+    );
+    format!("{model:?} {search:?}")
 }

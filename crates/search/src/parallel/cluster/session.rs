@@ -1,27 +1,32 @@
-//! A connected cluster: opens the data connections of each search and shares the final exit code.
+//! A connected cluster: what its processes agree on, up to the final exit code.
 //! All processes must run the same sequence of searches.
 
-use std::cmp::Ordering::{Equal, Greater, Less};
-use std::net::TcpStream;
+use std::hash::BuildHasher;
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use fencepost_dataflow::Dataflow;
+use foldhash::fast::FixedState;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
 use super::Cluster;
+use super::channel::Channel;
 use super::connect::meet;
-use super::handshake::{Handshake, Purpose, Subject, dial, receive, send};
+use super::handshake::error_text;
 use super::heartbeat::{self, Peers};
-use super::listener::{Incoming, Listener};
-use crate::{Cause, Failure, Limits};
+use crate::failure::INTERNAL_ERROR;
+use crate::reductions::Reductions;
+use crate::{Cause, Failure, Limits, threads};
 
 /// A connected cluster. If it is dropped before [`finish`](Self::finish), the peers consider this
 /// process lost.
 #[derive(Debug)]
 pub struct ClusterSession {
-    pub(super) cluster: Cluster,
     pub(super) threads: usize,
     pub(super) peers: Arc<Peers>,
-    listener: Mutex<Listener>,
+    pub(super) channel: Mutex<Channel>,
     heartbeats: Vec<JoinHandle<()>>,
 }
 
@@ -42,13 +47,14 @@ impl Cluster {
     ) -> Result<ClusterSession, Failure> {
         let mesh = meet(self, threads, limits, notice)?;
         let interrupt = limits.interrupt.clone().unwrap_or_default();
-        let peers = Peers::new(self.hosts.len(), interrupt);
+        let peers = Peers::new(self, interrupt);
+        let dataflow = Dataflow::start(self.process, mesh.data)
+            .map_err(|error| Failure::new(Cause::Start, error_text(&error)))?;
         Ok(ClusterSession {
-            heartbeats: heartbeat::listen(self, mesh.heartbeats, &peers),
-            cluster: self.clone(),
+            heartbeats: heartbeat::listen(mesh.heartbeats, &peers),
             threads,
+            channel: Mutex::new(Channel::new(dataflow, &peers)),
             peers,
-            listener: Mutex::new(mesh.listener),
         })
     }
 }
@@ -57,7 +63,7 @@ impl ClusterSession {
     /// Whether this is process 0, which reports the results.
     #[must_use]
     pub fn reports(&self) -> bool {
-        self.cluster.process == 0
+        self.peers.cluster.process == 0
     }
 
     /// "process 1 of 3".
@@ -65,8 +71,8 @@ impl ClusterSession {
     pub fn name(&self) -> String {
         format!(
             "process {} of {}",
-            self.cluster.process,
-            self.cluster.hosts.len()
+            self.peers.cluster.process,
+            self.peers.cluster.hosts.len()
         )
     }
 
@@ -77,102 +83,93 @@ impl ClusterSession {
     ///
     /// If a peer is lost first.
     pub fn finish(mut self, exit_code: Option<u8>) -> Result<u8, Failure> {
-        self.peers.finish();
-        let code = loop {
-            if let Some(code) = exit_code.or_else(|| self.peers.exit_code(0)) {
-                break code;
+        threads::lock(&self.channel).announce_end();
+        if let Some(code) = exit_code {
+            // The result is final, so a lost peer no longer matters.
+            let _ = threads::lock(&self.channel).await_end();
+            if self.reports() {
+                self.peers.send_exit_code(code);
             }
-            self.check_nobody_is_lost()?;
+        }
+        let code = loop {
+            if let Some(code) = self.peers.exit_code() {
+                break exit_code.unwrap_or(code);
+            }
+            self.peers.check()?;
             std::thread::sleep(POLL_INTERVAL);
         };
-        self.peers.send_exit_code(code);
-        for heartbeat in self.heartbeats.drain(..) {
-            let _ = heartbeat.join(); // The result is final, so errors no longer matter.
-        }
+        self.join_heartbeats();
         Ok(code)
     }
 
-    /// Opens the data connections of one search. A busy peer is awaited as long as it is alive.
-    pub(super) fn connect(&self, subject: &Subject) -> Result<Vec<Option<TcpStream>>, Failure> {
-        let own = Handshake::own(
-            &self.cluster,
-            self.threads,
-            Purpose::Search(subject.clone()),
-        );
-        let me = self.cluster.process;
-        let processes = 0..self.cluster.hosts.len();
-        let stream = |process: usize| match process.cmp(&me) {
-            Less => self.call(process, &own).map(Some),
-            Equal => Ok(None),
-            Greater => self.accept(process, &own).map(Some),
-        };
-        processes.map(stream).collect()
-    }
-
-    fn call(&self, process: usize, own: &Handshake) -> Result<TcpStream, Failure> {
-        loop {
-            let host = self.cluster.hosts[process].as_str();
-            let exchanged = dial(host).and_then(|stream| {
-                send(&stream, own)?;
-                let text = receive(&stream, || self.check_is_coming(process).is_ok())?;
-                Ok((stream, text))
-            });
-            let understood = exchanged
-                .ok()
-                .and_then(|(stream, text)| Some((stream, Handshake::parse(&text)?)));
-            if let Some((stream, line)) = understood {
-                own.agrees_with(&line, &self.cluster)?;
-                return Ok(stream);
-            }
-            self.check_is_coming(process)?;
-            std::thread::sleep(POLL_INTERVAL);
+    fn join_heartbeats(&mut self) {
+        for heartbeat in self.heartbeats.drain(..) {
+            let _ = heartbeat.join(); // The session is over, so errors no longer matter.
         }
     }
 
-    fn accept(&self, process: usize, own: &Handshake) -> Result<TcpStream, Failure> {
-        let is_it =
-            |line: &Handshake| line.process == process && line.purpose != Purpose::Heartbeat;
-        loop {
-            let listener = self.listener.lock();
-            if let Some(Incoming { line, stream }) = listener
-                .ok()
-                .and_then(|mut listener| listener.incoming(is_it))
-            {
-                let _ = send(&stream, own); // The heartbeat detects a lost peer.
-                own.agrees_with(&line, &self.cluster)?;
-                return Ok(stream);
-            }
-            self.check_is_coming(process)?;
-            std::thread::sleep(POLL_INTERVAL);
-        }
-    }
-
-    /// Fails if `process` will never join this search.
-    fn check_is_coming(&self, process: usize) -> Result<(), Failure> {
-        self.check_nobody_is_lost()?;
-        if !self.peers.is_done(process) {
-            return Ok(());
-        }
-        let name = self.cluster.name(process);
-        let message = format!(
-            "{name} has finished, but this process has not: were both started with the same \
-             command?"
-        );
-        Err(Failure::new(Cause::Mismatch, message))
-    }
-
-    fn check_nobody_is_lost(&self) -> Result<(), Failure> {
-        match self.peers.loss() {
-            Some(message) => Err(Failure::new(Cause::Lost, message)),
-            None => Ok(()),
-        }
+    fn broadcast<T: Serialize + DeserializeOwned>(&self, value: &T) -> Result<Vec<T>, Failure> {
+        threads::lock(&self.channel).broadcast(value)
     }
 }
 
 impl Drop for ClusterSession {
     fn drop(&mut self) {
-        if !self.heartbeats.is_empty() {
-            self.peers.leave();
-        }
+        self.peers.leave();
+        self.join_heartbeats();
     }
+}
+
+/// Has process 0 compute a value while the others wait, and returns it in all. Without a cluster,
+/// this process computes it.
+///
+/// # Errors
+/// If a peer is lost.
+pub fn on_process_0<T: Serialize + DeserializeOwned>(
+    session: Option<&ClusterSession>,
+    compute: impl FnOnce() -> T,
+) -> Result<T, Failure> {
+    let Some(session) = session else {
+        return Ok(compute());
+    };
+    let mut own = Vec::from_iter(session.reports().then(compute));
+    let mut received = session.broadcast(&own)?.swap_remove(0);
+    let value = own.pop().or(received.pop());
+    value.ok_or_else(|| Failure::new(INTERNAL_ERROR, "process 0 has sent no result"))
+}
+
+/// Gives every process the lowest limits on states and time, because these decide what is searched.
+///
+/// # Errors
+/// If a peer is lost.
+pub fn agree_on_limits(session: &ClusterSession, limits: &mut Limits) -> Result<(), Failure> {
+    let all = session.broadcast(&(limits.states, limits.time))?;
+    limits.states = all.iter().filter_map(|(states, _)| *states).min();
+    limits.time = all.iter().filter_map(|(_, time)| *time).min();
+    Ok(())
+}
+
+/// Compares a description of the models and properties among the processes.
+///
+/// # Errors
+/// If a peer has another, or other reductions, or is lost.
+pub fn require_same(
+    session: &ClusterSession,
+    subject: &str,
+    reductions: Reductions,
+) -> Result<(), Failure> {
+    let digest = FixedState::with_seed(0).hash_one((subject, cfg!(target_endian = "little")));
+    let reductions = [reductions.servers, reductions.clients];
+    for (peer, (their_digest, theirs)) in (0..).zip(session.broadcast(&(digest, reductions))?) {
+        let difference = if theirs != reductions {
+            "uses different reductions than this one: was --no-reductions given to every process?"
+        } else if their_digest != digest {
+            "checks a different model or different properties: give all the same files and options"
+        } else {
+            continue;
+        };
+        let message = format!("{} {difference}", session.peers.cluster.name(peer));
+        return Err(session.peers.fail(Failure::new(Cause::Mismatch, message)));
+    }
+    Ok(())
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::Shared;
 use super::summary::Summary;
 use super::worker::{Round, Worker};
-use crate::parallel::cluster::{Channel, Lists};
+use crate::parallel::cluster::Channel;
 use crate::parallel::columns::BATCH;
 use crate::parallel::queue::Queue;
 use crate::sequential::Cost;
@@ -23,13 +23,20 @@ const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
     BATCH + BATCH / 2
 };
 
-/// Batches per worker and round in a cluster. It bounds the states in flight. Small in the crate's tests.
+/// Batches per worker and round in a cluster. It bounds the size of a message. Small in the crate's tests.
 const CLUSTER_ROUND: usize = if cfg!(test) { 1 } else { 16 };
+
+/// A cluster keeps its levels up to this many states, so that a short path needs no second search.
+const KEPT_STATES: u64 = if cfg!(test) { 1 << 4 } else { 1 << 20 };
 
 pub(super) struct Leader<'scope, 'env> {
     shared: &'env Shared<'env>,
     scope: &'scope Scope<'scope, 'env>,
     channel: Option<&'env mut Channel>,
+    /// The cost up to which a cluster explores again, to find paths.
+    last: Option<Cost>,
+    /// Whether the dataflow has delivered all states of the level that is filled.
+    has_all_states: bool,
     /// Wakes each of the other threads. They end when these are dropped.
     helpers: Vec<Sender<()>>,
     round: Round,
@@ -39,14 +46,12 @@ pub(super) struct Leader<'scope, 'env> {
 
 type Workers<'a> = [MutexGuard<'a, Worker>];
 
-/// The state of one process after a round, or of all.
+/// The state of one process after a level, or of all.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Status {
     states: u64,
     is_cut_off: bool,
-    /// Whether the level that is filled may still grow.
-    is_busy: bool,
-    /// Whether that level has a state.
+    /// Whether the level that was filled has a state.
     has_next: bool,
     /// The lowest cost of a pending state.
     first_pending: Option<Cost>,
@@ -63,7 +68,6 @@ impl Status {
         Status {
             states: self.states + other.states,
             is_cut_off: self.is_cut_off || other.is_cut_off,
-            is_busy: self.is_busy || other.is_busy,
             has_next: self.has_next || other.has_next,
             first_pending: pending.min(),
             violated: self.violated | other.violated,
@@ -78,11 +82,14 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         shared: &'env Shared<'env>,
         scope: &'scope Scope<'scope, 'env>,
         channel: Option<&'env mut Channel>,
+        last: Option<Cost>,
     ) -> Self {
         Leader {
             shared,
             scope,
             channel,
+            last,
+            has_all_states: false,
             helpers: Vec::new(),
             round: Round::default(),
             summary: Summary::default(),
@@ -109,65 +116,84 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                 let message = format!("a worker died: {message}");
                 return Err(Failure::new(Cause::Start, message));
             }
-            let status = self.exchange(&mut workers)?;
-            if status.is_cut_off {
-                self.scan_frontier(&mut workers);
-                break;
-            }
-            if !status.is_busy && (self.is_last(status) || !self.open(status, &mut workers)) {
-                break;
-            }
-            if !status.is_busy && status.violated == 0 && is_proved(status.states) {
-                self.summary.is_answered = true;
-                break;
+            if self.is_level_over(&mut workers)? {
+                let status = self.status(&workers)?;
+                if status.has_next && (self.last.is_some() || status.states <= KEPT_STATES) {
+                    self.keep_level(&workers);
+                }
+                if status.is_cut_off {
+                    self.scan_frontier(&mut workers);
+                    break;
+                }
+                if self.is_last(status) || !self.open(status, &mut workers) {
+                    break;
+                }
+                let states = usize::try_from(status.states).unwrap_or(usize::MAX);
+                if let Some(limit) = job.budget.too_many(states) {
+                    self.cut_off(limit);
+                } else if status.violated == 0 && is_proved(status.states) {
+                    self.summary.is_answered = true;
+                    break;
+                }
             }
             self.begin_round(workers)?;
         }
         Ok((self.summary, self.levels))
     }
 
-    /// Sends the states that other processes own, and hands theirs to the lanes. Returns the status of all.
-    fn exchange(&mut self, workers: &mut Workers<'_>) -> Result<Status, Failure> {
-        let (shared, job) = (self.shared, self.shared.job);
-        let mut outgoing = vec![Lists::new(); shared.process.1];
-        let mut status = Status {
+    /// In a cluster, first sends the states that others own, and hands theirs to the lanes.
+    fn is_level_over(&mut self, workers: &mut Workers<'_>) -> Result<bool, Failure> {
+        let shared = self.shared;
+        let is_idle = shared.is_halted() || self.unfinished() == 0;
+        let Some(channel) = &mut self.channel else {
+            return Ok(is_idle);
+        };
+        if self.has_all_states {
+            self.has_all_states = !is_idle;
+            return Ok(is_idle);
+        }
+        let mut outgoing = Vec::new();
+        for outbox in workers
+            .iter_mut()
+            .filter_map(|worker| worker.outbox.as_mut())
+        {
+            outbox.drain_into(&mut outgoing);
+        }
+        let mut lanes = shared.lanes[..workers.len()].iter().cycle();
+        self.has_all_states = channel.exchange(outgoing, is_idle, &mut |faults, states| {
+            if let Some(lane) = lanes.next().filter(|_| !shared.is_halted()) {
+                threads::lock(lane).received.push((faults, states));
+            }
+        })?;
+        Ok(false)
+    }
+
+    /// That of all processes.
+    fn status(&mut self, workers: &Workers<'_>) -> Result<Status, Failure> {
+        let shared = self.shared;
+        let mut own = Status {
             states: shared.store.len(),
             is_cut_off: shared.is_halted(),
-            is_busy: self.unfinished() > 0,
-            is_void: job.is_void(),
+            is_void: shared.job.is_void(),
             ..Status::default()
         };
-        for worker in &mut *workers {
-            let violated = worker.summary.first.keys().map(|bit| 1 << bit).sum();
-            let outbox = worker.outbox.as_mut();
-            status = status.merge(Status {
-                is_busy: outbox.is_some_and(|it| it.drain_into(&mut outgoing)),
+        for worker in workers {
+            own = own.merge(Status {
                 has_next: worker.sink.next.len() > 0,
                 first_pending: worker.sink.later.keys().next().copied(),
-                violated,
+                violated: worker.summary.first.keys().map(|bit| 1 << bit).sum(),
                 has_error: !worker.summary.failed_states.is_empty(),
                 ..Status::default()
             });
         }
         let Some(channel) = &mut self.channel else {
-            return Ok(status);
+            return Ok(own);
         };
-        let (mut all, mut lanes) = (
-            Status::default(),
-            shared.lanes[..workers.len()].iter().cycle(),
-        );
-        for (theirs, lists) in channel.exchange(&status, outgoing)? {
-            all = all.merge(theirs);
-            for (faults, states) in (0..=u8::MAX).zip(lists) {
-                for (states, lane) in states
-                    .chunks(4 * BATCH * job.packing.words())
-                    .zip(&mut lanes)
-                {
-                    threads::lock(lane).received.push((faults, states.to_vec()));
-                }
-            }
-        }
-        self.round.foreign = all.states - status.states;
+        let all = channel
+            .broadcast(&own)?
+            .into_iter()
+            .fold(Status::default(), Status::merge);
+        self.round.foreign = all.states - own.states;
         Ok(all)
     }
 
@@ -188,7 +214,9 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                 .goal
                 .enough_states
                 .is_some_and(|it| status.states > it as u64);
-        self.summary.is_answered || status.has_error
+        self.summary.is_answered
+            || status.has_error
+            || self.last.is_some_and(|last| self.round.filled >= last)
     }
 
     /// Opens the level that was filled, and chooses the next. Returns false if there is none.
@@ -199,7 +227,6 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         };
         if status.has_next {
             self.summary.depth = self.summary.depth.max(self.round.filled.steps);
-            self.keep_level(workers);
         }
         (self.round.open, self.round.filled) = (self.round.filled, filled);
         for (worker, lane) in workers.iter_mut().zip(&self.shared.lanes) {
@@ -230,7 +257,6 @@ impl<'scope, 'env> Leader<'scope, 'env> {
 
     /// After a cutoff, unexpanded states may still hold violations.
     fn scan_frontier(&mut self, workers: &mut Workers<'_>) {
-        self.keep_level(workers);
         let (shared, mut roots) = (self.shared, Vec::new());
         for (worker, lane) in workers.iter_mut().zip(&shared.lanes) {
             let open = (self.round.open, mem::take(&mut threads::lock(lane).open));

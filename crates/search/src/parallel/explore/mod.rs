@@ -5,8 +5,8 @@
 //! its level is filled, unless that happened earlier. So the levels do not depend on scheduling or the number of workers.
 //!
 //! The work is done in *rounds*. The calling thread is the `leader`: it starts each round, takes part in it, and ends it
-//! by locking every `worker`. In a single process a round is a level. In a cluster rounds are shorter, and the processes
-//! exchange states between them.
+//! by locking every `worker`. In a single process a round is a level. In a cluster rounds are shorter. Between
+//! them, the leader sends and receives states without waiting, until the dataflow ends the level.
 
 mod lane;
 mod leader;
@@ -36,7 +36,7 @@ pub(super) struct Explored {
     pub(super) summary: Summary,
     /// `None` if the log was not kept, or did not fit into memory.
     pub(super) edges: Option<EdgeLog>,
-    /// In a cluster: the process's part of each level, in the order of their costs.
+    /// In a cluster: the process's part of the first levels, in the order of their costs.
     pub(super) levels: Vec<(Cost, Queue)>,
 }
 
@@ -70,10 +70,11 @@ impl Shared<'_> {
     }
 }
 
-/// Explores this process's states.
+/// Explores this process's states. With `last`, it ends at that cost, and keeps every level.
 pub(super) fn explore(
     job: &Job,
     channel: Option<&mut Channel>,
+    last: Option<Cost>,
     is_proved: &mut dyn FnMut(u64) -> bool,
 ) -> Result<Explored, Failure> {
     let shared = Shared {
@@ -87,7 +88,7 @@ pub(super) fn explore(
     };
     let _deadline = job.budget.deadline().enter();
     let (mut summary, levels) =
-        thread::scope(|scope| Leader::new(&shared, scope, channel).run(is_proved))?;
+        thread::scope(|scope| Leader::new(&shared, scope, channel, last).run(is_proved))?;
     let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
     let logs: Vec<_> = workers
         .filter_map(|worker| worker.into_inner().ok())

@@ -16,6 +16,9 @@ use crate::parallel::zeno::TimeCheck;
 use crate::sequential::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
 
+/// No level is finished beyond this multiple of the limit on states.
+const MAX_EXCESS: usize = 8;
+
 /// Aligned so that workers share no cache line.
 #[repr(align(128))]
 pub(super) struct Worker {
@@ -120,7 +123,13 @@ impl Worker {
             depth: self.round.open.steps as usize,
             waiting: self.round.waiting,
         };
-        shared.job.budget.exceeded(progress).map_or(Ok(()), Err)
+        let (goal, budget) = (shared.job.goal, &shared.job.budget);
+        let may_finish =
+            || goal.finishes_levels && budget.too_many(progress.states / MAX_EXCESS).is_none();
+        match budget.exceeded(progress) {
+            Some(Limit::States(_)) if may_finish() => budget.check_time(),
+            limit => limit.map_or(Ok(()), Err),
+        }
     }
 
     /// Decompresses a batch and records its violations.

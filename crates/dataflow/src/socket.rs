@@ -1,0 +1,100 @@
+//! A connection whose failure timely never sees, because it would panic.
+
+use std::io::{self, ErrorKind, Read, Write};
+use std::net::{Shutdown, TcpStream};
+use std::sync::mpsc::Sender;
+use std::sync::{Arc, OnceLock};
+
+use timely::communication::allocator::zero_copy::stream::Stream;
+
+/// What the sockets of a process share.
+#[derive(Debug)]
+pub(crate) struct Health {
+    disconnected: OnceLock<usize>,
+    worker_ended: OnceLock<()>,
+    on_flush: Sender<()>,
+}
+
+impl Health {
+    pub(crate) fn new(on_flush: Sender<()>) -> Health {
+        Health {
+            disconnected: OnceLock::new(),
+            worker_ended: OnceLock::new(),
+            on_flush,
+        }
+    }
+
+    pub(crate) fn disconnected(&self) -> Option<usize> {
+        self.disconnected.get().copied()
+    }
+
+    pub(crate) fn note_worker_ended(&self) {
+        self.worker_ended.get_or_init(|| ());
+    }
+}
+
+pub(crate) struct Socket {
+    stream: TcpStream,
+    peer: usize,
+    health: Arc<Health>,
+}
+
+impl Socket {
+    pub(crate) fn new(stream: &TcpStream, peer: usize, health: &Arc<Health>) -> io::Result<Socket> {
+        Ok(Socket {
+            stream: stream.try_clone()?,
+            peer,
+            health: Arc::clone(health),
+        })
+    }
+
+    fn note_disconnected(&self) {
+        self.health.disconnected.get_or_init(|| self.peer);
+    }
+}
+
+impl Read for Socket {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        loop {
+            match self.stream.read(buffer) {
+                Ok(count @ 1..) => return Ok(count),
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                _ => break,
+            }
+        }
+        self.note_disconnected();
+        // Unwinding ends timely's thread without a message, but poisons the worker's queue.
+        self.health.worker_ended.wait();
+        std::panic::resume_unwind(Box::new(()))
+    }
+}
+
+impl Write for Socket {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        if self.stream.write_all(bytes).is_err() {
+            self.note_disconnected();
+            // Nothing may follow a part of a message.
+            let _ = self.stream.shutdown(Shutdown::Write);
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+impl Stream for Socket {
+    fn try_clone(&self) -> io::Result<Socket> {
+        Socket::new(&self.stream, self.peer, &self.health)
+    }
+
+    fn set_nonblocking(&self, nonblocking: bool) -> io::Result<()> {
+        self.stream.set_nonblocking(nonblocking)
+    }
+
+    fn shutdown(&self, _: Shutdown) -> io::Result<()> {
+        let _ = self.health.on_flush.send(()); // The wait for this may have timed out.
+        Ok(())
+    }
+}
