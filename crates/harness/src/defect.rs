@@ -136,7 +136,7 @@ impl Defect {
             Defect::NoExpiry => (
                 "leaves behind a grant that does not end with its lease",
                 "Attach a session or an expiry of one lease in each request that takes or renews the lock, and let no waiter extend it. \
-                 If there is an expiry, check its unit.",
+                 If there is an expiry, check its unit, and never add to the time that is left.",
             ),
             Defect::StalledWaiter => (
                 "does not take a lock that has become free",

@@ -205,7 +205,7 @@ mod tests {
             ("\ndefects = []", "needs `format = 3`"),
             ("format = 3\ndefects = [\"late\"]", "is not a defect"),
             ("format = 3\ndefects = \"late-grant\"", "a list of names"),
-            ("\nformat = 6", "newer Fencepost"),
+            ("\nformat = 7", "newer Fencepost"),
         ] {
             let error = parse("e.toml", text).unwrap_err().to_string();
             assert!(

@@ -179,6 +179,18 @@ impl Example {
     }
 }
 
+/// A request by which a lone holder renews or checks its lock.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Renewal {
+    /// Its [pattern](Step::pattern), without the server and the answer.
+    pub(crate) request: String,
+    /// The whole pattern, if it was answered within the first lease.
+    pub(crate) success: Option<String>,
+    /// Whether it is sent during endless work, and not only before the write.
+    pub(crate) is_periodic: bool,
+    pub(crate) can_write: bool,
+}
+
 /// What the runs without rivals and faults have shown about the workers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traits {
@@ -200,14 +212,17 @@ pub(crate) struct Traits {
     /// Whether every worker has a support file that reports errors, and so has agreed to the rules of a working lock.
     pub(crate) reports_errors: bool,
     /// Whether the support file or the application file is new enough to have agreed to the rules of
-    /// [recovery](Property::is_about_recovery).
+    /// recovery.
     pub(crate) promises_recovery: bool,
+    /// Whether the support file knows the properties of [format 6](Property::needs_format_6).
+    pub(crate) has_format_6: bool,
     /// Whether A can run two threads that contend.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
     pub(crate) usual_exchanges: BTreeSet<String>,
     /// The patterns of its requests during its work.
     pub(crate) heartbeats: BTreeSet<String>,
+    pub(crate) renewals: Vec<Renewal>,
     /// How many requests a worker sends before it asks for the lock.
     pub(crate) setup_requests: usize,
     /// Without a key: whether the lock ends when its holder's connection closes.
@@ -250,6 +265,8 @@ impl Traits {
             | Property::WorkerExit
             | Property::IdleLock
             | Property::SecondUse
+            | Property::UseAfterFault
+            | Property::RenewalMargin
             | Property::CopyRecovery
             | Property::CopyExit
             | Property::Check(_) => None,
@@ -260,7 +277,10 @@ impl Traits {
             }
             Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate) => writes,
             Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
-            Property::Audited(_) | Property::ShortLease | Property::UnreleasedLock => grants,
+            Property::Audited(_)
+            | Property::ShortLease
+            | Property::GrowingLease
+            | Property::UnreleasedLock => grants,
             Property::LeakedLock => {
                 grants.or((!self.lingers).then_some("the workers exit at once"))
             }
@@ -420,8 +440,8 @@ pub(crate) struct Findings {
     pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
     /// Whether a fault could have ended at an event that is newer than the expectations file.
     pub(crate) has_untried_ends: bool,
-    /// Whether a worker has begun the round that a schedule adds.
-    pub(crate) has_added_round: bool,
+    /// The number of schedules in which a worker has begun an added round.
+    pub(crate) added_rounds: usize,
     /// Why the schedules with an added worker were left out.
     pub(crate) added_worker_obstacle: Option<String>,
     /// The entries of the server file that were applied. One that matches the acquisition is not.

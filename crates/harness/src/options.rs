@@ -371,8 +371,10 @@ impl Options {
                 "restart-empty would also delete the data on the lock's server; choose another --store",
             ));
         }
-        if self.rounds.is_some() && self.schedule.as_ref().is_some_and(|it| it.adds_round) {
-            return Err(Error::new("/twice sets the rounds; leave out --rounds"));
+        if self.rounds.is_some() && self.schedule.as_ref().is_some_and(Schedule::adds_round) {
+            return Err(Error::new(
+                "/twice and /again set the rounds; leave out --rounds",
+            ));
         }
         if self.rounds() == 1 && self.schedule.as_ref().is_some_and(|it| it.rest.is_some()) {
             return Err(Error::new(
@@ -595,10 +597,10 @@ impl Options {
     }
 
     pub(crate) fn rounds_in(&self, schedule: &Schedule) -> usize {
-        self.rounds() + usize::from(schedule.adds_round)
+        self.rounds() + usize::from(schedule.adds_round())
     }
 
-    /// Whether one schedule gets a second round.
+    /// Whether some schedules get a second round.
     pub(crate) fn adds_round(&self) -> bool {
         self.policy.adds_round() && self.rounds.is_none()
     }

@@ -18,7 +18,7 @@ pub(crate) struct Policy {
 
 impl Policy {
     /// That of a test without an expectations file.
-    pub(crate) const CURRENT: Policy = Policy { format: 5 };
+    pub(crate) const CURRENT: Policy = Policy { format: 6 };
     /// That of a file without a `format`.
     pub(crate) const OLDEST: Policy = Policy { format: 1 };
 
@@ -82,7 +82,12 @@ impl Policy {
         self.format >= 4
     }
 
-    /// Whether a search adds a schedule with two rounds.
+    /// Whether a search leaves out schedules that it has without an expectations file.
+    pub(crate) fn omits_schedules(self) -> bool {
+        self.format < 5
+    }
+
+    /// Whether a search adds schedules with two rounds.
     pub(crate) fn adds_round(self) -> bool {
         self.format >= 5
     }
@@ -102,7 +107,8 @@ impl Policy {
             1 => property <= Property::WorkDone && property != Audited::UnlockedWrite.into(),
             2 => property <= Property::WorkerFailure,
             3 => property <= Property::UnreleasedLock,
-            4 => !property.is_about_recovery(),
+            4 => !property.warns_older_files(),
+            5 => !property.needs_format_6(),
             _ => true,
         }
     }

@@ -22,6 +22,9 @@ pub(crate) enum Property {
     WorkerExit,
     IdleLock,
     SecondUse,
+    UseAfterFault,
+    GrowingLease,
+    RenewalMargin,
     /// Each copy of an application goes back to its usual work.
     CopyRecovery,
     /// Without a fault, each copy of an application ends as a lone one does.
@@ -54,6 +57,9 @@ impl Property {
             Property::WorkerExit,
             Property::IdleLock,
             Property::SecondUse,
+            Property::UseAfterFault,
+            Property::GrowingLease,
+            Property::RenewalMargin,
         ];
         Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
@@ -76,6 +82,9 @@ impl Property {
             Property::WorkerExit => "worker-exit",
             Property::IdleLock => "idle-lock",
             Property::SecondUse => "second-use",
+            Property::UseAfterFault => "use-after-fault",
+            Property::GrowingLease => "growing-lease",
+            Property::RenewalMargin => "renewal-margin",
             Property::CopyRecovery => "copy-recovery",
             Property::CopyExit => "copy-exit",
             Property::Check(check) => &check.name,
@@ -87,8 +96,13 @@ impl Property {
         (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
     }
 
-    /// Whether it is about what a process does after a fault, beside a rival, or after its first use of the lock. Its violation can be by design.
-    pub(crate) fn is_about_recovery(self) -> bool {
+    /// Whether it came with format 6 of the expectations and the support files.
+    pub(crate) fn needs_format_6(self) -> bool {
+        (Property::UseAfterFault..=Property::RenewalMargin).contains(&self)
+    }
+
+    /// Whether its violation is a warning with a file that is older than the property.
+    pub(crate) fn warns_older_files(self) -> bool {
         self > Property::WaitingCost && !matches!(self, Property::Check(_))
     }
 

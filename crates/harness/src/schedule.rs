@@ -241,6 +241,14 @@ impl Kind {
         )
     }
 
+    /// Whether a worker, a clock or the data never gets over it.
+    pub(crate) fn is_permanent(self) -> bool {
+        matches!(self, Kind::Crash | Kind::Isolate | Kind::Shutdown)
+            || self.clock_shift(0).is_some()
+            || self.breaks_server()
+            || self.is_lag()
+    }
+
     /// Whether it affects all workers, and not only the one whose request it happens at.
     pub(crate) fn strikes_server(self) -> bool {
         self.breaks_server()
@@ -464,6 +472,7 @@ pub(crate) struct Rest(u8);
 const REST: &str = "rest-";
 const THREADS: &str = "threads";
 const TWICE: &str = "twice";
+const AGAIN: &str = "again";
 const COPIES: &str = "copies-";
 const LATE: &str = "late";
 const START: &str = "start-";
@@ -498,7 +507,15 @@ impl fmt::Display for Rest {
     }
 }
 
-/// Everything that varies between two runs: `WORKLOAD[/threads][/twice][/START][/REST][/FAULT]...`.
+/// When the workers take a second round, although no option asks for one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum AddedRound {
+    AfterUsualRest,
+    AfterFaults,
+}
+
+/// Everything that varies between two runs:
+/// `WORKLOAD[/threads][/twice][/START][/REST][/FAULT]...[/again]`.
 ///
 /// For an application it is `[copies-N/][late/]FAULT[/FAULT]...`, or `none`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -506,8 +523,7 @@ pub(crate) struct Schedule {
     pub(crate) workload: Workload,
     /// Whether A runs two threads that contend.
     pub(crate) has_threads: bool,
-    /// Whether each worker has two rounds, although no option asks for that.
-    pub(crate) adds_round: bool,
+    pub(crate) added_round: Option<AddedRound>,
     /// Whether the other copies of an application start only at the first fault or yield of A.
     pub(crate) is_late: bool,
     /// When the workers start.
@@ -533,7 +549,7 @@ impl Schedule {
         Schedule {
             workload,
             has_threads: false,
-            adds_round: false,
+            added_round: None,
             is_late: false,
             start: 0,
             rest: None,
@@ -583,13 +599,27 @@ impl Schedule {
 
     /// Whether the search adds faults to it.
     pub(crate) fn has_default_times(&self) -> bool {
-        self.start == 0 && self.rest.is_none() && !self.adds_round
+        self.start == 0 && self.rest.is_none() && !self.adds_round()
+    }
+
+    pub(crate) fn adds_round(&self) -> bool {
+        self.added_round.is_some()
+    }
+
+    pub(crate) fn adds_round_after_faults(&self) -> bool {
+        self.added_round == Some(AddedRound::AfterFaults)
     }
 
     /// How long a worker sleeps between its rounds.
     pub(crate) fn rest_of(&self, worker: usize, lease: Millis) -> Millis {
-        // Some defects need a second round at once, and others one after the first lease has ended.
-        let default = Rest(if worker == 0 { 0 } else { 15 });
+        let default = Rest(match (self.adds_round_after_faults(), worker) {
+            // These outlast a fault and the lease that it leaves. A rival comes back while A holds.
+            (true, 0) => 40,
+            (true, _) => 38,
+            // Some defects need a second round at once, and others one after the first lease.
+            (false, 0) => 0,
+            (false, _) => 15,
+        });
         lease * Millis::from(self.rest.unwrap_or(default).0) / 10
     }
 
@@ -622,7 +652,7 @@ impl Schedule {
         (
             self.fault_count(),
             faults.len(),
-            (self.adds_round, self.has_threads),
+            (self.added_round, self.has_threads),
             self.workload.0.len(),
             self.workload.clone(),
             (self.is_late, self.start, self.rest),
@@ -655,7 +685,18 @@ impl FromStr for Schedule {
             None => Schedule::of_copies(copies.unwrap_or(2)).workload,
         };
         let has_threads = parts.next_if_eq(&THREADS).is_some();
-        let adds_round = parts.next_if_eq(&TWICE).is_some();
+        let is_twice = parts.next_if_eq(&TWICE).is_some();
+        let added_round = if parts.clone().next_back() == Some(AGAIN) {
+            if is_twice || has_threads || workload.0.iter().any(|work| *work > Work::Long) {
+                return Err(format!(
+                    "/{AGAIN} needs workers with short or long work, and no /{TWICE} or /{THREADS}"
+                ));
+            }
+            parts.next_back();
+            Some(AddedRound::AfterFaults)
+        } else {
+            is_twice.then_some(AddedRound::AfterUsualRest)
+        };
         let start = parts
             .next_if(|it| it.starts_with(START))
             .map_or(Ok(0), |text| {
@@ -687,7 +728,7 @@ impl FromStr for Schedule {
         Ok(Schedule {
             workload,
             has_threads,
-            adds_round,
+            added_round,
             is_late,
             start,
             rest,
@@ -710,14 +751,18 @@ impl fmt::Display for Schedule {
         if self.has_threads {
             write!(out, "/{THREADS}")?;
         }
-        if self.adds_round {
+        if self.added_round == Some(AddedRound::AfterUsualRest) {
             write!(out, "/{TWICE}")?;
         }
         if self.start > 0 {
             write!(out, "/{START}{}ms", self.start)?;
         }
         self.rest.map_or(Ok(()), |it| write!(out, "/{it}"))?;
-        self.faults.iter().try_for_each(|it| write!(out, "/{it}"))
+        self.faults.iter().try_for_each(|it| write!(out, "/{it}"))?;
+        if self.adds_round_after_faults() {
+            write!(out, "/{AGAIN}")?;
+        }
+        Ok(())
     }
 }
 
@@ -736,6 +781,7 @@ mod tests {
             "short,short/B:0:clock-ahead/A:2:yield",
             "short/threads/A:7:delay-reply-until-hold",
             "short,short/twice",
+            "long,short/A:2:restart/again",
             "endless,short/B:12:isolate",
             "long,short/start-300ms/rest-0.4/A:1:cancel",
             "short,short/A:3:pause-until-store-2",
@@ -750,6 +796,8 @@ mod tests {
         for (text, message) in [
             ("pause", "starts with its workload"),
             ("short/threads/A:3:pause", "both threads"),
+            ("short,short/twice/again", "no /twice"),
+            ("A:3:pause/again", "needs workers"),
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),
             ("short,short/start-2s", "start-1ms to start-999ms"),

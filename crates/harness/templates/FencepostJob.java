@@ -63,6 +63,7 @@ class FencepostJob implements Cloneable {
         say("accept shutdown");
         say("fencepost reports errors");
         say("fencepost promises recovery");
+        say("fencepost format 6");
         takeTurns(useLock);
         if (secondThread != null) {
             secondThread.join();

@@ -68,6 +68,7 @@ func (job *Job) Serve(useLock func(context.Context) error) {
 	job.say("accept shutdown")
 	job.say("fencepost reports errors")
 	job.say("fencepost promises recovery")
+	job.say("fencepost format 6")
 	job.takeTurns(useLock)
 	job.secondThread.Wait()
 	// A service lives on, and so does whatever its library has left running.

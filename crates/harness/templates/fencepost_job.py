@@ -50,6 +50,7 @@ class Job:
         self._say("accept shutdown")
         self._say("fencepost reports errors")
         self._say("fencepost promises recovery")
+        self._say("fencepost format 6")
         self._take_turns(use_lock)
         if self._second_thread:
             self._second_thread.join()

@@ -116,6 +116,7 @@ impl Job {
         println!("accept shutdown");
         println!("fencepost reports errors");
         println!("fencepost promises recovery");
+        println!("fencepost format 6");
         Ok(())
     }
 

@@ -64,7 +64,7 @@ impl Report {
             .undecided_summary()
             .filter(|_| self.status() == Status::Failed);
         let undecided = joined(undecided.map(|it| format!(" Also {it}.")), "");
-        let warned = rules.unenforced_recoveries().into_iter();
+        let warned = rules.warned_examples().into_iter();
         let warned = warned.flat_map(|it| it.violation.defects()).into_set();
         let mut notes = rules.defects_with(Standing::Note);
         notes.retain(|it| !warned.contains(it));

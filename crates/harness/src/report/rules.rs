@@ -85,7 +85,7 @@ impl<'a> Rules<'a> {
     /// Whether both the expectations file and the workers' contract know the property.
     pub(super) fn enforces(self, property: Property) -> bool {
         let (traits, is_known) = (&self.findings.traits, self.options.policy.knows(property));
-        match property.is_about_recovery() {
+        match property.warns_older_files() {
             true => is_known && self.is_promised(property) || self.options.deny_warnings,
             false => is_known && (traits.reports_errors || !property.needs_support_file()),
         }
@@ -95,18 +95,19 @@ impl<'a> Rules<'a> {
         self.options.application.is_some_and(|it| it.is_strict)
     }
 
-    /// Whether the support file or the application file knows this rule of recovery.
+    /// Whether the support file or the application file knows this property.
     pub(super) fn is_promised(self, property: Property) -> bool {
         match property {
             Property::CopyExit => self.is_strict(),
+            _ if property.needs_format_6() => self.findings.traits.has_format_6,
             _ => self.findings.traits.promises_recovery,
         }
     }
 
-    /// The simplest example of each failure to recover that only the age of a file keeps from failing the test.
-    pub(super) fn unenforced_recoveries(self) -> Vec<&'a Example> {
+    /// The simplest example of each finding that only the age of a file keeps from failing.
+    pub(super) fn warned_examples(self) -> Vec<&'a Example> {
         let mut examples = self.examples(|it| {
-            it.property.is_about_recovery()
+            it.property.warns_older_files()
                 && !self.enforces(it.property)
                 && !self.is_accepted(it)
                 && !self.is_expected(it.property)

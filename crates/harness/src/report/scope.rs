@@ -136,7 +136,7 @@ impl Report {
             ),
             (
                 current.adds_round() && !options.adds_round(),
-                "the schedule with two rounds",
+                "the schedules with two rounds",
             ),
         ];
         let schedules = schedules
@@ -154,7 +154,7 @@ impl Report {
             names => format!("the search omits {names}, and "),
         };
         let (format, notes) = (Policy::CURRENT.format_line(), joined(notes, ", "));
-        (policy != Policy::CURRENT).then(|| {
+        policy.omits_schedules().then(|| {
             format!(
                 "Warning: the expectations file has no `{format}`, so {omitted}these \
                  properties are only notes: {notes}. Set that format, or run with --save-expect instead."
@@ -173,7 +173,7 @@ impl Report {
         ))
     }
 
-    fn recovery_warnings(&self) -> impl Iterator<Item = String> {
+    fn newer_rule_warnings(&self) -> impl Iterator<Item = String> {
         let upgrade = |property| match self.options.application {
             _ if self.rules().is_promised(property) => format!(
                 "set `{}` in the expectations file",
@@ -185,7 +185,7 @@ impl Report {
                     .to_owned()
             }
         };
-        let examples = self.rules().unenforced_recoveries().into_iter();
+        let examples = self.rules().warned_examples().into_iter();
         examples.map(move |it| {
             format!(
                 "Warning: {} leads to {names}: {}. If that is by design, use --accept {names}. To fail on it, use --deny-warnings, or {upgrade}.",
@@ -237,7 +237,7 @@ impl Report {
             ),
             None => self.worker_warnings(),
         };
-        warnings.splice(..0, self.recovery_warnings());
+        warnings.splice(..0, self.newer_rule_warnings());
         let loose_matches = findings.loose_match_warning.clone();
         let undelayed = self
             .undelayed_commit()
@@ -416,7 +416,10 @@ impl Report {
         };
         let rounds = match &options.schedule {
             Some(schedule) => count(options.rounds_in(schedule), "round"),
-            None if findings.has_added_round => "1 round, and 2 in one schedule".to_owned(),
+            None if findings.added_rounds > 0 => format!(
+                "1 round, and 2 in {}",
+                count(findings.added_rounds, "schedule")
+            ),
             None => count(options.rounds(), "round"),
         };
         let permits = count(options.permits(), "permit");

@@ -128,7 +128,7 @@ impl Report {
         let (defect, first) = (found.defect, found.shown[0]);
         let remark = match found.standing {
             Standing::Failed => String::new(),
-            Standing::Note if first.violation.property.is_about_recovery() => {
+            Standing::Note if first.violation.property.warns_older_files() => {
                 " (warning)".to_owned()
             }
             other => format!(" ({})", other.name()),

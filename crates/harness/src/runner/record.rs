@@ -377,6 +377,7 @@ pub(crate) struct Conduct {
     pub(crate) reports_errors: bool,
     /// Whether that file has agreed to the rules of recovery.
     pub(crate) promises_recovery: bool,
+    pub(crate) has_format_6: bool,
     pub(crate) errors: Vec<ReportedError>,
     /// A line that it has printed on standard error.
     pub(crate) logged_error: Option<String>,
@@ -414,6 +415,10 @@ pub(crate) struct Record {
     pub(crate) grants: Vec<Grant>,
     /// When each request was sent, by the moment of its step.
     pub(crate) sendings: BTreeMap<Moment, Moment>,
+    /// The errors with which lock servers have answered workers, by the moment of their step.
+    pub(crate) error_replies: BTreeMap<Moment, String>,
+    /// Likewise, the commands in each request of a lone worker.
+    pub(crate) accesses: BTreeMap<Moment, Vec<Access>>,
     pub(crate) changes: Vec<Change>,
     pub(crate) holds: Vec<Hold>,
     pub(crate) writes: Vec<Write>,

@@ -31,6 +31,8 @@ pub(crate) enum Priority {
     Other,
     /// A fault at a request that precedes the acquisition.
     Setup,
+    /// A schedule that has run, with one more round.
+    AddedRound,
 }
 
 /// A fault or a yield to add to a schedule.

@@ -380,11 +380,9 @@ culprit.unwrap_or_default()
         self.searched = self.output.len();
     }
 
-    /// The last line of the output that names an error.
+    /// The last line of the output that names an error or a panic.
     pub(crate) fn last_error(&self) -> Option<String> {
-        last_line_with(&self.output(), |it| {
-            it.contains("Error") || it.contains("Exception") || it.starts_with("ERROR:  ")
-        })
+        last_error(&self.output())
     }
 
     /// The last line since the previous call that names an error, or else has the log level of one.
@@ -463,6 +461,32 @@ fn describe(wait: &BusyWait) -> String {
         false => format!("keeps calling `{}`", wait.calls.join("` and `")),
     };
     format!("\n  The process `{command}` {activity}.")
+}
+
+fn last_error(output: &str) -> Option<String> {
+    const RUST_PANIC: &str = " panicked at ";
+    // Rust prints the message below the place of a panic.
+    let lines = output.lines().flat_map(|line| {
+        let is_continued = line.contains(RUST_PANIC) && line.ends_with(':');
+        // The path of a crate's source would leave no room for it.
+        if is_continued {
+            ["panic: ", ""]
+        } else {
+            [line, "\n"]
+        }
+    });
+    let output = String::from_iter(lines);
+    // The stack frames after a panic can have any name.
+    let panic = last_line_with(&output, |line| {
+        line.contains(RUST_PANIC)
+            || line.starts_with("panic: ")
+            || line.starts_with("fatal error: ")
+    });
+    panic.or_else(|| {
+        last_line_with(&output, |line| {
+            line.contains("Error") || line.contains("Exception") || line.starts_with("ERROR:  ")
+        })
+    })
 }
 
 /// Stack frames and the lines of the worker contract do not count.

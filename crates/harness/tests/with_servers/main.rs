@@ -9,6 +9,7 @@ mod common;
 #[path = "."]
 mod with_servers {
     mod added_worker;
+    mod after_fault;
     mod applications;
     mod compiled;
     mod confirmed;

@@ -4,20 +4,24 @@ use fencepost_harness::{Report, Status};
 
 use crate::common::{json, run, test_each, with_habits, worker};
 
-const CURRENT: &str = "../../templates";
+pub(crate) const CURRENT: &str = "../../templates";
 const RELEASED: &str = "../released/format-4";
 const WITHOUT_FAULTS: &str = "--workload short --faults 0 --yields 0";
 
 fn test(support: &str, options: &str, defects: &str) -> Report {
+    test_script("recovery.py", support, options, defects)
+}
+
+pub(crate) fn test_script(script: &str, support: &str, options: &str, defects: &str) -> Report {
     let directory = tempfile::tempdir().unwrap();
-    for (from, name) in [(".", "recovery.py"), (support, "fencepost_job.py")] {
+    for (from, name) in [(".", script), (support, "fencepost_job.py")] {
         std::fs::copy(
             worker(&format!("{from}/{name}")),
             directory.path().join(name),
         )
         .unwrap();
     }
-    let script = directory.path().join("recovery.py");
+    let script = directory.path().join(script);
     let mut command = vec!["python3", script.to_str().unwrap()];
     command.extend(defects.split_whitespace());
     run(
@@ -28,7 +32,7 @@ fn test(support: &str, options: &str, defects: &str) -> Report {
 }
 
 #[track_caller]
-fn assert_verdict(report: &Report, status: Status, words: &str) {
+pub(crate) fn assert_verdict(report: &Report, status: Status, words: &str) {
     let text = report.text();
     assert_eq!(report.status(), status, "{text}");
     assert!(text.lines().next().unwrap().contains(words), "{text}");
@@ -87,7 +91,7 @@ fn a_stated_number_of_rounds_or_an_older_file_adds_none() {
     let older = format!("--expect {}", file.path().display());
     for (option, warning) in [
         ("--rounds 1", "[]"),
-        (&older, "omits the schedule with two rounds"),
+        (&older, "omits the schedules with two rounds"),
     ] {
         let report = test(
             CURRENT,
@@ -110,7 +114,7 @@ fn bounds(report: &Report) -> String {
 #[ignore = "needs Redis and Python"]
 fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
     let scope = bounds(&test(CURRENT, WITHOUT_FAULTS, ""));
-    assert!(scope.contains("1 round, and 2 in one schedule"), "{scope}");
+    assert!(scope.contains("1 round, and 2 in 1 schedule"), "{scope}");
     let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
     assert_verdict(&ignoring, Status::Passed, "Passed: nothing was found.");
     assert!(

@@ -16,7 +16,7 @@ const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 fn a_released_expectations_file_still_passes() {
     let report = seeded(&format!("--expect {RELEASED}/expectations.toml"), "");
     assert_eq!(report.status(), Status::Passed, "{}", report.text());
-    assert!(report.text().contains("has no `format = 5`"));
+    assert!(report.text().contains("has no `format = 6`"));
 }
 
 #[test]

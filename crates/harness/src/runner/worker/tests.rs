@@ -292,3 +292,14 @@ mod with_runtimes {
         }
     }
 }
+
+#[test]
+fn a_panic_is_quoted_with_its_message() {
+    for output in [
+        "thread 'main' (7) panicked at src/lock.rs:3:9:\noverflow\nnote: run with a backtrace",
+        "panic: overflow\n\ngoroutine 1 [running]:\nmain.wrapError()",
+        "Error: earlier\nthread 'renewer' panicked at a.rs:1:1:\noverflow\n  3: Error::new",
+    ] {
+        assert_eq!(super::last_error(output).unwrap(), "panic: overflow");
+    }
+}

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use fencepost_document::collections::OrderBy;
 
-use super::text::{excerpt, list, without_identifiers, word};
+use super::text::{checksum, excerpt, list, without_identifiers, word};
 use super::{Codec, Effect, Fields, Message, Reply, Session};
 
 pub(crate) const DELETE: i32 = 2;
@@ -137,11 +137,18 @@ fn path(bytes: &[u8]) -> String {
     let runs = text
         .as_bytes()
         .chunk_by(|a, b| is_random(a) == is_random(b));
-    runs.map(|run| match is_random(&run[0]) && run.len() >= 32 {
-        true => "…".into(),
-        false => String::from_utf8_lossy(run),
-    })
-    .collect()
+    let shown: String = runs
+        .map(|run| match is_random(&run[0]) && run.len() >= 32 {
+            true => "…".into(),
+            false => String::from_utf8_lossy(run),
+        })
+        .collect();
+    // The ellipsis must not hide what tells the nodes of a queue apart.
+    match sequence_number(bytes) {
+        _ if !shown.ends_with('…') => shown,
+        Some(number) => shown + &String::from_utf8_lossy(number),
+        None => shown + &checksum(bytes),
+    }
 }
 
 /// The number that the server has appended to the name of a sequential node.
@@ -260,6 +267,13 @@ mod tests {
             "error NoNode"
         );
         assert!(codec.requests(b"*1\r\n$4\r\nPING\r\n").is_none());
+    }
+
+    #[test]
+    fn shortened_nodes_stay_distinct() {
+        let node = |id: &str, end| path(format!("lock-{}{end}", id.repeat(16)).as_bytes());
+        assert_eq!(node("a1", "-0000000007"), "lock…0000000007");
+        assert_ne!(node("a1", ""), node("b2", ""));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use redis_protocol::{resp2, resp3};
 
 use super::resp_keys::{keys, queues};
 use super::resp_timeout::timeout;
-use super::text::{list, word};
+use super::text::{key, list, word};
 use super::{
     Codec, DATA_KEY, Delivery, Effect, Message, Reply, UNKNOWN_NAME, mentions_unknown_name,
 };
@@ -105,7 +105,14 @@ fn message(words: &[Vec<u8>]) -> Message {
     let text = |index: usize| String::from_utf8_lossy(words.get(index).map_or(&[], |it| it));
     let name = text(0).to_uppercase();
     let rest = words.get(1..).unwrap_or_default();
-    let arguments = rest.iter().map(|it| word(it));
+    let targets = keys(&name, rest);
+    let arguments = rest.iter().map(|argument| {
+        if targets.iter().any(|target| target.as_bytes() == argument) {
+            key(argument)
+        } else {
+            word(argument)
+        }
+    });
     let is_setup = SETUP.contains(&name.as_str());
     Message {
         // The first argument is usually a key or a script.
@@ -119,7 +126,7 @@ fn message(words: &[Vec<u8>]) -> Message {
         } else {
             Effect::Write
         },
-        targets: keys(&name, rest),
+        targets,
         queues: queues(&name, rest),
         is_setup,
         concerns_others: is_setup && ABOUT_OTHERS.contains(&text(1).to_uppercase().as_str()),
@@ -335,6 +342,16 @@ mod with_servers {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn long_keys_stay_distinct() {
+        let text = |job: &str| {
+            let name = "tenant:".repeat(12) + job + ":lock";
+            message(&["DEL".into(), name.into()]).text
+        };
+        assert_ne!(text("billing"), text("mailing"));
+        assert!(text("billing").len() < 80);
+    }
 
     #[test]
     fn a_rejected_transaction_keeps_its_frame() {

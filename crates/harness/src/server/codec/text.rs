@@ -1,13 +1,33 @@
 //! Puts the bytes of a message on one line of a timeline.
 
+use std::hash::{DefaultHasher, Hasher};
+
 use fencepost_document::wording::truncated;
 
 const LONGEST_WORD: usize = 36;
+const LONGEST_KEY: usize = 60;
 const MOST_WORDS: usize = 10;
 
 /// Printable ASCII on one line. A long word is cut, and ends with an ellipsis.
 pub(crate) fn word(bytes: &[u8]) -> String {
     excerpt(bytes, LONGEST_WORD)
+}
+
+/// As [`word`], but two keys that are cut still differ.
+pub(crate) fn key(bytes: &[u8]) -> String {
+    let text = excerpt(bytes, LONGEST_KEY);
+    if text.contains('…') {
+        text + &checksum(bytes)
+    } else {
+        text
+    }
+}
+
+/// Stands for the bytes that an ellipsis hides. It has only digits, which patterns leave out.
+pub(super) fn checksum(bytes: &[u8]) -> String {
+    let mut hasher = DefaultHasher::new();
+    hasher.write(bytes);
+    format!("{:06}", hasher.finish() % 1_000_000)
 }
 
 /// As [`word`], with another limit.

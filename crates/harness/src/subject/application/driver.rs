@@ -25,7 +25,7 @@ use crate::runner::run::{Driver, Run};
 use crate::runner::worker::{SHOWN_LINES, Worker};
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
 use crate::server::codec::generic::long_runs;
-use crate::server::codec::text::word;
+use crate::server::codec::text::key as key_text;
 use crate::server::codec::{Effect, Reply};
 use crate::server::ending;
 use crate::server::node::PRIMARY;
@@ -258,7 +258,7 @@ impl Driver for Copies {
             let is_gone = *server == node && !keys.contains_key(key);
             if is_gone && matches!(origin, Origin::Time) {
                 run.record
-                    .note(None, format!("{name}: `{}` expires", word(key)));
+                    .note(None, format!("{name}: `{}` expires", key_text(key)));
                 let (at, key) = (run.record.moment(), String::from_utf8_lossy(key).into());
                 run.record.expiries.push(Expiry { at, node, key });
             }

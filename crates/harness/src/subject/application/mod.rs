@@ -206,6 +206,11 @@ impl Subject for ApplicationTest {
         extensions
     }
 
+    /// Each run already includes the time to recover.
+    fn plan_longer_run(&mut self, _: &Outcome) -> Option<Trial> {
+        None
+    }
+
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let run = |lane: &mut Lane| {
             let (mut record, mut violations) = self.run_and_check(lane, &trial.schedule, None)?;

@@ -1,4 +1,4 @@
-//! The one schedule in which each worker uses its lock object a second time.
+//! The schedule without faults in which each worker uses its lock object a second time.
 //!
 //! A worker may be written for one round, so whatever only the second shows is a finding of its own, which can be
 //! accepted, and which is a warning under an older contract.
@@ -14,7 +14,7 @@ use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
 use crate::runner::record::{ErrorKind, Record};
 use crate::runner::trial::{Outcome, Trial};
-use crate::schedule::{Schedule, Work, worker_name};
+use crate::schedule::{AddedRound, Schedule, Work, worker_name};
 
 pub(super) fn schedule(options: &Options) -> Option<Schedule> {
     let mut workload = options
@@ -25,7 +25,7 @@ pub(super) fn schedule(options: &Options) -> Option<Schedule> {
         *work = Work::Short;
     }
     Some(Schedule {
-        adds_round: true,
+        added_round: Some(AddedRound::AfterUsualRest),
         ..Schedule::without_faults(workload)
     })
 }
@@ -70,7 +70,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     }
 
     let mut once = trial.schedule;
-    once.adds_round = false;
+    once.added_round = None;
     let once = workers.examine(lane, Trial::of(once))?;
     // An error that means "taken" would also have met the waiter of a single round.
     let ambiguities = &once.observations.ambiguities;
@@ -86,7 +86,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     let new = outcome
         .violations
         .iter()
-        .filter(|it| is_new_failure(it, &once.violations));
+        .filter(|new| !new.property.needs_format_6() && is_new_failure(new, &once.violations));
     let new = new.map(|it| {
         let worker = it.evidence.first().map(|it| it.worker);
         failed_reuse(record, worker, &it.message, it.steps)
@@ -96,20 +96,20 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     let classes = once.violations.iter().map(Violation::class).into_set();
     outcome
         .violations
-        .retain(|it| classes.contains(&it.class()));
+        .retain(|found| found.property.needs_format_6() || classes.contains(&found.class()));
     outcome.violations.extend(first);
     Ok(outcome)
 }
 
 /// A lock that is broken in one round can violate further properties in two, so a new failure needs a new defect.
-fn is_new_failure(violation: &Violation, known: &[Violation]) -> bool {
+pub(super) fn is_new_failure(violation: &Violation, known: &[Violation]) -> bool {
     let known = Vec::from_iter(known.iter().filter(|it| is_failure(it)));
     let defects = known.iter().flat_map(|it| it.defects()).into_set();
     is_failure(violation) && (known.is_empty() || !violation.defects().is_subset(&defects))
 }
 
 /// Whether it is more than a correct lock may show.
-fn is_failure(violation: &Violation) -> bool {
+pub(super) fn is_failure(violation: &Violation) -> bool {
     let defects = violation.defects();
     violation.cause != Cause::Lease
         && (defects.is_empty() || defects.iter().any(|it| !it.is_note()))
@@ -135,7 +135,12 @@ fn undeclared_error(record: &Record) -> Option<Violation> {
 }
 
 /// Without a `worker`, it is blamed on the first that has held.
-fn failed_reuse(record: &Record, worker: Option<usize>, message: &str, steps: usize) -> Violation {
+pub(super) fn failed_reuse(
+    record: &Record,
+    worker: Option<usize>,
+    message: &str,
+    steps: usize,
+) -> Violation {
     let first_holder = record.holds.first().map_or(0, |it| it.worker);
     Violation {
         property: Property::SecondUse,

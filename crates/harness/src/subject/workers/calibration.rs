@@ -8,10 +8,11 @@ use super::contract::{self, FLUSH};
 use super::file_checks::check_reset;
 use super::judge::is_lock_request;
 use super::ledger::shortest_lease;
+use super::renewals::renewals;
 use super::setup::Setup;
 use super::{Workers, probes};
 use crate::error::{Error, Result};
-use crate::findings::{Action, Step, Traits};
+use crate::findings::{Action, Renewal, Step, Traits};
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
@@ -34,9 +35,11 @@ struct SoloRun {
     ignores_work: bool,
     reports_errors: bool,
     promises_recovery: bool,
+    has_format_6: bool,
     accepts_threads: bool,
     usual_exchanges: Vec<String>,
     heartbeats: Vec<String>,
+    renewals: Vec<Renewal>,
     setup_requests: usize,
     server: String,
 }
@@ -104,6 +107,11 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         has_threads,
         reports_errors: solos.iter().all(|it| it.reports_errors),
         promises_recovery: solos.iter().all(|it| it.promises_recovery),
+        has_format_6: solos.iter().all(|solo| solo.has_format_6),
+        renewals: solos
+            .iter()
+            .flat_map(|solo| solo.renewals.clone())
+            .collect(),
         ignores_work: solos.iter().any(|it| it.ignores_work),
         usual_exchanges: solos
             .iter()
@@ -236,6 +244,8 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
         reports_errors: short.workers[worker].reports_errors,
         promises_recovery: short.workers[worker].promises_recovery,
+        has_format_6: short.workers[worker].has_format_6,
+        renewals: renewals(&short, &endless, workers.options.lease),
         accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
         setup_requests: setup_requests(&short, &hold),

@@ -5,6 +5,7 @@
 
 mod added_round;
 mod added_worker;
+mod after_fault;
 mod calibration;
 mod contract;
 mod driver;
@@ -14,6 +15,7 @@ mod ledger;
 mod order;
 mod plan;
 mod probes;
+mod renewals;
 mod setup;
 
 use self::added_worker::AddedWorker;
@@ -38,6 +40,7 @@ pub(super) struct Workers {
     traits: Traits,
     /// The entries of the lock server's file that do not match the acquisition.
     ignored: IgnoredRequests,
+    after_fault: after_fault::Plan,
 }
 
 impl Workers {
@@ -47,18 +50,23 @@ impl Workers {
             options: options.clone(),
             traits: Traits::default(),
             ignored: ignored.unwrap_or_default(),
+            after_fault: after_fault::Plan::default(),
+        }
+    }
+
+    fn setup(&self, schedule: &Schedule) -> Setup<'_> {
+        Setup {
+            rounds: self.options.rounds_in(schedule),
+            lingers: self.traits.lingers,
+            lock_key: self.traits.lock_key.as_deref(),
+            ..Setup::ONE_ROUND
         }
     }
 
     /// Runs a schedule, and the control runs that its violations need.
     fn examine(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let (options, traits, schedule) = (&self.options, &self.traits, &trial.schedule);
-        let setup = Setup {
-            rounds: options.rounds_in(schedule),
-            lingers: traits.lingers,
-            lock_key: traits.lock_key.as_deref(),
-            ..Setup::ONE_ROUND
-        };
+        let setup = self.setup(schedule);
         let record = self.run(lane, schedule, setup);
         let record = record.map_err(|it| options.with_repeat_command(it, schedule))?;
         let judge = Judge {
@@ -70,6 +78,7 @@ impl Workers {
         let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
             self.run(lane, schedule, Setup { silence, ..setup })
         })?;
+        violations.extend(self.failures_after_fault(lane, schedule, &record, &violations)?);
         violations.retain(|it| trial.is_new(it, options.policy));
         // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
         let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
@@ -124,8 +133,8 @@ impl Subject for Workers {
         let (ends, policy) = (record.triggers.len(), self.options.policy);
         record.triggers.retain(|it| policy.tries_end(*it));
         findings.has_untried_ends |= record.triggers.len() < ends;
-        let has_added_round = schedule.adds_round && added_round::was_begun(record);
-        findings.has_added_round |= has_added_round;
+        let has_added_round = schedule.adds_round() && added_round::was_begun(record);
+        findings.added_rounds += usize::from(has_added_round);
         // A worker that gives up after a fault of its own is like one that crashes.
         let has_given_up = |worker: &usize| {
             let is_struck = |it: &Fault| {
@@ -144,8 +153,17 @@ impl Subject for Workers {
             schedule,
             record,
         };
+        let starts = self.last_rounds(schedule, record, self.options.rounds_in(schedule));
+        let has_fault = schedule.fault_count() > 0;
+        let is_again = has_fault && schedule.adds_round_after_faults();
         for property in Property::all() {
-            if property == Property::SecondUse && !has_added_round {
+            if property == Property::UseAfterFault {
+                if !has_fault || starts.iter().all(Option::is_none) {
+                    findings.count_unjudged(property, "no round has followed a fault");
+                }
+            } else if is_again && self.options.schedule.is_none() {
+                findings.count_unjudged(property, "only the round after the fault was judged");
+            } else if property == Property::SecondUse && (is_again || !has_added_round) {
                 findings.count_unjudged(property, "no schedule has added a second round");
             } else if let Some(reason) = judge.why_not_judged(property) {
                 findings.count_unjudged(property, reason);
@@ -191,10 +209,19 @@ impl Subject for Workers {
         extensions
     }
 
+    fn plan_longer_run(&mut self, outcome: &Outcome) -> Option<Trial> {
+        let trial = self.after_fault.trial_after(outcome, self.options.lease);
+        trial.filter(|_| self.traits.lingers)
+    }
+
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-        match trial.schedule.adds_round {
-            true => added_round::judge(self, lane, trial),
-            false => self.examine(lane, trial),
+        let schedule = &trial.schedule;
+        if schedule.adds_round_after_faults() && schedule.fault_count() > 0 {
+            self.examine_again(lane, trial)
+        } else if schedule.adds_round() {
+            added_round::judge(self, lane, trial)
+        } else {
+            self.examine(lane, trial)
         }
     }
 

@@ -13,7 +13,7 @@ use self::messages::{
 };
 use super::grpc::{self, Event, PREFACE, Reader, Stream};
 use super::http::Http;
-use super::text::{list, without_identifiers, word};
+use super::text::{self, list, without_identifiers, word};
 use super::{Codec, DATA_KEY, Delivery, Effect, Message, Reply};
 
 #[derive(Default)]
@@ -33,12 +33,12 @@ fn decode<T: prost::Message + Default>(bytes: &[u8]) -> T {
 }
 
 fn range(range: &Range) -> String {
-    word(&range.key) + if range.end.is_empty() { "" } else { "*" }
+    text::key(&range.key) + if range.end.is_empty() { "" } else { "*" }
 }
 
 fn put(put: &Put) -> String {
     let lease = if put.lease == 0 { "" } else { " with a lease" };
-    format!("{} {}{lease}", word(&put.key), word(&put.value))
+    format!("{} {}{lease}", text::key(&put.key), word(&put.value))
 }
 
 fn comparison(it: &Comparison) -> String {
@@ -55,7 +55,7 @@ fn comparison(it: &Comparison) -> String {
         2 => "<",
         _ => "!=",
     };
-    format!("{target}({}) {operator} {value}", word(&it.key))
+    format!("{target}({}) {operator} {value}", text::key(&it.key))
 }
 
 fn operation(operation: &Operation) -> String {
@@ -117,12 +117,12 @@ fn request(method: &str, bytes: &[u8]) -> Message {
 }
 
 fn reply(method: &str, bytes: &[u8]) -> Option<String> {
-    let item = |it: &KeyValue| format!("{}: {}", word(&it.key), word(&it.value));
+    let item = |it: &KeyValue| format!("{}: {}", text::key(&it.key), word(&it.value));
     let change = |it: Change| {
         format!(
             "{} {}",
             if it.is_deletion { "DELETE" } else { "PUT" },
-            word(&it.item.unwrap_or_default().key)
+            text::key(&it.item.unwrap_or_default().key)
         )
     };
     Some(match method {

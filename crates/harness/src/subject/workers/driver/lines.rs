@@ -29,9 +29,11 @@ impl Run<'_, Rounds<'_>> {
         }
         let process = &self.lane.workers[worker];
         if let (Some(status), None) = (process.status, self.record.workers[worker].exit) {
+            let has_failed = !status.success() && self.record.fault_count(worker, Kind::Crash) == 0;
             let cause = process
                 .last_error()
-                .filter(|_| status.code().is_some_and(|it| it != 0));
+                .or_else(|| process.logged_error())
+                .filter(|_| has_failed);
             let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
             self.record
                 .mark(worker, Action::Drop, crate::server::ending(status) + &cause);
@@ -85,6 +87,7 @@ impl Run<'_, Rounds<'_>> {
             ["accept", "threads"] => conduct.accepts_threads = true,
             ["fencepost", "reports", "errors"] => conduct.reports_errors = true,
             ["fencepost", "promises", "recovery"] => conduct.promises_recovery = true,
+            ["fencepost", "format", "6"] => conduct.has_format_6 = true,
             ["fencepost", "error", kind, ref text @ ..] => {
                 if let Ok(kind) = named(kind, "a kind of error") {
                     self.read_error(worker, is_second, kind, shortened(&text.join(" ")));
@@ -128,9 +131,24 @@ impl Run<'_, Rounds<'_>> {
             self.trigger(Trigger::Drop, worker);
             self.silence(worker, Silence::AtDrop(hold));
             if self.record.is_waiting(worker, self.driver.setup.rounds) {
-                self.extend_horizon(0);
+                self.extend_horizon(self.time_to_added_round());
             }
         }
+    }
+
+    /// The longest time until a round after the faults begins, or zero if the schedule has none.
+    pub(super) fn time_to_added_round(&self) -> Millis {
+        if !self.schedule.adds_round_after_faults() {
+            return 0;
+        }
+        let lease = self.driver.options.lease;
+        let faults = self
+            .schedule
+            .faults
+            .iter()
+            .filter(|fault| !fault.kind.is_permanent());
+        let delay: Millis = faults.filter_map(|fault| fault.kind.duration(lease)).sum();
+        delay + self.schedule.rest_of(0, lease)
     }
 
     fn read_error(&mut self, worker: usize, is_second: bool, kind: ErrorKind, text: String) {

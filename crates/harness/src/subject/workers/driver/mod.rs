@@ -186,6 +186,15 @@ impl Driver for Rounds<'_> {
             run.offer(point, &request.pattern_with(node, &reply));
         }
         run.add_step(index, &request, &reply);
+        let at = run.record.moment();
+        if node != STORE && request.number.is_some() {
+            if let Some(error) = reply.error().or(reply.first_error.as_deref()) {
+                run.record.error_replies.insert(at, error.to_owned());
+            }
+            if run.driver.setup.alone.is_some() {
+                run.record.accesses.insert(at, request.accesses());
+            }
+        }
         if node == STORE {
             run.record.workers[worker].has_sent_write |= is_first_write(&request.text(), worker);
         } else if run.record.holds.is_empty() {
@@ -215,6 +224,7 @@ impl Driver for Rounds<'_> {
 
     fn inject(run: &mut Run<'_, Self>, Fault { worker, kind, .. }: Fault) -> Result<()> {
         if kind.is_command() {
+            run.extend_horizon(run.time_to_added_round());
             run.record.workers[worker].is_cancellable = false;
             run.lane.workers[worker].commands.send(kind)?;
             run.observe_worker(worker)?;

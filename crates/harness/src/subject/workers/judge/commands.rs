@@ -19,12 +19,29 @@ fn commands(step: &Step) -> impl Iterator<Item = &str> {
     commands.filter_map(|it| it.split([' ', '"']).find(|it| !it.is_empty()))
 }
 
-/// Whether it is a request that may take, renew or release a lock.
-pub(crate) fn is_lock_request(step: &Step) -> bool {
+/// The pattern of a request, without its server and its answer.
+pub(crate) fn bare_request(step: &Step) -> &str {
     let pattern = step.pattern.as_deref().unwrap_or_default();
     let request = pattern.split(" → ").next().unwrap_or_default();
+    request
+        .split_once(' ')
+        .map_or("", |(_server, request)| request)
+}
+
+/// Whether a step executes a [request](bare_request), alone or in a pipeline.
+pub(super) fn carries(step: &Step, request: &str) -> bool {
+    bare_request(step).contains(request) && commands(step).any(|command| command != "prepare")
+}
+
+/// ZooKeeper's client renews its session in this way after a broken connection.
+pub(super) fn resumes_session(step: &Step) -> bool {
+    commands(step).any(|command| command == "reconnect")
+}
+
+/// Whether it is a request that may take, renew or release a lock.
+pub(crate) fn is_lock_request(step: &Step) -> bool {
     // Unlike the text, the pattern has no data of an unknown protocol. It also shows the statement `-- ping` as one word.
-    let is_housekeeping = match Vec::from_iter(request.split_whitespace().skip(1))[..] {
+    let is_housekeeping = match Vec::from_iter(bare_request(step).split_whitespace())[..] {
         [] => false,
         [only] => is_among(&HOUSEKEEPING, only),
         [first, ..] => {

@@ -9,19 +9,20 @@ impl Judge<'_> {
     /// `None` if the run could have shown a violation.
     pub(crate) fn why_not_judged(&self, property: Property) -> Option<&'static str> {
         use Property::{
-            IdleLock, SlowHandover, StuckLock, UnexpectedError, UnfinishedWork, WaitingCost,
-            WorkerExit,
+            GrowingLease, IdleLock, RenewalMargin, SlowHandover, StuckLock, UnexpectedError,
+            UnfinishedWork, WaitingCost, WorkerExit,
         };
         Some(match property {
             Property::Audited(Audited::BeliefOverlap) => return None,
             _ if self.has_two_holding_threads() => "two threads of a worker hold at once",
             UnfinishedWork if self.traits.ignores_work => "a worker ignores the length of its work",
-            UnexpectedError | UnfinishedWork | SlowHandover | WaitingCost
+            UnexpectedError | UnfinishedWork | SlowHandover | WaitingCost | GrowingLease
+            | RenewalMargin
                 if !self.is_fault_free() =>
             {
                 "that needs a run without faults"
             }
-            SlowHandover if !self.record.applied.is_empty() => {
+            SlowHandover | GrowingLease | RenewalMargin if !self.record.applied.is_empty() => {
                 "that needs a run in the usual order"
             }
             WorkerExit | IdleLock if self.is_fault_free() => "that needs a run with a fault",

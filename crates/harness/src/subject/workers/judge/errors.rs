@@ -8,13 +8,17 @@ use crate::findings::Ambiguity;
 use crate::property::Property;
 use crate::runner::record::{Applied, End, ErrorKind, Hold, Moment, ReportedError};
 use crate::schedule::{Kind, worker_name};
-use crate::server::ending;
+
 use crate::server::node::STORE;
 
 impl Judge<'_> {
     /// A worker gets the lock and releases it without an error, unless a fault or the end of its lease explains one.
     pub(super) fn unexpected_errors(&self, worker: usize) -> impl Iterator<Item = Violation> {
         let errors = self.record.workers[worker].errors.iter().cloned();
+        // After a fault, an attempt may meet a dead connection or session. `stuck-lock` reports a
+        // worker whose attempts keep failing.
+        let errors = errors
+            .filter(|error| self.settings.last_round.is_none() || error.kind != ErrorKind::Acquire);
         errors.chain(self.death(worker)).filter_map(move |error| {
             let (name, stage) = match error.kind {
                 ErrorKind::Acquire if self.is_fault_free() => (Defect::AcquireError, "acquisition"),
@@ -37,7 +41,45 @@ impl Judge<'_> {
         })
     }
 
-    /// Its end without a fault, unless `worker-failure` reports it. Without a support file, a worker may exit to give up.
+    /// Adds to each message the error that the worker at fault has just got, if there is one.
+    pub(super) fn quote_errors(&self, violations: &mut [Violation]) {
+        for violation in violations {
+            let last_error = |worker: usize, steps: usize| {
+                let conduct = &self.record.workers[worker];
+                let contact = conduct.contacts.iter().rfind(|at| at.step <= steps)?;
+                let reported = || {
+                    let mut errors = conduct.errors.iter();
+                    let error = errors.rfind(|error| *contact < error.at && error.at.step <= steps);
+                    error.map(|error| &error.text)
+                };
+                Some((
+                    worker,
+                    self.record.error_replies.get(contact).or_else(reported)?,
+                ))
+            };
+            let error = if violation.property == Property::StuckLock {
+                let waiters = self.workers();
+                waiters
+                    .filter(|worker| self.record.is_waiting(*worker, self.settings.rounds))
+                    .find_map(|worker| last_error(worker, violation.steps))
+            } else {
+                let defects = violation.evidence.iter();
+                defects
+                    .filter(|evidence| evidence.defect().is_some())
+                    .find_map(|evidence| last_error(evidence.worker, evidence.steps))
+            };
+            if let Some((worker, text)) = error {
+                let text = text.trim_matches('"');
+                if !violation.message.contains(text.trim_end_matches('…')) {
+                    violation.message +=
+                        &format!("; {}'s last error is `{text}`", worker_name(worker));
+                }
+            }
+        }
+    }
+
+    /// The exit of a worker in a run without faults, as an error, unless `worker-failure` reports
+    /// it. Without a support file, a worker may exit to give up.
     pub(super) fn death(&self, worker: usize) -> Option<ReportedError> {
         let conduct = &self.record.workers[worker];
         let (at, status) = conduct
@@ -51,7 +93,7 @@ impl Judge<'_> {
         (self.is_fault_free() && self.worker_failure(worker).is_none()).then(|| ReportedError {
             kind,
             is_second: false,
-            text: format!("it {}", ending(status)),
+            text: format!("it {}", self.step(at).text),
             at,
         })
     }
@@ -125,7 +167,7 @@ impl Judge<'_> {
     /// A worker may fail if it cannot reach a majority, has lost its lease, or gives up on a lock that is taken.
     pub(super) fn worker_failure(&self, worker: usize) -> Option<Violation> {
         let record = self.record;
-        let (at, status) = record.workers[worker].exit.filter(|it| !it.1.success())?;
+        let (at, _) = record.workers[worker].exit.filter(|it| !it.1.success())?;
         let faults = self.faults_of(worker).filter(|it| it.from <= at);
         let failed_nodes: BTreeSet<_> = faults
             .map(|it| (it.fault.kind.fails_one_node() && it.node != STORE).then_some(it.node))
@@ -149,9 +191,9 @@ impl Judge<'_> {
             _ => return None,
         };
         let message = format!(
-            "{} {}, although {circumstance}",
+            "although {circumstance}, {} {}",
             worker_name(worker),
-            ending(status)
+            self.step(at).text
         );
         Some(Violation::of_library(
             Property::WorkerFailure,

@@ -23,11 +23,13 @@ impl Judge<'_> {
     fn successor(&self, hold: &Hold) -> Option<&Hold> {
         let end = hold.until.filter(|it| self.holds_at(*it).is_empty())?;
         let next = self.record.holds.iter().find(|it| it.from > end)?;
-        let was_waiting = self
-            .contacts(next.worker, Moment::default(), end)
-            .next()
-            .is_some()
-            && self.record.holds_of(next.worker).all(|it| it.from > end);
+        let start = self.start_of(next.worker);
+        let was_waiting = hold.from > self.start_of(hold.worker)
+            && self.contacts(next.worker, start, end).next().is_some()
+            && self
+                .record
+                .holds_of(next.worker)
+                .all(|own| own.from > end || own.from <= start);
         was_waiting.then_some(next)
     }
 

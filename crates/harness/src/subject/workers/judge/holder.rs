@@ -4,7 +4,7 @@ use super::{Judge, defect};
 use crate::defect::{Defect, Evidence};
 use crate::findings::Action;
 use crate::property::Property;
-use crate::runner::record::{Applied, Change, End, Grant, Hold, Moment};
+use crate::runner::record::{Applied, Change, End, ErrorKind, Grant, Hold, Moment};
 use crate::schedule::Kind;
 use crate::server::node::{PRIMARY, STORE};
 use crate::subject::workers::ledger::shortest_lease;
@@ -21,7 +21,7 @@ fn causes_error(applied: &Applied) -> bool {
     applied.fault.kind.fails_one_node() || applied.fault.kind == Kind::Reset
 }
 
-pub(super) fn breaks_connection(applied: &Applied) -> bool {
+pub(crate) fn breaks_connection(applied: &Applied) -> bool {
     causes_error(applied) && applied.fault.kind != Kind::ErrorReply
 }
 
@@ -84,8 +84,10 @@ impl Judge<'_> {
     }
 
     pub(super) fn has_asked(&self, hold: &Hold) -> bool {
-        let first_contact = self.record.workers[hold.worker].contacts.first();
-        first_contact.is_some_and(|it| *it <= hold.from)
+        self.contacts(hold.worker, self.start_of(hold.worker), hold.from)
+            .next()
+            .is_some()
+            || hold.from <= self.start_of(hold.worker)
     }
 
     pub(super) fn lacks_grant(&self, hold: &Hold) -> bool {
@@ -96,13 +98,24 @@ impl Judge<'_> {
     pub(super) fn missing_grant(&self, hold: &Hold) -> Evidence {
         // A fault at the first request of the hold has the same moment as the hold.
         let faults = self.faults_in_round(hold, hold.from);
-        let has_failed = faults.filter(|it| it.from < hold.from).any(|it| {
-            let has_timed_out = withholds_answers(it) && it.until > hold.from.time;
-            has_timed_out
-                || causes_error(it)
-                    && !self.has_usual_answer(hold, it.from, hold.from)
-                    && !self.has_asked_again(hold, it)
-        });
+        // A fault that has failed the previous release is no error of this acquisition.
+        let mut errors = self.record.workers[hold.worker].errors.iter();
+        let last_error = errors.rfind(|error| error.at < hold.from);
+        let released = last_error
+            .filter(|error| error.kind == ErrorKind::Release)
+            .map(|error| error.at);
+        let has_failed = faults
+            .filter(|fault| {
+                fault.from < hold.from
+                    && (released <= Some(fault.from) || fault.until > hold.from.time)
+            })
+            .any(|it| {
+                let has_timed_out = withholds_answers(it) && it.until > hold.from.time;
+                has_timed_out
+                    || causes_error(it)
+                        && !self.has_usual_answer(hold, it.from, hold.from)
+                        && !self.has_asked_again(hold, it)
+            });
         let name = if has_failed {
             Defect::ErrorAsGrant
         } else {
@@ -160,7 +173,7 @@ impl Judge<'_> {
             .any(|it| self.is_usual(it))
     }
 
-    fn is_usual(&self, contact: Moment) -> bool {
+    pub(super) fn is_usual(&self, contact: Moment) -> bool {
         self.traits.usual_exchanges.contains(self.pattern(contact))
     }
 
@@ -241,10 +254,10 @@ impl Judge<'_> {
         Some(defect(Defect::UncheckedRenewal, worker, at))
     }
 
-    /// An unusual answer after the loss, if the holder then goes on for a quarter of a lease.
+    /// A refused renewal after the loss, if the holder then goes on for a quarter of a lease.
     fn ignored_refusal(&self, hold: &Hold, lost: Moment, by: Moment) -> Option<Evidence> {
         let mut answers = self.contacts(hold.worker, lost.max(hold.from), self.end(hold));
-        let refusal = answers.find(|it| self.is_answer(hold.worker, *it) && !self.is_usual(*it))?;
+        let refusal = answers.find(|it| self.is_refusal(hold.worker, *it))?;
         let told = self.resumed_at(hold, refusal);
         let could_stop = told.time.max(self.resumption(hold));
         let goes_on =

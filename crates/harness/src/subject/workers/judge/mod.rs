@@ -6,9 +6,11 @@ mod errors;
 mod excuses;
 mod handover;
 mod holder;
+mod last_round;
 mod progress;
 mod recovery;
 mod release;
+mod renewal;
 mod safety;
 mod settings;
 #[cfg(test)]
@@ -16,7 +18,8 @@ mod tests;
 mod waiting;
 mod work;
 
-pub(super) use self::commands::is_lock_request;
+pub(super) use self::commands::{bare_request, is_lock_request};
+pub(super) use self::holder::breaks_connection;
 pub(super) use self::settings::Settings;
 
 use fencepost_document::collections::OrderBy;
@@ -24,7 +27,7 @@ use fencepost_document::collections::OrderBy;
 use super::setup::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::{Action, Ambiguity, Observations, Step, Traits, Violation};
+use crate::findings::{Ambiguity, Observations, Step, Traits, Violation};
 use crate::property::{Cause, Property};
 use crate::runner::record::{Applied, Change, Hold, Moment, Record};
 use crate::schedule::{Kind, Millis, Schedule, worker_name};
@@ -87,7 +90,7 @@ impl Violation {
 }
 
 /// Keeps the first violation of each class, so that one that is excused or accepted hides no later one.
-fn keep_first(violations: &mut Vec<Violation>) {
+pub(super) fn keep_first(violations: &mut Vec<Violation>) {
     violations.order_by(|it| (it.class(), it.steps));
     violations.dedup_by_key(|it| it.class());
 }
@@ -152,6 +155,7 @@ impl Judge<'_> {
             found.extend(self.slow_handovers(control, &mut observations)?);
             found.extend(self.leaked_connections(control)?);
             observations.wait = self.wait();
+            found.extend(self.faulty_renewals(&found, control)?);
             if let Some(text) = self.ignored_renewal(control)? {
                 let example = (self.schedule.clone(), text);
                 observations
@@ -169,14 +173,12 @@ impl Judge<'_> {
             .extend(ambiguities.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
         found.retain(|it| self.traits.obstacle(it.property).is_none());
         keep_first(&mut found);
+        self.quote_errors(&mut found);
         Ok((found, observations))
     }
 
     fn is_fault_free(&self) -> bool {
-        self.record
-            .applied
-            .iter()
-            .all(|it| it.fault.kind.is_order())
+        self.applied().iter().all(|it| it.fault.kind.is_order())
     }
 
     fn has_two_holding_threads(&self) -> bool {
@@ -198,8 +200,7 @@ impl Judge<'_> {
     /// The blame for a violation by these holds, which have no excuse.
     fn blame(&self, mut defects: Vec<Evidence>, holds: &[&Hold], at: Moment) -> Blame {
         let faults = || {
-            self.record
-                .applied
+            self.applied()
                 .iter()
                 .filter(|it| it.from <= at && !it.fault.kind.is_order())
         };
@@ -233,7 +234,7 @@ impl Judge<'_> {
             self.expiry(hold, at).is_some()
                 || self.disconnection(hold, at).is_none()
                     && !self.lacks_grant(hold)
-                    && faults.any(|it| holder::breaks_connection(it) && hold.includes(it.from))
+                    && faults.any(|it| breaks_connection(it) && hold.includes(it.from))
         };
         let is_guess = !self.sees_grants()
             && faults().next().is_some()
@@ -295,17 +296,6 @@ impl Judge<'_> {
             .unwrap_or_default()
     }
 
-    fn is_answer(&self, worker: usize, contact: Moment) -> bool {
-        let mut actions = self
-            .contacts(worker, Moment::default(), contact)
-            .rev()
-            .map(|it| self.step(it).action);
-        matches!(
-            (actions.next(), actions.next()),
-            (Some(Action::Call), _) | (Some(Action::Notice), Some(Action::Request))
-        )
-    }
-
     /// The last request that had changed the lock's key before then.
     fn change_before(&self, at: Moment) -> Option<&Change> {
         self.record
@@ -324,11 +314,7 @@ impl Judge<'_> {
 
     /// The faults of a worker, and those of the servers.
     fn faults_of(&self, worker: usize) -> impl Iterator<Item = &Applied> {
-        let faults = self
-            .record
-            .applied
-            .iter()
-            .filter(|it| !it.fault.kind.is_order());
+        let faults = self.applied().iter().filter(|it| !it.fault.kind.is_order());
         faults.filter(move |it| it.fault.worker == worker || it.fault.kind.strikes_server())
     }
 }

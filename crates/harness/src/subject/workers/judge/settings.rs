@@ -1,7 +1,8 @@
 //! The judge's settings, and its thresholds with their reasons.
 
 use crate::options::Options;
-use crate::schedule::{Millis, Schedule};
+use crate::runner::record::Moment;
+use crate::schedule::{MOST_WORKERS, Millis, Schedule};
 
 /// A waiter that adds connections in this many instants gets a longer wait. Short work leaves time for no more polls.
 pub(super) const SUSPECT_GROWTH: usize = 3;
@@ -25,12 +26,15 @@ pub(crate) struct Settings {
     pub(super) relies_on_keepalives: bool,
     /// Whether a server file hides some requests from the record.
     pub(super) ignores_requests: bool,
+    /// If only the last round is judged: when it begins, for each worker that no fault excuses.
+    pub(super) last_round: Option<[Option<Moment>; MOST_WORKERS]>,
 }
 
 impl Settings {
     pub(crate) fn new(options: &Options, schedule: &Schedule) -> Settings {
         Settings {
             lease: options.lease,
+            last_round: None,
             horizon: options.horizon,
             rounds: options.rounds_in(schedule),
             permits: options.permits(),
@@ -40,6 +44,18 @@ impl Settings {
                 .server
                 .file()
                 .is_some_and(|it| !it.ignored.names().is_empty()),
+        }
+    }
+
+    pub(crate) fn for_last_round(
+        self,
+        rounds: usize,
+        starts: [Option<Moment>; MOST_WORKERS],
+    ) -> Settings {
+        Settings {
+            rounds,
+            last_round: Some(starts),
+            ..self
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod defects;
 mod recovery;
+mod renewal;
 mod working;
 
 use std::os::unix::process::ExitStatusExt;
@@ -10,6 +11,7 @@ use std::process::ExitStatus;
 use clap::Parser;
 
 use super::*;
+use crate::findings::{Action, Renewal};
 use crate::options::Options;
 use crate::runner::record::{Failover, Origin, ReportedError};
 use crate::schedule::{Fault, name_of, named};
@@ -149,6 +151,13 @@ fn examine(setup: &str, steps: &str) -> (Vec<Violation>, Observations) {
             .map(str::to_owned)
             .into(),
         heartbeats: ["1 asks".to_owned()].into(),
+        renewals: ["is-refused", "sets"]
+            .map(|request| Renewal {
+                request: request.to_owned(),
+                is_periodic: setup.contains("periodic"),
+                ..Renewal::default()
+            })
+            .into(),
         writers: [0].into(),
         ..Traits::default()
     };

@@ -35,7 +35,7 @@ fn growth(record: &Record, worker: usize, times: usize) -> Option<(Moment, usize
 
 impl Judge<'_> {
     fn requests(&self, worker: usize) -> impl Iterator<Item = Moment> {
-        self.contacts(worker, Moment::default(), self.record.moment())
+        self.contacts(worker, self.start_of(worker), self.record.moment())
             .filter(|it| self.step(*it).action != Action::Notice)
     }
 

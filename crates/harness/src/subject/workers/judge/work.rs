@@ -136,7 +136,7 @@ impl Judge<'_> {
 
     /// Whether the only fault has failed one request of a holder that would have gone on, and has left it the lock.
     fn stops_after_harmless_error(&self, hold: &Hold) -> bool {
-        let [only] = self.record.applied[..] else {
+        let [only] = self.applied()[..] else {
             return false;
         };
         // The server learns of a broken connection after the worker.

@@ -77,12 +77,16 @@ fn a_missed_release_needs_no_key() {
 fn a_run_judges_only_the_properties_whose_rules_apply_to_it() {
     let Arguments { options } = Arguments::parse_from(["test", "--", "worker"]);
     let schedule = Schedule::without_faults(options.workloads().remove(0));
+    let renewals = "growing-lease renewal-margin";
     let working = "unexpected-error unfinished-work slow-handover waiting-cost";
     for (step, expected) in [
         ("9 A asks", "worker-exit idle-lock"),
-        ("9 A yield", "slow-handover worker-exit idle-lock"),
-        ("9 A reset", working),
-        ("9 A clock-jump", &format!("{working} idle-lock")),
+        (
+            "9 A yield",
+            &format!("slow-handover worker-exit idle-lock {renewals}"),
+        ),
+        ("9 A reset", &format!("{working} {renewals}")),
+        ("9 A clock-jump", &format!("{working} idle-lock {renewals}")),
     ] {
         let mut record = Record::default();
         play(step, &mut Ledger::new(None, 1, options.lease), &mut record);

@@ -1,0 +1,234 @@
+//! What the renewals of a holder show: a refusal, no margin, or a lease that keeps growing.
+
+use fencepost_audit::{FOREVER, Op};
+
+use super::commands::{bare_request, carries, resumes_session};
+use super::{Control, Judge, Violation, defect};
+use crate::defect::Defect;
+use crate::error::Result;
+use crate::findings::Action;
+use crate::property::Property;
+use crate::runner::record::{Hold, Moment, Record, nanos};
+use crate::schedule::{Millis, Work, shown_duration, worker_name};
+use crate::subject::workers::setup::Silence;
+
+/// A life keeps growing if so many of the last renewals each give the longest one so far.
+const GROWING_RENEWALS: usize = 2;
+
+/// How long a key lasts after a request has set its expiry.
+#[derive(Clone, Copy)]
+struct Life {
+    from: Moment,
+    length: Millis,
+}
+
+/// One for the grant of a hold, and one for each instant with a renewal. Empty without an expiry.
+fn lives(record: &Record, hold: &Hold) -> Vec<Life> {
+    let Some(grant) = hold.grant.map(|index| record.grants[index]) else {
+        return Vec::new();
+    };
+    let mut lives: Vec<Life> = Vec::new();
+    for (event, &from) in record.events.iter().zip(&record.event_moments) {
+        if matches!(event.op, Op::Acquire | Op::Renew)
+            && event.client == worker_name(hold.worker)
+            && grant.from <= from
+            && hold.until.is_none_or(|until| from < until)
+            && let Some(ttl) = event.ttl.filter(|ttl| *ttl != FOREVER)
+        {
+            lives.pop_if(|last| last.from.time == from.time);
+            // The history counts up to the first millisecond in which the key is gone.
+            let length = (ttl / nanos(1)).unsigned_abs().saturating_sub(1);
+            lives.push(Life { from, length });
+        }
+    }
+    lives
+}
+
+impl Judge<'_> {
+    /// Whether a contact answers a renewal, and not as the server answers a lone holder.
+    pub(super) fn is_refusal(&self, worker: usize, contact: Moment) -> bool {
+        let mut steps = self
+            .contacts(worker, Moment::default(), contact)
+            .rev()
+            .map(|at| self.step(at));
+        let request = match (steps.next(), steps.next()) {
+            (Some(call), _) if call.action == Action::Call => call,
+            (Some(notice), Some(request))
+                if (notice.action, request.action) == (Action::Notice, Action::Request) =>
+            {
+                request
+            }
+            _ => return false,
+        };
+        let renewals = || self.traits.renewals.iter();
+
+        let is_renewal = resumes_session(request)
+            || renewals().any(|renewal| carries(request, &renewal.request));
+        is_renewal
+            && !self.is_usual(contact)
+            && renewals().all(|renewal| renewal.success.as_deref() != Some(self.pattern(contact)))
+    }
+
+    /// Needs a run without faults. A late renewal that has done `known` harm is reported as that.
+    pub(super) fn faulty_renewals(
+        &self,
+        known: &[Violation],
+        control: &mut Control<'_>,
+    ) -> Result<Vec<Violation>> {
+        let is_known = known
+            .iter()
+            .any(|violation| violation.defects().contains(&Defect::MissedRenewal));
+        let mut found = Vec::new();
+        for (index, hold) in self.record.holds.iter().enumerate() {
+            if hold.from > self.start_of(hold.worker) {
+                found.extend(self.growing_lease(hold, control)?);
+                if !is_known {
+                    found.extend(self.late_renewal(index, control)?);
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    fn keeps_growing(&self, lives: &[Life]) -> bool {
+        let [first, .., last] = lives else {
+            return false;
+        };
+        let is_longest = |index: usize| {
+            lives[..index]
+                .iter()
+                .all(|life| life.length + self.settings.rounding() < lives[index].length)
+        };
+        // An expiry that is rounded up to a whole second drifts against the renewals.
+        let fraction = |life: &Life| (life.from.time + life.length) % 1000;
+        let is_rounded = last.length < first.length + 1000
+            && lives.iter().all(|life| fraction(life) == fraction(first));
+        lives.len() > GROWING_RENEWALS
+            && (lives.len() - GROWING_RENEWALS..lives.len()).all(is_longest)
+            && last.length > self.settings.longest_lease()
+            && !is_rounded
+    }
+
+    /// A life may grow up to a limit, so it must still grow at the end of endless work.
+    fn growing_lease(&self, hold: &Hold, control: &mut Control<'_>) -> Result<Option<Violation>> {
+        let seen = lives(self.record, hold);
+        if !self.keeps_growing(&seen) {
+            return Ok(None);
+        }
+        if hold.until.is_some() {
+            let mut schedule = self.schedule.clone();
+            schedule.workload.0.fill(Work::Endless);
+            schedule.faults.clear();
+            let longest = control(&schedule, None)?;
+            if !longest
+                .holds
+                .iter()
+                .any(|hold| self.keeps_growing(&lives(&longest, hold)))
+            {
+                return Ok(None);
+            }
+        }
+        let (first, last) = (seen[0], seen[seen.len() - 1]);
+        let message = format!(
+            "the life of {}'s key grows with each renewal, from {} to {}, and a crash would \
+             block the lock for that long",
+            worker_name(hold.worker),
+            shown_duration(first.length),
+            shown_duration(last.length)
+        );
+        let evidence = [defect(Defect::NoExpiry, hold.worker, last.from)];
+        Ok(Some(Violation::of_library(
+            Property::GrowingLease,
+            evidence,
+            message,
+            last.from,
+        )))
+    }
+
+    /// The periodic requests of a hold that may extend its lease: those that write, if any do.
+    fn renewals_of(&self, hold: &Hold) -> Vec<Moment> {
+        let periodic = || {
+            self.traits
+                .renewals
+                .iter()
+                .filter(|renewal| renewal.is_periodic)
+        };
+        let can_write = periodic().any(|renewal| renewal.can_write);
+        let contacts = self.contacts(hold.worker, hold.from, self.end(hold));
+        let all = Vec::from_iter(contacts.filter(|at| {
+            let request = bare_request(self.step(*at));
+            periodic().any(|renewal| renewal.can_write == can_write && renewal.request == request)
+        }));
+        let changes = self.record.changes.iter();
+        let writes = Vec::from_iter(
+            changes
+                .filter(|change| change.is_of_lock && all.contains(&change.at))
+                .map(|change| change.at),
+        );
+        if writes.is_empty() { all } else { writes }
+    }
+
+    /// Messages take no time here, so a renewal in the last instant succeeds. No real one would.
+    fn late_renewal(&self, index: usize, control: &mut Control<'_>) -> Result<Option<Violation>> {
+        let hold = &self.record.holds[index];
+        let lives = lives(self.record, hold);
+        let mut previous = hold.from.time;
+        for at in self.renewals_of(hold) {
+            let gap = at.time - std::mem::replace(&mut previous, at.time);
+            let is_late = match lives.iter().rfind(|life| life.from < at) {
+                Some(life) => gap >= life.length,
+                None if gap < self.settings.lease => false,
+                None if self.expires_within(index, gap, control)? => true,
+                None => break,
+            };
+            if is_late {
+                let message = format!(
+                    "{} waits {} before a renewal, which leaves it no time to arrive within the lease",
+                    worker_name(hold.worker),
+                    shown_duration(gap)
+                );
+                let evidence = [defect(Defect::MissedRenewal, hold.worker, at)];
+                return Ok(Some(Violation::of_library(
+                    Property::RenewalMargin,
+                    evidence,
+                    message,
+                    at,
+                )));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Where no key shows the expiry, a lock may last longer than the lease that it was given.
+    /// It does not if a silent holder loses it at a rival's first attempt after `time`.
+    fn expires_within(
+        &self,
+        index: usize,
+        time: Millis,
+        control: &mut Control<'_>,
+    ) -> Result<bool> {
+        let record = control(self.schedule, Some(Silence::AtHold(index)))?;
+        let (Some(hold), Some(rival)) = (
+            record.holds.get(index),
+            record.holds.get(index + self.settings.permits),
+        ) else {
+            return Ok(false);
+        };
+        let silent = Judge {
+            record: &record,
+            ..*self
+        };
+        let latest = hold.from.time + time + self.settings.longest_lease() - self.settings.lease;
+        let later = silent
+            .contacts(rival.worker, hold.from, rival.from)
+            .filter(|at| at.time > latest);
+        let (last, earlier): (Vec<_>, Vec<_>) = later.partition(|at| at.time == rival.from.time);
+        let has_waited = last.iter().any(|at| {
+            silent.step(*at).action == Action::Notice
+                || earlier
+                    .iter()
+                    .any(|refused| silent.request(*refused) == silent.request(*at))
+        });
+        Ok(!has_waited && rival.from.time <= latest + self.settings.detection_time())
+    }
+}

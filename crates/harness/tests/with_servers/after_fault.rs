@@ -1,0 +1,84 @@
+//! The round after a fault and the rules of renewals, with current and released files.
+
+use fencepost_harness::{Report, Status};
+
+use crate::common::{json, test_each, verdict};
+use crate::recovery::{CURRENT, assert_verdict, test_script};
+
+const RELEASED: &str = "../released/format-5";
+
+fn test(support: &str, options: &str, defect: &str) -> Report {
+    test_script("renewing.py", support, options, defect)
+}
+
+test_each! {
+    #[ignore = "needs Redis and Python"]
+    a_search_names_the_defect_and_older_files_warn:
+    keeps_flag("short --kinds lose-reply", "assumed-grant", "was not granted"),
+    keeps_mutex("short --kinds lose-reply", "stalled-waiter", "a release is in progress"),
+    loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
+    stops_renewing("long --kinds error-reply", "missed-renewal", "after the fault has ended"),
+    adds_lease("long --faults 0", "no-expiry", "grows with each renewal"),
+    has_no_margin("long --faults 0", "missed-renewal", "waits 2 s before a renewal"),
+}
+
+fn a_search_names_the_defect_and_older_files_warn(
+    defect: &str,
+    bounds: &str,
+    name: &str,
+    cause: &str,
+) {
+    let defect = defect.replace('_', "-");
+    let search = format!("--workers 2 --yields 0 --workload {bounds}");
+    assert_verdict(
+        &test(CURRENT, &format!("{search} --deny-warnings"), ""),
+        Status::Passed,
+        "Passed",
+    );
+    let report = test(CURRENT, &search, &defect);
+    assert_verdict(&report, Status::Failed, &format!("Failed: {name}"));
+    assert!(
+        report.diagnoses()[0].cause.contains(cause),
+        "{}",
+        report.text()
+    );
+
+    let repeat = format!(
+        "--schedule {}",
+        json(&report)["defects"][0]["schedule"].as_str().unwrap()
+    );
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, "format = 5\ndefects = []").unwrap();
+    let older = format!("{repeat} --expect {}", file.path().display());
+    for (support, options) in [(RELEASED, &repeat), (CURRENT, &older)] {
+        assert_verdict(
+            &test(support, options, &defect),
+            Status::Passed,
+            &format!("Warning: {name}"),
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_fault_does_not_excuse_the_last_of_the_stated_rounds() {
+    let options = "--rounds 3 --schedule short,short/A:2:restart";
+    assert_verdict(
+        &test(CURRENT, options, "loads-script-once"),
+        Status::Failed,
+        "Failed: failed-release",
+    );
+    assert_eq!(
+        verdict(&test(CURRENT, options, ""), "use-after-fault"),
+        "not found"
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_for_one_round_gets_none_after_a_fault() {
+    let options = "--workers 2 --yields 0 --workload short --kinds reset --accept failed-reuse";
+    let report = test_script("recovery.py", CURRENT, options, "raises-at-reuse");
+    assert_verdict(&report, Status::Passed, "Accepted: failed-reuse.");
+    assert_eq!(verdict(&report, "use-after-fault"), "not asked");
+}

@@ -1,0 +1,66 @@
+"""A renewing lease on Redis. Each argument selects a defect. The tests copy it beside a support file."""
+
+import os
+import sys
+import threading
+import time
+
+from fencepost_job import Job, call_redis
+
+on, job = set(sys.argv), Job()
+job.taken = ()
+MINE = "return redis.call('GET', 'job') == ARGV[1] and "
+LEFT = "redis.call('PTTL', 'job')" if "adds-lease" in on else "0"
+RENEW = MINE + f"redis.call('PEXPIRE', 'job', ARGV[2] + {LEFT})"
+RELEASE = MINE + "redis.call('DEL', 'job')"
+PERIOD = job.lease_seconds / (1 if "has-no-margin" in on else 3)
+
+
+def ask(*words: object) -> str:
+    return call_redis(job.ports[0], *words)
+
+
+class Lock:
+    def __init__(self) -> None:
+        self.owner = self.script = ""
+        self.is_releasing = self.has_failed_renewal = False
+
+    def renew(self, done: threading.Event) -> None:
+        if self.has_failed_renewal and "stops-renewing" in on:
+            return
+        try:
+            while not done.wait(PERIOD) and ask("EVAL", RENEW, 0, self.owner, job.lease_ms) == "1":
+                pass
+        except OSError:
+            self.has_failed_renewal = True
+        if not done.is_set():
+            job.drop()
+
+    def acquire(self) -> bool:
+        if self.is_releasing and "keeps-flag" in on:
+            return True
+        if self.is_releasing and "keeps-mutex" in on:
+            raise RuntimeError("a release is in progress")
+        self.script = self.script or ask("SCRIPT", "LOAD", RELEASE)
+        self.owner, asked = os.urandom(4).hex(), time.monotonic()
+        return bool(ask("SET", "job", self.owner, "NX", "PX", job.lease_ms)) and time.monotonic() - asked < PERIOD
+
+    def release(self) -> None:
+        self.is_releasing = True
+        if "loads-script-once" not in on:
+            ask("SCRIPT", "LOAD", RELEASE)
+        ask("EVALSHA", self.script, 0, self.owner)
+        self.is_releasing = False
+
+    def use(self) -> None:
+        if self.acquire():
+            done = threading.Event()
+            threading.Thread(target=self.renew, args=(done,)).start()
+            try:
+                job.run()
+            finally:
+                done.set()
+                self.release()
+
+
+job.serve(Lock().use)
