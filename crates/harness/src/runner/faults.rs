@@ -68,52 +68,6 @@ pub(crate) struct Faults {
     active: Vec<Active>,
 }
 
-/// What a timeline says when a fault begins at request `number`.
-pub(crate) fn beginning(kind: Kind, number: u32, server: &str, is_total: bool) -> String {
-    let text = match kind {
-        Kind::Reset if !is_total => format!("its other connections break at #{number}"),
-        Kind::Partition if !is_total => format!("is cut off from {server} at #{number}"),
-        Kind::Pause => format!("pauses before sending #{number}"),
-        Kind::PauseReply => format!("pauses after sending #{number}"),
-        Kind::Slow | Kind::Delay => format!("#{number} is delayed"),
-        Kind::DelayReply => format!("the reply to #{number} is delayed"),
-        Kind::LoseRequest => format!("the connection breaks before #{number} arrives"),
-        Kind::LoseReply => format!("the connection breaks before the reply to #{number} arrives"),
-        Kind::Reset => format!("its connections to the lock servers break at #{number}"),
-        Kind::Partition => format!("is cut off from the lock servers at #{number}"),
-        Kind::Isolate => format!("is cut off from the lock servers at #{number}, for ever"),
-        Kind::Crash => format!("crashes before sending #{number}"),
-        Kind::Restart => format!("{server} restarts with its data at #{number}"),
-        Kind::RestartEmpty => format!("{server} restarts without its data at #{number}"),
-        Kind::Refuse => format!("{server} refuses its connections from #{number} on"),
-        Kind::ClockAhead => "its wall clock is 1.5 leases ahead".to_owned(),
-        Kind::ClockBehind => "its wall clock is 1.5 leases behind".to_owned(),
-        Kind::ClockJump => format!("its wall clock jumps 1.5 leases forward at #{number}"),
-        Kind::ClockJumpBack => format!("its wall clock jumps 1.5 leases back at #{number}"),
-        Kind::ServerClockAhead => format!("{server}'s wall clock is 1.5 leases ahead"),
-        Kind::ServerClockBehind => format!("{server}'s wall clock is 1.5 leases behind"),
-        Kind::ServerClockJump => {
-            format!("{server}'s wall clock jumps 1.5 leases forward at #{number}")
-        }
-        Kind::ServerClockJumpBack => {
-            format!("{server}'s wall clock jumps 1.5 leases back at #{number}")
-        }
-        Kind::ErrorReply => format!("{server} rejects #{number} with a transient error"),
-        Kind::Cancel => format!("is told to cancel its acquisition after sending #{number}"),
-        Kind::Shutdown => format!("is told to shut down after sending #{number}"),
-        Kind::DeleteKey => format!("its key is deleted from outside at #{number}"),
-        Kind::Failover | Kind::Demote => format!("{server} fails over at #{number}"),
-        Kind::LagFailover | Kind::LagDemote => {
-            format!("a replica receives nothing from #{number} on")
-        }
-        Kind::Outage => format!("{server} refuses the connections of all copies from #{number} on"),
-        Kind::DelayCommit => format!("the commit of #{number} is delayed"),
-        Kind::Overlap => return format!("#{number} has run, but is overtaken before its commit"),
-        Kind::Yield => return format!("is overtaken at #{number}"),
-    };
-    format!("FAULT: {text}")
-}
-
 impl Faults {
     /// Puts a fault into effect, if it lasts.
     pub(crate) fn begin(

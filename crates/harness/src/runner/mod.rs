@@ -4,6 +4,7 @@
 //! delivers one message through the [`proxy`] or ends one timer, waits until all processes are at rest, and adds to its
 //! [`record`]. The [`search`] enumerates the schedules on a [`pool`] of lanes.
 
+pub(crate) mod beginning;
 mod blocking;
 mod commands;
 mod confirmation;

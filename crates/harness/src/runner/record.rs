@@ -9,11 +9,12 @@ use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
+use super::beginning::Beginning;
 use super::recording::Call;
 use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step, UndelayedCommit};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
-use crate::server::codec::Reply;
+use crate::server::codec::{Completion, Reply};
 use crate::server::node::STORE;
 
 /// A position in a run.
@@ -110,6 +111,8 @@ pub(crate) struct Exchange {
     pub(crate) connection: usize,
     /// Whether a transaction is open after it. `None` if its reply comes later.
     pub(crate) is_in_transaction: Option<bool>,
+    /// What its reply says, even if that comes later. `None` if none comes.
+    pub(crate) completion: Option<Completion>,
 }
 
 /// One command or statement of a request.
@@ -154,6 +157,7 @@ impl Exchange {
             accesses: Vec::new(),
             connection: 0,
             is_in_transaction: Some(false),
+            completion: Some(Completion::Done),
         }
     }
 
@@ -435,6 +439,7 @@ pub(crate) struct Record {
     /// The requests that another worker could have overtaken.
     pub(crate) races: Vec<FaultPoint>,
     pub(crate) applied: Vec<Applied>,
+    pub(crate) beginnings: Vec<Beginning>,
     pub(crate) failovers: Vec<Failover>,
     /// Whether a restart has lost data that the server never logs.
     pub(crate) has_lost_unlogged_state: bool,
@@ -499,6 +504,12 @@ impl Record {
         self.note(Some(worker), text).action = action;
     }
 
+    /// Adds the step in which a fault or a change of order begins.
+    pub(super) fn begin(&mut self, beginning: Beginning) {
+        self.mark(beginning.worker(), Action::Fault, beginning.row());
+        self.beginnings.push(beginning);
+    }
+
     /// Adds a step in which a server executes a request or sends a message.
     pub(crate) fn message(
         &mut self,
@@ -526,6 +537,15 @@ impl Record {
             source,
             text,
         });
+    }
+
+    /// Takes in a message that answers no request of its own step.
+    pub(super) fn add_late_reply(&mut self, reply: &Reply, connection: usize) {
+        let mut exchanges = self.exchanges.iter_mut();
+        if let Some(last) = exchanges.rfind(|exchange| exchange.connection == connection) {
+            last.completion = last.completion.or(reply.completion());
+        }
+        self.add_error_of(reply, connection);
     }
 
     /// Keeps the error of a reply, if its connection has an exchange.

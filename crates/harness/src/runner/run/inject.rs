@@ -2,8 +2,8 @@
 
 use super::{Driver, Run};
 use crate::error::Result;
-use crate::findings::Action;
-use crate::runner::faults::{beginning, lock_node};
+use crate::runner::beginning::Beginning;
+use crate::runner::faults::lock_node;
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{Applied, Conditions, Origin};
 use crate::schedule::{Fault, Kind};
@@ -16,8 +16,8 @@ impl<D: Driver> Run<'_, D> {
         let faults = self.schedule.faults.iter();
         for fault in faults.filter(|it| it.kind.is_from_start()) {
             self.record.apply(*fault, PRIMARY, 0);
-            let beginning = beginning(fault.kind, 0, &self.server_name(PRIMARY), true);
-            self.record.mark(fault.worker, Action::Fault, beginning);
+            let beginning = Beginning::of(*fault, &self.server_name(PRIMARY), true);
+            self.record.begin(beginning);
             self.shift_clock(*fault, PRIMARY)?;
         }
         Ok(())
@@ -54,7 +54,7 @@ impl<D: Driver> Run<'_, D> {
         let (lock_node, duration) = (lock_node(impact.node), impact.duration);
         self.record.apply(fault, impact.node, duration.unwrap_or(0));
         let server = self.server_name(lock_node);
-        let mut beginning = beginning(kind, fault.request, &server, impact.is_total);
+        let mut beginning = Beginning::of(fault, &server, impact.is_total);
         match kind {
             Kind::PauseReply
             | Kind::DelayReply
@@ -63,13 +63,13 @@ impl<D: Driver> Run<'_, D> {
             | Kind::Shutdown => self.forward(index)?,
             Kind::DelayCommit | Kind::Overlap => {
                 if !self.forward_without_commit(index)? {
-                    beginning = format!("#{} has no commit that the test can delay", fault.request);
+                    beginning = Beginning::without_commit(fault);
                 }
             }
             Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
-            _ => beginning += &format!(" ({})", D::describe(&self.connections[index].requests[0])),
+            _ => beginning.request = Some(D::describe(&self.connections[index].requests[0])),
         }
-        self.record.mark(worker, Action::Fault, beginning);
+        self.record.begin(beginning);
         self.faults.begin(fault, id, impact, &self.record);
         self.extend_horizon(duration.filter(|_| kind != Kind::Isolate).unwrap_or(0));
         if !kind.is_lag() {

@@ -104,7 +104,7 @@ impl<D: Driver> Run<'_, D> {
             let text = format!("   {name} sends {}", reply.text);
             let (record, pattern) = (&mut self.record, text.clone());
             record.message(worker, Action::Notice, name, node != STORE, text, pattern);
-            record.add_error_of(&reply, id);
+            record.add_late_reply(&reply, id);
         }
         Ok(())
     }

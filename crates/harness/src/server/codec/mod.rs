@@ -109,12 +109,35 @@ pub(crate) struct Reply {
     pub(crate) first_error: Option<String>,
     /// Whether it shows that the request has written nothing.
     pub(crate) changes_nothing: bool,
+    /// Whether its last statement has rolled a transaction back.
+    pub(crate) rolls_back: bool,
     pub(crate) is_in_transaction: bool,
     /// Whether the client will send the request again in a longer form.
     pub(crate) asks_to_resend: bool,
 }
 
+/// What has become of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Completion {
+    Done,
+    /// It has failed, or matched no row.
+    Refused,
+    RolledBack,
+}
+
 impl Reply {
+    /// `None` if it answers nothing.
+    pub(crate) fn completion(&self) -> Option<Completion> {
+        let completion = if self.rolls_back {
+            Completion::RolledBack
+        } else if self.is_error || self.changes_nothing {
+            Completion::Refused
+        } else {
+            Completion::Done
+        };
+        (!self.text.is_empty()).then_some(completion)
+    }
+
     /// The server's words, if it has refused the request or a part of it.
     pub(crate) fn error(&self) -> Option<&str> {
         let whole = self.is_error.then_some(&self.text);

@@ -208,6 +208,7 @@ impl Postgres {
                     ));
                 }
                 Backend::CommandComplete(body) if rows.is_empty() => {
+                    reply.rolls_back = body.tag()? == "ROLLBACK";
                     texts.push(body.tag()?.to_owned());
                 }
                 Backend::CommandComplete(_) | Backend::PortalSuspended => {

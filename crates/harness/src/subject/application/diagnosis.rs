@@ -2,17 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_document::wording::truncated;
-
 use crate::application::Baseline;
-use crate::findings::Action;
+use crate::runner::beginning::Beginning;
 use crate::runner::record::{Exchange, Moment, Record};
 use crate::schedule::worker_name;
 
-/// The text of a fault ends with its request, which can be long.
-const LONGEST_FAULT: usize = 110;
-
-/// The exchanges from then on that a lone copy would not have after its work.
+/// The exchanges since `from`, without those that an idle copy has too.
 fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Exchange> {
     let later = record.exchanges.iter().filter(|it| it.point.at >= from);
     later
@@ -56,22 +51,7 @@ pub(super) fn faults(record: &Record) -> String {
     if record.faults().next().is_none() {
         return overlap(record).unwrap_or_else(|| "It needs no fault.".to_owned());
     }
-    let faults = record
-        .steps
-        .iter()
-        .filter(|it| it.action == Action::Fault)
-        .filter_map(|it| {
-            let (text, copy) = (it.text.strip_prefix("FAULT: ")?, worker_name(it.worker?));
-            let text = match text.strip_suffix(')') {
-                Some(open) => truncated(open, LONGEST_FAULT) + ")",
-                None => text.to_owned(),
-            };
-            Some(match text.split_once(' ') {
-                Some(("pauses" | "crashes" | "is", _)) => format!("{copy} {text}."),
-                Some(("its", rest)) => format!("{copy}'s {rest}."),
-                _ => format!("For {copy}, {text}."),
-            })
-        });
+    let faults = record.beginnings.iter().filter_map(Beginning::sentence);
     let faults = Vec::from_iter(faults).join(" ");
     if let Some(overlap) = overlap(record) {
         return format!("{faults} {overlap}");

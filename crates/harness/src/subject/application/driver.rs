@@ -435,6 +435,7 @@ impl Run<'_, Copies> {
             has_other_connection: connections.filter(|it| it.worker == point.worker).count() > 1,
             operations: operations.map(|it| (point.node, it)).collect(),
             accesses: request.accesses(),
+            completion: reply.completion(),
             is_in_transaction: (!reply.text.is_empty()).then_some(reply.is_in_transaction),
             words: LazyCell::new(self.stable_words(point.node, request, reply)),
         };

@@ -6,9 +6,9 @@ use std::fmt;
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
-use crate::findings::Action;
 use crate::runner::record::{Access, Exchange, FaultPoint, Record};
 use crate::schedule::worker_name;
+use crate::server::codec::Completion;
 use crate::server::codec::text::without_identifiers;
 
 const LONGEST_WRITE: usize = 100;
@@ -62,7 +62,7 @@ fn has_effect(record: &Record, index: usize) -> bool {
         let previous = earlier.rfind(|it| it.connection == write.connection);
         previous.is_some_and(|it| it.is_in_transaction == Some(true))
     };
-    if write.is_in_transaction.is_none() && is_refused_later(record, write)
+    if write.is_in_transaction.is_none() && write.completion != Some(Completion::Done)
         || write.operations.is_empty()
     {
         return false;
@@ -75,17 +75,9 @@ fn has_effect(record: &Record, index: usize) -> bool {
             .map_or(it.accesses.iter().all(|it| !it.can_write), |it| !it)
     };
     !write.is_in_transaction.unwrap_or_else(was_in_transaction)
-        || later
-            .find(is_end)
-            .is_some_and(|it| !it.operations.is_empty() && !it.text.ends_with("ROLLBACK"))
-}
-
-/// For a statement that has waited for a lock.
-fn is_refused_later(record: &Record, write: &Exchange) -> bool {
-    let mut steps = record.steps[write.point.at.step..].iter();
-    let reply =
-        steps.find(|it| it.action == Action::Notice && it.worker == Some(write.point.worker));
-    reply.is_none_or(|it| it.text.ends_with(" 0") || it.text.contains(" error "))
+        || later.find(is_end).is_some_and(|it| {
+            !it.operations.is_empty() && it.completion != Some(Completion::RolledBack)
+        })
 }
 
 pub(super) fn writes(record: &Record) -> Vec<Write> {

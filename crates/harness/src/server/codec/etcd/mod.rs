@@ -214,6 +214,7 @@ impl Codec for Etcd {
         });
         let text = list(texts, "; ");
         Reply {
+            rolls_back: false,
             answers: 0,
             is_in_transaction: false,
             changes_nothing: false,
