@@ -19,6 +19,9 @@ pub(crate) mod service;
 pub(crate) mod socket;
 #[cfg(virtual_time)]
 mod socket_table;
+#[cfg(test)]
+#[cfg(virtual_time)]
+mod with_servers;
 pub mod zookeeper;
 
 use std::fs::{self, File};

@@ -16,7 +16,7 @@ use super::{
 use crate::error::{Error, Result};
 
 /// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
-const SETUP: [&str; 9] = [
+pub(in crate::server) const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
 
@@ -24,7 +24,7 @@ const SETUP: [&str; 9] = [
 const ABOUT_OTHERS: [&str; 6] = ["FLUSH", "KILL", "LIST", "PAUSE", "UNBLOCK", "UNPAUSE"];
 
 /// Other commands that get no `LOADING`, besides subscriptions. Except for PING, Redis executes them while it loads.
-const NEVER_REJECTED: [&str; 23] = [
+pub(in crate::server) const NEVER_REJECTED: [&str; 23] = [
     "ACL",
     "CONFIG",
     "DEBUG",
@@ -304,13 +304,9 @@ impl Client {
     }
 }
 
-#[cfg(all(test, virtual_time))]
-mod with_servers {
-    use std::sync::Arc;
-
+#[cfg(test)]
+mod tests {
     use super::*;
-    use crate::server::node::Node;
-    use crate::server_kind::ServerKind;
 
     #[test]
     fn an_error_is_found_in_a_transaction_but_not_in_a_value() {
@@ -319,29 +315,6 @@ mod with_servers {
         assert_eq!(error(b"$7\r\n-ERR no\r\n"), None);
         assert_eq!(error(b"-NOSCRIPT\r\n"), None);
     }
-
-    #[test]
-    #[ignore = "needs Redis"]
-    fn the_commands_that_get_fewer_faults_have_the_flags_for_it() {
-        let node = Node::start(ServerKind::Redis, 10_000, &Arc::default()).unwrap();
-        let mut client = Client::connect(node.port).unwrap();
-        let mut has_flag = |name, flag: &str| {
-            let words = client.call(&["COMMAND", "INFO", name]).unwrap();
-            assert!(words.len() > 1, "{name}");
-            words.contains(&flag.into())
-        };
-        for name in SETUP {
-            assert!(!has_flag(name, "write"), "{name}");
-        }
-        for name in NEVER_REJECTED.into_iter().filter(|it| *it != "PING") {
-            assert!(has_flag(name, "loading"), "{name}");
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
 
     #[test]
     fn long_keys_stay_distinct() {

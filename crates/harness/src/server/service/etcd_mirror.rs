@@ -14,7 +14,7 @@ const NO_SUCH_LEASE: &str = "requested lease not found";
 
 pub(super) type Items = BTreeMap<Vec<u8>, KeyValue>;
 
-pub(super) struct Mirror {
+pub(in crate::server) struct Mirror {
     client: Client,
     watch: Client,
     items: Items,
@@ -25,7 +25,7 @@ fn failure(error: io::Error) -> Error {
 }
 
 impl Mirror {
-    pub(super) fn connect(port: u16) -> Result<Mirror> {
+    pub(in crate::server) fn connect(port: u16) -> Result<Mirror> {
         let mut mirror = Mirror {
             client: Client::connect(port)?,
             watch: Client::connect(port)?,
@@ -77,7 +77,7 @@ impl Mirror {
     }
 
     /// The time for which a lease was granted.
-    pub(super) fn term(&mut self, lease: i64) -> Result<Millis> {
+    pub(in crate::server) fn term(&mut self, lease: i64) -> Result<Millis> {
         let term: Term = self.call("Lease/LeaseTimeToLive", &Number { value: lease })?;
         Ok(term.granted_seconds.unsigned_abs() * 1000)
     }
@@ -92,7 +92,7 @@ impl Mirror {
         keys.into_iter().try_for_each(|key| self.delete(key))
     }
 
-    pub(super) fn delete(&mut self, key: Vec<u8>) -> Result<()> {
+    pub(in crate::server) fn delete(&mut self, key: Vec<u8>) -> Result<()> {
         self.call(
             "KV/DeleteRange",
             &Range {
@@ -108,29 +108,10 @@ impl Mirror {
     }
 
     /// The lease may have expired since it was listed.
-    fn revoke(&mut self, lease: &Number) -> Result<()> {
+    pub(in crate::server) fn revoke(&mut self, lease: &Number) -> Result<()> {
         match self.call("Lease/LeaseRevoke", lease) {
             Err(Error::Failed(message)) if message.ends_with(NO_SUCH_LEASE) => Ok(()),
             result => result,
         }
-    }
-}
-
-#[cfg(test)]
-mod with_servers {
-    use std::sync::Arc;
-
-    use super::*;
-    use crate::server::node::Node;
-    use crate::server_kind::ServerKind;
-
-    #[test]
-    #[ignore = "needs etcd"]
-    fn a_lease_that_has_just_expired_is_no_error() {
-        let node = Node::start(ServerKind::Etcd, 10_000, &Arc::default()).unwrap();
-        let mut mirror = Mirror::connect(node.port).unwrap();
-        assert_eq!(mirror.revoke(&Number { value: 7 }), Ok(()));
-        assert_eq!(mirror.term(7), Ok(0));
-        assert_eq!(mirror.delete(b"gone".into()), Ok(()));
     }
 }

@@ -1,10 +1,11 @@
 //! What the harness needs from each kind of server: to start it, to reset it, and to see who has a lock.
 
 mod etcd;
-mod etcd_mirror;
+pub(super) mod etcd_mirror;
 pub(crate) mod file;
 mod kubernetes;
 mod postgres;
+mod profiles;
 mod recorder;
 mod redis;
 mod s3;
@@ -22,7 +23,6 @@ use crate::error::{Error, Result};
 use crate::findings::UndelayedCommit;
 use crate::schedule::Millis;
 use crate::server_file::ServerFile;
-use crate::server_kind::ServerKind;
 
 /// The hosts that bypass an HTTP proxy. Some clients, such as fabric8 6.4, refuse `*`.
 const LOOPBACK: &str = "127.0.0.1,localhost";
@@ -291,21 +291,6 @@ pub(crate) struct Profile {
     /// Prepares its directory, for a lease of this length.
     pub(crate) create: fn(&Server, Millis) -> Result<Box<dyn Service>>,
     pub(crate) codec: fn() -> Box<dyn Codec>,
-}
-
-impl Profile {
-    pub(crate) fn of(kind: ServerKind) -> Profile {
-        match kind {
-            ServerKind::Redis => redis::PROFILE,
-            ServerKind::Zookeeper => zookeeper::PROFILE,
-            ServerKind::Postgres => postgres::PROFILE,
-            ServerKind::Etcd => etcd::PROFILE,
-            ServerKind::S3 => s3::PROFILE,
-            ServerKind::Kubernetes => kubernetes::PROFILE,
-            ServerKind::Recorder => recorder::PROFILE,
-            ServerKind::File(file) => file::profile(file),
-        }
-    }
 }
 
 /// A server with a configurable tick rounds the end of a session up to a multiple of this.

@@ -199,19 +199,3 @@ impl Service for Zookeeper {
         Ok(self.snapshot.1.clone())
     }
 }
-
-#[cfg(test)]
-mod with_servers {
-    use std::sync::Arc;
-
-    use super::*;
-    use crate::server::node::Node;
-    use crate::server_kind::ServerKind;
-
-    #[test]
-    #[ignore = "needs ZooKeeper"]
-    fn a_node_that_has_just_vanished_is_no_error() {
-        let mut node = Node::start(ServerKind::Zookeeper, 10_000, &Arc::default()).unwrap();
-        assert_eq!(node.service.delete(b"/gone", &Key::default()), Ok(()));
-    }
-}
