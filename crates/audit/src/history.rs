@@ -62,6 +62,8 @@ pub(crate) struct Extent {
     pub(crate) wait: Option<Wait>,
     /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
+    /// Whether only a `drop` hints at the hold.
+    pub(crate) is_only_possible: bool,
 }
 
 /// The line that limits an [`Extent`].

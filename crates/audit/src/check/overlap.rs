@@ -102,6 +102,11 @@ pub(super) fn beliefs(lock: &Lock, zones: &BTreeMap<Name, usize>, found: &mut Co
 
 fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
     let (timeline, property) = (found.timeline, Property::BeliefOverlap);
+    let is_doubtful = |span: &mut Span| {
+        span.extent(timeline)
+            .is_some_and(|extent| extent.is_only_possible)
+    };
+    let doubtful = Vec::from_iter(spans.extract_if(.., is_doubtful));
     find(
         &mut spans,
         property,
@@ -110,6 +115,8 @@ fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
         |old, new| evidence(timeline, old, new, "act as holder"),
     );
     if !timeline.history.extents.is_empty() {
+        spans.extend(doubtful);
+        spans.sort_by_key(|span| (span.from, span.until, span.first));
         let mut spans = Vec::from_iter(spans.iter().map(|it| it.possible(timeline)));
         find(
             &mut spans,

@@ -27,7 +27,7 @@ pub(super) fn index_of(key: &str) -> Option<usize> {
 }
 
 /// The fields in which collectors and loggers keep the text of a line.
-pub(super) const MESSAGES: [&str; 10] = [
+pub(super) const MESSAGES: [&str; 12] = [
     "log",
     "message",
     "short_message",
@@ -38,9 +38,11 @@ pub(super) const MESSAGES: [&str; 10] = [
     "payload",
     "body",
     "raw",
+    "@m",
+    "@mt",
 ];
 /// The fields in which they keep its time.
-pub(super) const TIMES: [&str; 7] = [
+pub(super) const TIMES: [&str; 8] = [
     "ts",
     "time",
     "timestamp",
@@ -48,14 +50,14 @@ pub(super) const TIMES: [&str; 7] = [
     "date",
     "timeMillis",
     "realtime_timestamp",
+    "@t",
 ];
 
 /// Whether the last part of a path is one of the names, as `a.@Message` is `message`.
 pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
-    let key = path
-        .rsplit('.')
-        .next()
-        .unwrap_or(path)
-        .trim_start_matches(['@', '_']);
-    names.iter().any(|it| it.eq_ignore_ascii_case(key))
+    let key = path.rsplit('.').next().unwrap_or(path);
+    let bare = key.trim_start_matches(['@', '_']);
+    names
+        .iter()
+        .any(|name| name.eq_ignore_ascii_case(bare) || *name == key)
 }

@@ -6,6 +6,7 @@ mod abbreviation;
 mod day;
 mod patterns;
 mod suffix;
+mod word;
 
 use std::ops::Range;
 
@@ -18,6 +19,7 @@ use crate::zone::{Offset, Zone};
 use day::Day;
 use patterns::{LATER_DATE, OTHER_DATE, SHORT_TIME, STAMP};
 use suffix::Suffix;
+pub(crate) use word::starts_with_level;
 
 pub(crate) const NOT_VALID: &str =
     "it is ambiguous or not valid; log times such as `2026-03-04 10:00:00.250+01:00`";

@@ -7,6 +7,7 @@ use jiff::tz::{AmbiguousOffset, TimeZone};
 use regex::Regex;
 
 use super::abbreviation::Abbreviation;
+use super::word::stands_alone;
 use crate::date::Missing;
 use crate::time::{MINUTE, Nanos, civil};
 use crate::zone::{Offset, SIGNS, Zone};
@@ -70,6 +71,9 @@ impl<'a> Suffix<'a> {
                 return;
             };
             let (word, after) = start.split_at(length);
+            if !(is_field || word.starts_with(char::is_numeric) || stands_alone(gap, word, after)) {
+                return;
+            }
             let others = (self.year, self.is_afternoon);
             let lacks_year = self.year.is_none();
             let is_part = if word.starts_with(SIGNS) {
@@ -83,7 +87,7 @@ impl<'a> Suffix<'a> {
             } else {
                 let precedes_year = lacks_year
                     && year(after.trim_start_matches([')', ']']).trim_start(), &years).is_some();
-                self.add_word(word, gap, after, is_field || precedes_year)
+                self.add_word(word, gap, is_field || precedes_year)
             };
             if !is_part && (!gap.is_empty() || word.contains(' ')) {
                 return;
@@ -123,17 +127,15 @@ impl<'a> Suffix<'a> {
     }
 
     /// Returns whether the word belongs to the time. `is_inside` says that its position shows that.
-    fn add_word(&mut self, word: &str, gap: &str, after: &str, is_inside: bool) -> bool {
+    fn add_word(&mut self, word: &str, gap: &str, is_inside: bool) -> bool {
         // Most messages start with their level or a process id.
         if matches!(word.as_bytes(), b"INFO" | b"DEBUG" | [b'0'..=b'9', ..]) {
             return false;
         }
         let is_any = |words: &[&str]| words.iter().any(|it| it.eq_ignore_ascii_case(word));
         let is_adjacent = gap.trim().is_empty();
-        // As in the host `pm-1`.
-        let starts_a_name = after.starts_with(['-', '[', '=']) && !word.ends_with('M');
-        if is_any(&["am", "pm", "a.m.", "p.m.", "a. m.", "p. m."]) && is_adjacent && !starts_a_name
-        {
+
+        if is_any(&["am", "pm", "a.m.", "p.m.", "a. m.", "p. m."]) && is_adjacent {
             self.is_malformed |= self.is_afternoon.is_some();
             self.is_afternoon = Some(word.starts_with(['p', 'P']));
         } else if is_any(&["UTC", "GMT"]) {
@@ -147,14 +149,10 @@ impl<'a> Suffix<'a> {
                 .first()
                 .copied()
                 .or((self.is_zulu || self.is_utc).then_some(Offset::UTC));
-            // `[WEST]` is rather a region of a cloud, `[est]` a thread, and `msk-1` a host.
+            // `[WEST]` is rather a region of a cloud, and `[est]` a thread.
             let is_message = name.is_also_a_word(has_capitals)
                 || word == "WEST" && !is_adjacent
-                || !has_capitals
-                    && (gap.contains('[')
-                        || starts_a_name
-                        || after.starts_with('.')
-                        || !self.zone.is_empty())
+                || !has_capitals && (gap.contains('[') || !self.zone.is_empty())
                 || !name.is_common() && stated.is_some_and(|it| !name.may_mean(it));
             if is_message && !is_inside {
                 return false;
@@ -168,7 +166,7 @@ impl<'a> Suffix<'a> {
         {
             self.names
                 .push(TimeZone::get(word).map_or(Name::Unknown, Name::Region));
-        } else if is_adjacent && !starts_a_name && matches!(word, "ET" | "CT" | "MT" | "PT")
+        } else if is_adjacent && matches!(word, "ET" | "CT" | "MT" | "PT")
             || is_inside && word.ends_with('T') && word.bytes().all(|it| it.is_ascii_uppercase())
         {
             self.names.push(Name::Unknown);
@@ -185,7 +183,7 @@ impl<'a> Suffix<'a> {
             && let Some(word) = before.split_whitespace().next_back()
             && !word.contains('/')
             && let word = word.trim_matches(['(', ')', '[', ']'])
-            && self.add_word(word, "[", "", false)
+            && self.add_word(word, "[", false)
         {
             self.zone += word;
         }

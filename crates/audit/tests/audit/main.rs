@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod collectors;
 mod elections;
 mod formats;
 mod jepsen;
@@ -10,6 +11,7 @@ mod profiles;
 mod random;
 mod reading;
 mod restarts;
+mod roles;
 mod rounding;
 mod rules;
 mod search;

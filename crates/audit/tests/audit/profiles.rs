@@ -29,7 +29,13 @@ pub(crate) fn spring(second: u8, message: &str) -> String {
 }
 
 pub(crate) fn files(files: &[(&str, &str)]) -> History {
-    let mut reader = Reader::new(None);
+    files_with(None, files)
+}
+
+pub(crate) fn files_with(profile: Option<&Profile>, files: &[(&str, &str)]) -> History {
+    let mut dialect = Dialect::default();
+    dialect.profile = profile.cloned();
+    let mut reader = Reader::with_dialect(None, dialect);
     for (name, text) in files {
         reader.read(name, text.as_bytes()).unwrap();
     }

@@ -295,6 +295,16 @@ fn the_start_of_a_message_is_no_zone() {
         "UTC msk",
         "192.168.0.1",
         "250ms",
+        "[MSK-consumer-1]",
+        "[MSK-1]",
+        "[MSK consumer]",
+        "(EST/worker)",
+        "MSK-consumer-1",
+        "CET.Scheduler",
+        "pm.example.org",
+        "] MSK broker",
+        "JST=1",
+        "-1000-",
     ] {
         let time = format!("2026-03-04 10:00:00 {words}");
         assert_eq!(start(&time, PLACES[4], "UTC"), Ok(TEN), "{words}");
@@ -450,4 +460,26 @@ fn another_line_needs_a_clear_zone_only_if_the_events_have_one() {
         "{error}"
     );
     assert!(read(&log.replace('Z', ""), "", "").is_ok());
+}
+
+#[test]
+fn a_zone_is_a_whole_word() {
+    for end in [
+        "11:00:00 [utc-scheduler]",
+        "11:00:00 [UTC-pool-1]",
+        "11:00:00 utc-1",
+        "11:00:00,000-18123-INFO-",
+        "11:00:00,000-1100-INFO-",
+        "11:00:00-7-",
+        "10:00:00Z-812-INFO-",
+        "05:00:00-0500-812-INFO-",
+        "05:00:00 EST-INFO-",
+        "10:00:00 UTC[812]",
+    ] {
+        assert_eq!(
+            start(&format!("2026-03-04 {end}"), PLACES[4], "+01:00"),
+            Ok(TEN),
+            "{end}"
+        );
+    }
 }

@@ -2,7 +2,7 @@
 
 use jiff::Span;
 
-use super::log::{Activity, Log, Mark};
+use super::log::{Log, Mark};
 use crate::date::{Calendar, Missing};
 use crate::history::History;
 use crate::stamp::Stamp;
@@ -28,11 +28,11 @@ impl Stamp {
     }
 
     /// The number of periods that brings it closest to a time.
-    fn periods_to(self, time: Nanos) -> i64 {
+    pub(super) fn periods_to(self, time: Nanos) -> i64 {
         nearest(time.saturating_sub(self.local), self.period())
     }
 
-    fn after(self, periods: i64) -> Nanos {
+    pub(super) fn after(self, periods: i64) -> Nanos {
         let in_years = || {
             let years = Span::new().try_years(periods).ok()?;
             since_1970(civil(self.local).checked_add(years).ok()?)
@@ -80,7 +80,7 @@ impl Stamp {
     }
 }
 
-fn nearest(time: Nanos, unit: Nanos) -> i64 {
+pub(super) fn nearest(time: Nanos, unit: Nanos) -> i64 {
     time.saturating_add(unit / 2).div_euclid(unit)
 }
 
@@ -199,53 +199,4 @@ fn latest_past(stamp: Stamp, now: Nanos) -> Nanos {
     let periods = stamp.periods_to(now);
     let is_future = stamp.after(periods) > now.saturating_add(DAY);
     stamp.after(periods - i64::from(is_future))
-}
-
-/// Fills in the activity of each log. Its other lines take what their times lack from its last event, and never move an event.
-pub(super) fn date_activity(history: &History, marks: &[Mark], logs: &mut [Log]) {
-    let mut last_events = vec![None; logs.len()];
-    for mark in marks {
-        let (record, log) = (&history.records[mark.record], &mut logs[mark.log]);
-        log.activity.push(Activity {
-            time: record.start,
-            pid: mark.pid,
-            line: record.line,
-            shows: mark.shows,
-        });
-        last_events[mark.log] = Some((record.start, zone_of(mark, log)));
-    }
-    let last_of_all = last_events
-        .iter()
-        .flatten()
-        .copied()
-        .max_by_key(|(time, _)| *time);
-    let (Some(calendar), Some(last_of_all)) = (history.calendar, last_of_all) else {
-        return;
-    };
-    for (log, last) in logs.iter_mut().zip(last_events) {
-        let (near, zone) = last.unwrap_or((last_of_all.0, log.given_zone.or(last_of_all.1)));
-        for Activity {
-            time: mut stamp,
-            pid,
-            line,
-            shows,
-        } in std::mem::take(&mut log.other_lines)
-        {
-            // Among lines with dates, a time of day alone is part of a message.
-            if stamp.missing == Missing::Date && calendar.missing != Missing::Date {
-                continue;
-            }
-            stamp.missing = stamp.missing.max(calendar.missing);
-            let local = stamp.after(stamp.periods_to(near));
-            // Of two readings, the later one can only lengthen a possible hold.
-            let offset = zone.map(|it| stamp.zone.unwrap_or_else(|| it.offsets_of(local)[1]));
-            let time = local.saturating_sub(offset.map_or(0, Offset::nanos));
-            log.activity.push(Activity {
-                time,
-                pid,
-                line,
-                shows,
-            });
-        }
-    }
 }

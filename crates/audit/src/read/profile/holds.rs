@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::log::{Activity, Log, Mark, Shows};
 use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
-use super::{Kind, Meaning, calendar, threads};
+use super::{Definition, Kind, Meaning, calendar, threads};
 use crate::event::Op;
 use crate::history::{Begins, Bound, Extent, History, Name, Wait};
 use crate::place::Place;
@@ -50,10 +50,15 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
 pub(super) fn follow(
     history: &mut History,
     marks: &mut [Mark],
-    kind: Option<Kind>,
+    profile: &Definition,
     logs: &[Log],
     clients: &Clients,
 ) {
+    let kind = profile.kind;
+    let has_idle_rule = profile
+        .rules
+        .iter()
+        .any(|rule| rule.meaning == Meaning::Idle);
     history.logs_only_holds = true;
     history.has_possible_extents = kind.is_some();
     history.is_election = kind == Some(Kind::Election);
@@ -83,7 +88,7 @@ pub(super) fn follow(
         }
     }
     let (mut contradictions, mut restarts) = (Vec::new(), BTreeSet::new());
-    let mut resignations = BTreeSet::new();
+    let (mut resignations, mut untimed) = (BTreeSet::new(), BTreeSet::new());
     for_each_holder(history, marks, |history, marks| {
         let client = history.records[marks[0].record].client;
         let holder = Holder {
@@ -95,6 +100,10 @@ pub(super) fn follow(
             contradictions: &mut contradictions,
             restarts: &mut restarts,
             resignations: &mut resignations,
+            untimed: &mut untimed,
+            is_task: kind == Some(Kind::Task),
+            has_idle_rule,
+            logs_roles: false,
         };
         holder.follow();
     });
@@ -109,8 +118,15 @@ pub(super) fn follow(
             "a leader does no more work after a line like {file}:{line}"
         ));
     }
+    if let Some((file, line)) = untimed.first() {
+        history.warnings.push(format!(
+            "holds without a logged end that are followed by a line without a usable time: {}, \
+             first at {file}:{line}. They may have lasted longer; export the log with timestamps",
+            untimed.len()
+        ));
+    }
     let advice = match kind {
-        Some(Kind::Election) => "Each counts as a hold",
+        Some(Kind::Election) => "Each counts as a hold, or a `drop` as a possible one",
         _ => "They count as no hold; check that no lines are missing",
     };
     history.warn(
@@ -160,6 +176,13 @@ struct Holder<'a> {
     restarts: &'a mut BTreeSet<(String, u32)>,
     /// The same for each release or shutdown.
     resignations: &'a mut BTreeSet<(String, u32)>,
+    /// The same for each line without a time that may lengthen a hold.
+    untimed: &'a mut BTreeSet<(String, u32)>,
+    is_task: bool,
+    /// Whether the profile has another line than `drop` for a process that does not hold.
+    has_idle_rule: bool,
+    /// Whether it has logged `drop` as a follower. Its `hold` is then a change of role too.
+    logs_roles: bool,
 }
 
 impl<'a> Holder<'a> {
@@ -183,7 +206,7 @@ impl<'a> Holder<'a> {
             (meaning @ (HOLD | Meaning::NewHold), _) => {
                 self.abandon(state, Some(index));
                 self.begin(index, Begins::NewHold);
-                if meaning == HOLD {
+                if meaning == HOLD && !self.logs_roles {
                     self.may_begin_earlier(index, state);
                 }
                 if let State::Idle { first, .. } = state {
@@ -206,6 +229,7 @@ impl<'a> Holder<'a> {
                 };
                 State::Idle { first, last: index }
             }
+            (Meaning::Event(Op::Drop), _) if !self.is_task => self.step_at_drop(state, index),
             (Meaning::Event(Op::Drop | Op::Lost), _) => self.end(state, index, true),
             (Meaning::Demoting, _) => {
                 self.marks[index].meaning = Meaning::Event(Op::Drop);
@@ -213,6 +237,36 @@ impl<'a> Holder<'a> {
             }
             _ => state,
         }
+    }
+
+    /// A `drop` without a logged hold is no evidence of one, since a follower may log its role so.
+    fn step_at_drop(&mut self, state: State, index: usize) -> State {
+        let may_end_hold = match state {
+            State::Holding { .. } => true,
+            State::Ended {
+                last, is_complete, ..
+            } => !is_complete || self.history.records[self.marks[last].record].op == Op::Lost,
+            // A follower would have stated its role at its start.
+            State::Unknown => {
+                let start = self.time(index).saturating_sub(restart::TRANSITION);
+                !self.lines_in(Nanos::MIN, start).is_empty()
+            }
+            State::Idle { .. } => false,
+        };
+        if !(may_end_hold || self.has_idle_rule) {
+            self.history.assume(
+                "a process that logs `drop` without a `hold` is a follower, and logs each change \
+                 of its role (or else use `op = \"lost\"`)",
+            );
+            self.marks[index].meaning = Meaning::Idle;
+            self.logs_roles = true;
+            return self.step(state, index);
+        }
+        let next = self.end(state, index, true);
+        if let (State::Unknown | State::Idle { .. }, State::Ended { first, .. }) = (state, next) {
+            self.extent(first).is_only_possible = true;
+        }
+        next
     }
 
     fn time_between(&self, from: usize, until: usize) -> Nanos {
@@ -326,8 +380,15 @@ impl<'a> Holder<'a> {
         // The next mark shows the hold over, unless it starts a task, which can run in another thread.
         let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
+        let mut end = from;
         if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
             self.extent(first).until = Some(bound_at(line, log));
+            end = line.time;
+        }
+        for (line, log) in self.lines_in(end, end) {
+            let untimed = log.untimed_after.get(&line.line);
+            self.untimed
+                .extend(untimed.map(|line| (log.file.clone(), *line)));
         }
     }
 

@@ -1,13 +1,13 @@
 //! Adds the lines that a profile matches to a history. What depends on other lines is filled in at the end.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::log::{Activity, Log, Mark, Shows, StoredTtl};
+use super::log::{Activity, Log, Mark, Shows, Stamps, StoredTtl};
 use super::source::{Source, header_pid};
+use super::times::{LineTimes, Message, clear_part};
 use super::{
-    EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, milliseconds,
-    processes, restart, times,
+    EXPIRY, Kind, Line, Match, Meaning, Profile, activity, builtin, calendar, grants, holds,
+    milliseconds, processes, restart, times,
 };
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
@@ -31,6 +31,10 @@ struct File {
     /// It waits for the end of the file, which may turn out to need no profile.
     error: Option<BadLine>,
     zones: FileZones,
+    /// The most words before the first time of an event.
+    prefix_words: usize,
+    /// The log of the last line with a time, unless a line without one has followed.
+    last_log: Option<usize>,
 }
 
 #[derive(Debug, Default)]
@@ -125,6 +129,7 @@ impl Import {
             });
             history.memory.charge(8 * size_of::<Log>())?;
         }
+        self.file.last_log = Some(log);
         let pid = source
             .and_then(|it| it.pid)
             .or_else(|| line.messages().find_map(header_pid));
@@ -147,15 +152,20 @@ impl Import {
             .renamed()
             .filter(|(field, _)| *field == START)
             .filter_map(|(_, name)| line.field(name));
-        // The fields of a bare line are about its subject, so its own timestamp comes first.
-        let texts = mapped
-            .chain([line.text.split('{').next().unwrap_or_default().into()])
-            .chain(line.times())
-            .chain(line.messages().map(Cow::Borrowed));
-        let mut stamps = texts.filter_map(|it| times::leading(&it, dialect.zone));
-        let Some(time) = stamps.find_map(|it| self.file.zones.of_other_line(it, number).ok())
+        let mapped = mapped.filter_map(|text| times::of_field(&text, dialect.zone));
+        let message = Message::Unknown {
+            prefix_words: self.file.prefix_words,
+        };
+        let times = LineTimes::of(line, message, dialect.zone);
+        let mut readings = mapped.chain(times.leading().cloned());
+        let Some(first) =
+            readings.find_map(|time| self.file.zones.of_other_line(time, number).ok())
         else {
-            return Ok(());
+            return self.push_untimed(line, number, history);
+        };
+        let time = Stamps {
+            first,
+            inner: readings.find_map(|time| clear_part(&time)),
         };
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
         let shows = if dialect.restarts.iter().any(|it| it.fits(line)) {
@@ -164,7 +174,7 @@ impl Import {
             sign
         } else if has_rule {
             Shows::Skipped
-        } else if self.logs[log].is_silent_before(time)
+        } else if self.logs[log].is_silent_before(first)
             && let Some(words) = line.messages().next().and_then(restart::key_words)
         {
             Shows::Silence(history.intern(&words)?)
@@ -177,7 +187,32 @@ impl Import {
             line: number,
             shows,
         }) {
-            history.memory.charge(3 * size_of::<Activity<Stamp>>())?;
+            history.memory.charge(3 * size_of::<Activity<Stamps>>())?;
+        }
+        Ok(())
+    }
+
+    /// Such a line is from the process that its prefix names, or else continues the line before it.
+    fn push_untimed(
+        &mut self,
+        line: &Line<'_>,
+        number: u32,
+        history: &mut History,
+    ) -> Result<(), String> {
+        let named = line.source(line.text).and_then(|own| {
+            let mut logs = self.file.logs.iter().rev();
+            logs.find_map(|(source, log)| {
+                let source = source.as_ref()?;
+                let unit = source.unit.map(|unit| history.text(unit));
+                (history.text(source.name) == own.name
+                    && unit == own.unit.as_deref()
+                    && source.pid == own.pid)
+                    .then_some(*log)
+            })
+        });
+        if let Some(log) = named.or(self.file.last_log.take()) {
+            self.logs[log].untimed_lines.push(number);
+            history.memory.charge(4 * size_of::<u32>())?;
         }
         Ok(())
     }
@@ -223,15 +258,27 @@ impl Import {
         }
         let [start, end] =
             [START, END].map(|it| std::mem::replace(&mut fields.values[it], Scalar::Integer(0)));
+        let times = LineTimes::of(found.line, Message::At(found), dialect.zone);
+        let first = times.leading().find_map(clear_part);
+        self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
             false => {
                 let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
-                let reading = self.line_time(found, log, dialect.zone).ok_or(none)?;
+                let reading = self.event_time(times, log).ok_or(none)?;
                 let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
                 (stamp.local, Some(stamp))
             }
         };
+        if let (Some(first), Some(own)) = (first, stamp)
+            && first.local != own.local
+            && dialect.renamed().all(|(field, _)| field != START)
+        {
+            self.logs[log].wrapped_event = Some(Stamps {
+                first,
+                inner: stamp,
+            });
+        }
         let end = if end.is_present() {
             let zone = dialect.zone.or(self.logs[log].zone.map(Zone::fixed));
             match (
@@ -286,8 +333,8 @@ impl Import {
     }
 
     /// The timestamp that is closest to the message. A collector's is later, but can tell its zone and year.
-    fn line_time(&mut self, found: &Match<'_>, log: usize, zone: Option<Zone>) -> Option<Reading> {
-        let mut stamps = times::of_match(found, zone).into_iter();
+    fn event_time(&mut self, times: LineTimes, log: usize) -> Option<Reading> {
+        let mut stamps = times.outwards();
         let own = stamps.next()?;
         let mut outer = stamps.flatten();
         let own = own.or_else(|refusal| match refusal.unclear.as_ref().map(|it| it.rest) {
@@ -406,10 +453,10 @@ impl Import {
             if profile.kind == Some(Kind::Election) {
                 holds::skip_ambiguous_locks(history, &mut self.marks);
             }
-            calendar::date_activity(history, &self.marks, &mut self.logs);
+            activity::complete(history, &self.marks, &mut self.logs);
             let clients = processes::name(history, &self.marks, &self.logs, has_kind);
             if has_holds {
-                holds::follow(history, &mut self.marks, profile.kind, &self.logs, &clients);
+                holds::follow(history, &mut self.marks, &profile, &self.logs, &clients);
             }
         }
         let others = self

@@ -88,12 +88,18 @@ impl<'a> Line<'a> {
         log4j.into_iter().chain(fields.map(|it| it.1.text()))
     }
 
-    /// The text before the outermost wrapper.
-    pub(super) fn outer_prefix(&self) -> &'a str {
-        let parts = self.text.split_once('{');
-        parts
-            .filter(|_| !self.wrapped.is_empty())
-            .map_or("", |it| it.0)
+    /// The innermost message that is the value of a field.
+    pub(super) fn wrapped_message(&self) -> Option<&'a str> {
+        self.wrapped.first().copied()
+    }
+
+    /// The text before the line's JSON, or before the fields that wrap its message.
+    pub(super) fn outer_text(&self) -> &'a str {
+        let end = match self.wrapped_message() {
+            Some(_) => self.text.find(['{', '=']),
+            None => self.text.find("{\""),
+        };
+        &self.text[..end.unwrap_or(self.text.len())]
     }
 
     /// The process that a collector names. `prefix` is the text before the message.

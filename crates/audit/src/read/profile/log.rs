@@ -1,5 +1,7 @@
 //! What the import keeps about each log and its lines until all files are read.
 
+use std::collections::BTreeMap;
+
 use super::Meaning;
 use super::source::Source;
 use crate::history::Name;
@@ -41,6 +43,13 @@ pub(super) struct Activity<Time = Nanos> {
     pub(super) shows: Shows,
 }
 
+/// The first timestamp of a line, and a later one that may be closer to its message.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stamps {
+    pub(super) first: Stamp,
+    pub(super) inner: Option<Stamp>,
+}
+
 /// What else a line shows about its process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shows {
@@ -74,21 +83,27 @@ pub(super) struct Log {
     pub(super) zone: Option<Offset>,
     pub(super) last_collected: Option<Nanos>,
     /// The lines without a mark: the first and the last of each second.
-    pub(super) other_lines: Vec<Activity<Stamp>>,
-    /// Those and the marks, once their times are complete.
+    pub(super) other_lines: Vec<Activity<Stamps>>,
+    /// Those of its last event that has a collector's time before its own.
+    pub(super) wrapped_event: Option<Stamps>,
+    /// The lines whose times cannot be placed. Of consecutive ones, the first is enough.
+    pub(super) untimed_lines: Vec<u32>,
+    /// The first of those after a line of `activity`, by the number of that line.
+    pub(super) untimed_after: BTreeMap<u32, u32>,
+    /// The other lines and the marks, once their times are complete.
     pub(super) activity: Vec<Activity>,
 }
 
 impl Log {
     /// Returns whether it needs more memory.
-    pub(super) fn add_other_line(&mut self, new: Activity<Stamp>) -> bool {
-        let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid, it.shows);
+    pub(super) fn add_other_line(&mut self, new: Activity<Stamps>) -> bool {
+        let key = |it: &Activity<Stamps>| (it.time.first.local / SECOND, it.pid, it.shows);
         if let [.., first, last] = &mut self.other_lines[..]
             && key(first) == key(&new)
             && key(last) == key(&new)
         {
             let mut lines = [*first, *last, new];
-            lines.sort_by_key(|it| it.time.local);
+            lines.sort_by_key(|it| it.time.first.local);
             [*first, _, *last] = lines;
             return false;
         }
@@ -98,7 +113,7 @@ impl Log {
 
     pub(super) fn is_silent_before(&self, time: Stamp) -> bool {
         let last = self.other_lines.last();
-        last.is_none_or(|it| time.local - it.time.local >= SECOND)
+        last.is_none_or(|it| time.local - it.time.first.local >= SECOND)
     }
 
     /// The times of its first and last line.

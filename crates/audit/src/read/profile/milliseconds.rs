@@ -38,6 +38,7 @@ pub(super) fn complete(history: &mut History, file: &str, marks: &mut [Mark], lo
         }
     }
     for line in logs.iter_mut().flat_map(|it| &mut it.other_lines) {
-        add(&mut line.time);
+        add(&mut line.time.first);
+        line.time.inner.iter_mut().for_each(add);
     }
 }

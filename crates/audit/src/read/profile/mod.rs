@@ -1,5 +1,6 @@
 //! Profiles: rules that turn the lines of a library's own log into events.
 
+mod activity;
 mod builtin;
 mod calendar;
 mod file;

@@ -9,7 +9,7 @@ use crate::history::Name;
 use crate::time::{Nanos, SECOND};
 
 /// The longest that a start or a shutdown is taken to last. Kubernetes gives a shutdown as long.
-const TRANSITION: Nanos = 30 * SECOND;
+pub(super) const TRANSITION: Nanos = 30 * SECOND;
 
 /// A line, and the log that has it.
 pub(super) type Logged<'a> = (&'a Activity, &'a Log);

@@ -28,7 +28,7 @@ const PREFIXES: [&str; 9] = [
     r"^(?<name>\.{0,2}/[^\s=:]*\.log[^\s=:]*):",
     r"^(?<name>\.{0,2}/[^\s=:]+):(?:[IWEF][0-9]{4} |[0-9]{4}-|\{)",
     // syslog and journald
-    r"(?::[0-9]{2}\S*(?: [A-Z]{3,5}| [-+][0-9]+)?|^[0-9]+\.[0-9]+) (?<name>[^\s\[]+) (?<unit>[^\s\[]+)\[(?<pid>[0-9]+)\]:",
+    r"(?::[0-9]{2}\S*(?: [A-Z]{3,5}| [-+][0-9]+)?|^\[? *[0-9]+\.[0-9]+\]?) (?<name>[^\s\[]+) (?<unit>[^\s\[]+)\[(?<pid>[0-9]+)\]:",
     // Without a process id, only a second header tells a host and a service from a level and a logger.
     r"^(?:[A-Z][a-z]{2} +[0-9]+ |[-0-9]+T)[0-9]{2}:\S+ (?<name>[-.a-zA-Z0-9]*[a-z0-9]) (?<unit>[^\s\[:]+): (?:[IWEF][0-9]{4} |[0-9]{4}-|\{|(?:INFO|WARNING|ERROR): )",
     // logcli

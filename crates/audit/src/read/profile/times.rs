@@ -4,9 +4,9 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-use super::Match;
+use super::{Line, Match};
 use crate::date::Missing;
-use crate::stamp::{self, Reading, Stamp};
+use crate::stamp::{self, Reading, Stamp, starts_with_level};
 use crate::time::SECOND;
 use crate::unit::Unit;
 use crate::zone::{Offset, Zone};
@@ -17,29 +17,155 @@ static LABELLED_DATE: LazyLock<Regex> = LazyLock::new(|| {
         .expect("a valid pattern")
 });
 
-/// Those of the message and of its wrappers, from the innermost.
-pub(super) fn of_match(found: &Match<'_>, zone: Option<Zone>) -> Vec<Reading> {
-    let mut all = of_prefix(found.before_fields(), found.prefix.len(), zone);
-    all.extend(found.line.times().filter_map(|it| of_field(&it, zone)));
-    let outer = found.line.outer_prefix();
-    all.extend(of_prefix(outer, outer.len(), zone));
-    all
+/// A line has one timestamp for each wrapper.
+const MOST_STAMPS: usize = 8;
+/// So many words before a timestamp are a prefix, whatever they say.
+const SHORT_PREFIX: usize = 3;
+/// A number is no time after so many words.
+const LONGEST_PREFIX: usize = 12;
+
+/// The timestamps of a line.
+pub(super) struct LineTimes {
+    /// Those before any wrapper.
+    outer: Vec<Reading>,
+    /// From the innermost.
+    fields: Vec<Reading>,
+    /// Those in a wrapped message.
+    inner: Vec<Reading>,
+    /// Whether a rule has matched outside any wrapper.
+    is_bare: bool,
+    /// The number of words before the first.
+    pub(super) prefix_words: usize,
 }
 
-/// Those that start in the first `length` bytes, from the last.
-fn of_prefix(text: &str, length: usize, zone: Option<Zone>) -> Vec<Reading> {
-    // A prefix has one for each wrapper.
-    let all = stamp::in_text(text, zone).take(8);
-    let mut all = Vec::from_iter(all.take_while(|it| it.0.start < length).map(|it| it.1));
-    all.reverse();
-    // journald's `short-unix` puts seconds with a fraction before the line.
-    if all.is_empty() || text.as_bytes().get(10) == Some(&b'.') {
-        all.extend(since_1970(&text[..length]).map(Ok));
+/// How much is known of where the message of a line begins.
+#[derive(Clone, Copy)]
+pub(super) enum Message<'a> {
+    At(&'a Match<'a>),
+    /// The line is no event. Those of its file have up to so many words before their first time.
+    Unknown {
+        prefix_words: usize,
+    },
+}
+
+impl LineTimes {
+    pub(super) fn of(line: &Line<'_>, message: Message<'_>, zone: Option<Zone>) -> LineTimes {
+        let mut prefix_words = 0;
+        let mut header = |text: &str, length: usize| {
+            let mut all = in_text(text, length, zone);
+            if let Some((start, _)) = all.first() {
+                let words = text[..*start].split_whitespace().count();
+                prefix_words = prefix_words.max(words);
+                if let Message::Unknown { prefix_words } = message
+                    && is_quoted(text, *start, words > prefix_words.max(SHORT_PREFIX))
+                {
+                    all.clear();
+                }
+            }
+            Vec::from_iter(all.into_iter().map(|(_, reading)| reading))
+        };
+        let fields = Vec::from_iter(line.times().filter_map(|text| of_field(&text, zone)));
+        let (text, wrapped) = (
+            line.outer_text(),
+            line.wrapped_message().unwrap_or_default(),
+        );
+        let is_bare = matches!(message, Message::At(found) if found.message == line.text);
+        let (mut outer, inner) = match message {
+            Message::At(found) => {
+                let own = header(found.before_fields(), found.prefix.len());
+                if is_bare {
+                    (own, Vec::new())
+                } else {
+                    (header(text, text.len()), own)
+                }
+            }
+            Message::Unknown { .. } => (header(text, text.len()), header(wrapped, wrapped.len())),
+        };
+        // The field of its time may have an unknown name.
+        if matches!(message, Message::Unknown { .. }) && outer.is_empty() && fields.is_empty() {
+            outer = header(line.text, line.text.len());
+        }
+        LineTimes {
+            outer,
+            fields,
+            inner,
+            is_bare,
+            prefix_words,
+        }
+    }
+
+    /// The first is a time of the line itself. A later one may be the logger's, or part of the message.
+    pub(super) fn leading(&self) -> impl Iterator<Item = &Reading> {
+        self.outer.iter().chain(&self.fields).chain(&self.inner)
+    }
+
+    /// Those of an event, from the one that is closest to its message.
+    pub(super) fn outwards(self) -> impl Iterator<Item = Reading> + Clone {
+        // The fields of a bare line are about its subject, so its own timestamp comes first.
+        let (near, far) = if self.is_bare {
+            (self.outer, self.inner)
+        } else {
+            (self.inner, self.outer)
+        };
+        near.into_iter()
+            .rev()
+            .chain(self.fields)
+            .chain(far.into_iter().rev())
+    }
+}
+
+/// The timestamp without any zone that is unclear.
+pub(super) fn clear_part(reading: &Reading) -> Option<Stamp> {
+    match reading {
+        Ok(stamp) => Some(*stamp),
+        Err(refusal) => refusal.unclear.as_ref().map(|zone| zone.rest),
+    }
+}
+
+/// Whether the timestamp at `start` follows words of a message, or the name of a value.
+fn is_quoted(text: &str, start: usize, has_long_prefix: bool) -> bool {
+    if !has_long_prefix {
+        let ends_text = || stamp::in_text(text, None).any(|(place, _)| place.end == text.len());
+        return start > 0 && LABELLED_DATE.is_match(text) && ends_text();
+    }
+    let prefix = text[..start].trim_end_matches([' ', '"', '\'', '(', '[']);
+    let last = prefix
+        .split_whitespace()
+        .next_back()
+        .unwrap_or_default()
+        .trim_end_matches([':', '=', '"']);
+    last.ends_with(char::is_lowercase) && !starts_with_level(last)
+}
+
+/// The times that start in the first `length` bytes, each with its start.
+fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(usize, Reading)> {
+    let stamps = stamp::in_text(text, zone)
+        .take(MOST_STAMPS)
+        .map(|(place, reading)| (place.start, reading));
+    let mut all = Vec::from_iter(stamps.take_while(|(start, _)| *start < length));
+    let words = text[..length].split_ascii_whitespace().take(LONGEST_PREFIX);
+    for word in words.filter(|word| word.len() >= 10 && word.starts_with(['1', '2', '3'])) {
+        let Some(time) = since_1970(word) else {
+            continue;
+        };
+        let start = word.as_ptr().addr() - text.as_ptr().addr();
+        let (before, after) = (text[..start].trim_end(), &text[start + word.len()..]);
+        let (index, has_fraction) = (
+            all.partition_point(|(other, _)| *other < start),
+            word.contains('.'),
+        );
+        let is_first = before.is_empty() || index == 0 && before.ends_with([']', '|', ':']);
+        // Elsewhere, such a number may be an id.
+        if is_first && (all.is_empty() || has_fraction)
+            || has_fraction && starts_with_level(after.trim_start())
+        {
+            all.insert(index, (start, Ok(time)));
+        }
     }
     all
 }
 
-fn of_field(text: &str, zone: Option<Zone>) -> Option<Reading> {
+pub(super) fn of_field(text: &str, zone: Option<Zone>) -> Option<Reading> {
     stamp::in_field(text.trim(), zone).or_else(|| since_1970(text).map(Ok))
 }
 
@@ -52,18 +178,6 @@ pub(super) fn of_value(value: &str, found: &Match<'_>, zone: Option<Zone>) -> Op
             .filter(|(place, _)| place.start < group.start() || group.end() < place.end)
     });
     in_message.map(|it| it.1).or_else(|| of_field(value, zone))
-}
-
-/// The timestamp at the start of a line, or after a collector's prefix. A later one is part of the message.
-pub(super) fn leading(text: &str, zone: Option<Zone>) -> Option<Reading> {
-    const PREFIX_WORDS: usize = 3;
-    let first = stamp::in_text(text, zone).next();
-    let first = first.filter(|it| {
-        let prefix = &text[..it.0.start];
-        let is_quoted = it.0.end == text.len() && LABELLED_DATE.is_match(text);
-        prefix.split_whitespace().nth(PREFIX_WORDS).is_none() && !is_quoted
-    });
-    first.map(|it| it.1).or_else(|| since_1970(text).map(Ok))
 }
 
 /// Reads a first word that counts from 1970. Only one unit puts it in the years 2001 to 2096.

@@ -1,0 +1,152 @@
+//! Places the lines that are no events on the clock of the events. They never move an event.
+
+use std::collections::BTreeMap;
+
+use super::calendar::{nearest, zone_of};
+use super::log::{Activity, Log, Mark, Stamps};
+use crate::date::Missing;
+use crate::history::History;
+use crate::stamp::Stamp;
+use crate::time::{MINUTE, Nanos};
+use crate::zone::{Offset, Zone};
+
+/// Zones differ by multiples of this.
+const ZONE_STEP: Nanos = 15 * MINUTE;
+
+/// The last event of a log, from which its other lines take what their times lack.
+#[derive(Clone, Copy)]
+struct Reference {
+    time: Nanos,
+    zone: Option<Zone>,
+    /// What the times of the history lack.
+    missing: Missing,
+    has_date: bool,
+    wrapped: Option<Stamps>,
+}
+
+fn have_same_parts(one: Stamp, other: Stamp) -> bool {
+    one.missing == other.missing && one.zone.is_some() == other.zone.is_some()
+}
+
+impl Reference {
+    fn instant(self, mut stamp: Stamp) -> Nanos {
+        stamp.missing = stamp.missing.max(self.missing);
+        let local = stamp.after(stamp.periods_to(self.time));
+        // Of two readings, the later one can only lengthen a possible hold.
+        let offset = self
+            .zone
+            .map(|zone| stamp.zone.unwrap_or_else(|| zone.offsets_of(local)[1]));
+        local.saturating_sub(offset.map_or(0, Offset::nanos))
+    }
+
+    /// How far the zone of a logger is ahead of its collector's, by the two times of one line.
+    fn shift(self, collected: Stamp, own: Stamp) -> Nanos {
+        if collected.zone.is_some() && self.zone.is_some() {
+            return 0;
+        }
+        let difference = self.instant(own).saturating_sub(self.instant(collected));
+        let shift = nearest(difference, ZONE_STEP).saturating_mul(ZONE_STEP);
+        // A difference that no zones explain must not shorten a hold.
+        let is_zone = Offset::east(shift).is_some() && (difference - shift).abs() < ZONE_STEP / 3;
+        if is_zone { shift } else { shift.max(0) }
+    }
+
+    /// The logger's time if the collector's confirms it, since a message can quote any time.
+    fn time_of(self, Stamps { first, inner }: Stamps) -> Option<Nanos> {
+        let Some(Stamps {
+            first: collected,
+            inner: Some(own),
+        }) = self
+            .wrapped
+            .filter(|event| have_same_parts(event.first, first))
+        else {
+            // Among lines with dates, a time of day alone may be part of a message.
+            let is_placed = first.missing != Missing::Date || !self.has_date;
+            return is_placed.then(|| self.instant(first));
+        };
+        let local = first.local.saturating_add(self.shift(collected, own));
+        let outer = self.instant(Stamp { local, ..first });
+        let inner = inner
+            .filter(|inner| have_same_parts(*inner, own))
+            .map(|inner| self.instant(inner));
+        // Summer time may have begun or ended for a collector that states no zone.
+        let hour = if first.zone.is_none() { 60 * MINUTE } else { 0 };
+        let is_confirmed = |time: &Nanos| {
+            [-hour, 0, hour]
+                .iter()
+                .any(|change| time.abs_diff(outer.saturating_add(*change)) < MINUTE.unsigned_abs())
+        };
+        inner.filter(is_confirmed).or(Some(outer))
+    }
+}
+
+/// Fills in the activity of each log.
+pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
+    let mut references = vec![None; logs.len()];
+    for mark in marks {
+        let (record, log) = (&history.records[mark.record], &mut logs[mark.log]);
+        log.activity.push(Activity {
+            time: record.start,
+            pid: mark.pid,
+            line: record.line,
+            shows: mark.shows,
+        });
+        references[mark.log] = history.calendar.map(|calendar| Reference {
+            time: record.start,
+            zone: zone_of(mark, log),
+            missing: calendar.missing,
+            has_date: mark.stamp.map_or(calendar.missing, |stamp| stamp.missing) != Missing::Date,
+            wrapped: log.wrapped_event,
+        });
+    }
+    // A log without events, such as a rotated file, follows another of its host.
+    let host = |log: &Log| log.source.map(|source| source.name);
+    let pairs = logs.iter().zip(&references);
+    let of_host =
+        BTreeMap::from_iter(pairs.filter_map(|(log, reference)| host(log).zip(*reference)));
+    let latest = references
+        .iter()
+        .flatten()
+        .copied()
+        .max_by_key(|reference| reference.time);
+    for (log, own) in logs.iter_mut().zip(references) {
+        let reference = own.or_else(|| {
+            let other = host(log)
+                .and_then(|name| of_host.get(&name).copied())
+                .or(latest)?;
+            Some(Reference {
+                zone: log.given_zone.or(other.zone),
+                ..other
+            })
+        });
+        for Activity {
+            time,
+            pid,
+            line,
+            shows,
+        } in std::mem::take(&mut log.other_lines)
+        {
+            match reference.and_then(|reference| reference.time_of(time)) {
+                Some(time) => log.activity.push(Activity {
+                    time,
+                    pid,
+                    line,
+                    shows,
+                }),
+                None => log.untimed_lines.push(line),
+            }
+        }
+        attach_untimed_lines(log);
+    }
+}
+
+fn attach_untimed_lines(log: &mut Log) {
+    let mut timed = Vec::from_iter(log.activity.iter().map(|activity| activity.line));
+    timed.sort_unstable();
+    for line in std::mem::take(&mut log.untimed_lines) {
+        if let Some(previous) = timed[..timed.partition_point(|other| *other < line)].last() {
+            let first = log.untimed_after.entry(*previous).or_insert(line);
+            *first = line.min(*first);
+        }
+    }
+}
