@@ -216,6 +216,26 @@ release,ok,A,30,34";
 }
 
 #[test]
+fn the_diagram_of_an_overlap_shows_the_outcome_of_a_release() {
+    let [ok, unknown, refused] = ["ok", "unknown", "refused"].map(|result| {
+        let history = format!(
+            "op,result,client,start,end,ttl
+acquire,ok,A,0,4,1s
+acquire,ok,B,100,104,1s
+release,{result},A,200,300"
+        );
+        stdout(&audit(&history, &["--format=html"]))
+    });
+    let answers = |page: &str| page.matches(r#"stroke-dasharray="4 3""#).count();
+    assert_eq!(
+        [&ok, &unknown, &refused].map(|page| answers(page)),
+        [6, 4, 6]
+    );
+    let shapes = |page: &str| ["<circle", "<path", "<line"].map(|tag| page.matches(tag).count());
+    assert_ne!(shapes(&ok), shapes(&refused));
+}
+
+#[test]
 fn the_profile_of_the_manual_reads_its_log() {
     let directory = tempfile::tempdir().unwrap();
     let profile = directory.path().join("jobs.toml");

@@ -39,7 +39,7 @@ fn overlap(audit: &Audit, events: &[usize]) -> Vec<Step> {
             audit.history.event(index).op,
             Op::Release | Op::Drop | Op::Lost
         ) {
-            step.kind = Kind::Drop;
+            step.ends_hold = true;
         } else if is_first {
             step.kind = Kind::Hold;
         }

@@ -25,6 +25,8 @@ pub struct Step {
     pub server: Option<String>,
     /// What is drawn.
     pub kind: Kind,
+    /// Whether it ends its client's bar, as [`Kind::Drop`] does, whatever its kind.
+    pub ends_hold: bool,
     /// What stands beside it.
     pub text: String,
 }
@@ -160,7 +162,9 @@ impl<'a> Scene<'a> {
         let lane = &self.lanes.all[client];
         if let (Kind::Hold, Actor::Client(id)) = (step.kind, lane.actors[0]) {
             let mut later = self.steps.iter().zip(&self.bands).skip(index);
-            let end = later.find(|it| it.0.kind == Kind::Drop && it.0.client == step.client);
+            let end = later.find(|(other, _)| {
+                (other.ends_hold || other.kind == Kind::Drop) && other.client == step.client
+            });
             let range = (y, end.map_or(self.bottom, |it| it.1.marks()));
             canvas.bar(lane.x + 11.0, range, Condition::Holder(id, 0));
         }
