@@ -5,10 +5,13 @@ use super::wording::{FENCE, count, joined};
 use super::{Case, Report, Status, text};
 use crate::defect::Defect;
 use crate::findings::Example;
-use crate::property::Cause;
+use crate::property::{Cause, Property};
 
 /// The block has room for so many failures. The others keep their repairs beside their timelines.
 const MOST_DIAGNOSES: usize = 2;
+/// The same code works without the fault, so the usual repair of its defect does not apply.
+const RESET: &str = "Reset the lock object after a failed request too, and set up again what the \
+    server may have lost: a connection, a session or a script.";
 
 /// One finding, in sentences.
 #[derive(Clone, Debug)]
@@ -131,6 +134,7 @@ impl Report {
                     {
                         FENCE.to_owned()
                     }
+                    _ if violation.property == Property::UseAfterFault => RESET.to_owned(),
                     _ => joined(
                         defects
                             .into_iter()

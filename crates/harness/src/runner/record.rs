@@ -436,6 +436,8 @@ pub(crate) struct Record {
     /// When a key last vanished from a lock server.
     pub(crate) last_deletion: Option<Moment>,
     pub(crate) points: Vec<FaultPoint>,
+    /// The requests of the last release, at which a fault matters only if another round follows.
+    pub(crate) last_points: Vec<FaultPoint>,
     /// The requests that another worker could have overtaken.
     pub(crate) races: Vec<FaultPoint>,
     pub(crate) applied: Vec<Applied>,

@@ -322,7 +322,9 @@ impl<S: Subject> Search<'_, '_, S> {
                 let schedule = &outcome.trial.schedule;
                 let has_room = schedule.faults.len() < self.pool.settings.most_faults
                     && !schedule.has(Kind::is_order);
-                queue.extend(self.subject.plan_longer_run(outcome));
+                let mut longer = self.subject.plan_longer_runs(outcome);
+                longer.retain(|trial| self.partition.has_schedule(&trial.schedule));
+                queue.extend(longer);
                 let mut extensions = self.subject.plan_extensions(outcome, has_room);
                 extensions.retain(|(point, kind, _)| {
                     let is_timeout =

@@ -27,8 +27,8 @@ pub(crate) trait Subject: Clone + Send + Sync + 'static {
     /// The yields to add to a schedule that has run, and the faults too if it `has_room` for another.
     fn plan_extensions(&mut self, outcome: &Outcome, has_room: bool) -> Vec<Extension>;
 
-    /// A longer run with the same faults, if that could show more.
-    fn plan_longer_run(&mut self, outcome: &Outcome) -> Option<Trial>;
+    /// The runs that go on after their faults, if this one leads to any.
+    fn plan_longer_runs(&mut self, outcome: &Outcome) -> Vec<Trial>;
 
     /// Runs a schedule, and finds the violations that are [new](Trial::is_new) in it.
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome>;

@@ -2,8 +2,8 @@
 
 use fencepost_harness::{Report, Status};
 
+use super::recovery::{CURRENT, assert_verdict, test_script};
 use crate::common::{json, test_each, verdict};
-use crate::recovery::{CURRENT, assert_verdict, test_script};
 
 const RELEASED: &str = "../released/format-5";
 
@@ -17,6 +17,7 @@ test_each! {
     keeps_flag("short --kinds lose-reply", "assumed-grant", "was not granted"),
     keeps_mutex("short --kinds lose-reply", "stalled-waiter", "a release is in progress"),
     loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
+    loads_script_lazily("short --kinds restart", "failed-release", "NOSCRIPT"),
     stops_renewing("long --kinds error-reply", "missed-renewal", "after the fault has ended"),
     adds_lease("long --faults 0", "no-expiry", "grows with each renewal"),
     has_no_margin("long --faults 0", "missed-renewal", "waits 2 s before a renewal"),

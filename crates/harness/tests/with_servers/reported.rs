@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::common::{json, library_directory, parse, python, run, worker};
+use crate::common::{json, library_directory, parse, python, run, verdict, worker};
 
 /// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
 pub(super) fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
@@ -184,4 +184,18 @@ fn aiozk_keeps_the_node_of_a_cancelled_task() {
         "{}",
         report.text()
     );
+}
+
+#[test]
+#[ignore = "needs Redis, ZooKeeper, Python and pinned libraries"]
+fn aiozk_deadlocks_if_the_reply_to_its_second_create_is_lost() {
+    let options = "--server zookeeper --schedule short,short/A:5:lose-reply";
+    let report = python(options, &["aiozk-0.32.0"], "reported/aiozk_lock.py", &[]);
+    assert_eq!(
+        verdict(&report, "stuck-lock"),
+        "violated",
+        "{}",
+        report.text()
+    );
+    assert_eq!(json(&report)["failures"][0], "unclaimed-grant");
 }

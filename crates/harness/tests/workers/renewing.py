@@ -41,14 +41,15 @@ class Lock:
             return True
         if self.is_releasing and "keeps-mutex" in on:
             raise RuntimeError("a release is in progress")
-        self.script = self.script or ask("SCRIPT", "LOAD", RELEASE)
+        if "loads-script-once" in on:
+            self.script = self.script or ask("SCRIPT", "LOAD", RELEASE)
         self.owner, asked = os.urandom(4).hex(), time.monotonic()
         return bool(ask("SET", "job", self.owner, "NX", "PX", job.lease_ms)) and time.monotonic() - asked < PERIOD
 
     def release(self) -> None:
         self.is_releasing = True
-        if "loads-script-once" not in on:
-            ask("SCRIPT", "LOAD", RELEASE)
+        if not (self.script and on & {"loads-script-once", "loads-script-lazily"}):
+            self.script = ask("SCRIPT", "LOAD", RELEASE)
         ask("EVALSHA", self.script, 0, self.owner)
         self.is_releasing = False
 

@@ -140,12 +140,13 @@ impl Reply {
 
     /// The server's words, if it has refused the request or a part of it.
     pub(crate) fn error(&self) -> Option<&str> {
+        self.any_error().filter(|_| !self.asks_to_resend)
+    }
+
+    /// The same, even if a client should just send the request again.
+    pub(crate) fn any_error(&self) -> Option<&str> {
         let whole = self.is_error.then_some(&self.text);
-        let text = self
-            .first_error
-            .as_ref()
-            .or(whole)
-            .filter(|_| !self.asks_to_resend)?;
+        let text = self.first_error.as_ref().or(whole)?;
         Some(
             text.split_once("error ")
                 .filter(|it| it.0.is_empty() || it.0.ends_with("; "))

@@ -207,8 +207,8 @@ impl Subject for ApplicationTest {
     }
 
     /// Each run already includes the time to recover.
-    fn plan_longer_run(&mut self, _: &Outcome) -> Option<Trial> {
-        None
+    fn plan_longer_runs(&mut self, _: &Outcome) -> Vec<Trial> {
+        Vec::new()
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {

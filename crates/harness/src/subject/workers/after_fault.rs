@@ -10,109 +10,17 @@ use super::added_round::{failed_reuse, is_failure, is_new_failure};
 use super::judge::{Judge, Settings, breaks_connection, keep_first};
 use super::setup::Setup;
 use crate::error::{Error, Result};
-use crate::findings::{Action, Observations, Step, Violation};
+use crate::findings::{Observations, Violation};
 use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
-use crate::runner::record::{Applied, ErrorKind, Moment, Record};
-use crate::runner::trial::{Outcome, Priority, Trial};
-use crate::schedule::{AddedRound, Kind, MOST_WORKERS, Millis, Schedule, Work};
-use crate::server::codec::text::without_identifiers;
-use crate::server::node::{PRIMARY, STORE};
+use crate::runner::record::{ErrorKind, Moment, Record};
+use crate::runner::trial::{Outcome, Trial};
+use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule};
 
-/// What a worker has seen of a fault. Runs that agree in this share one added round.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Symptoms {
-    kind: Kind,
-    node: usize,
-    /// The patterns of its requests, with their answers.
-    before: BTreeSet<String>,
-    after: BTreeSet<String>,
-    errors: BTreeSet<String>,
-}
-
-impl Symptoms {
-    fn of(record: &Record, applied: &Applied) -> Symptoms {
-        let worker = applied.fault.worker;
-        let patterns = |steps: &[Step]| {
-            let own = steps
-                .iter()
-                .filter(|step| step.worker == Some(worker) && step.action != Action::Notice);
-            own.filter_map(|step| step.pattern.clone())
-                .collect::<BTreeSet<_>>()
-        };
-        let (before, after) = record.steps.split_at(applied.from.step);
-        let (mut before, mut after) = (patterns(before), patterns(after));
-        // The library does not see the data.
-        let store = format!("{STORE} ");
-        before.retain(|pattern| !pattern.starts_with(&store));
-        after.retain(|pattern| !pattern.starts_with(&store));
-
-        let errors = record.workers[worker].errors.iter();
-        Symptoms {
-            kind: applied.fault.kind,
-            node: applied.node,
-            before,
-            after,
-            errors: errors
-                .map(|error| without_identifiers(&error.text))
-                .collect(),
-        }
-    }
-}
-
-/// Chooses the schedules that run again with a second round.
-#[derive(Clone, Default)]
-pub(super) struct Plan {
-    /// Whether each worker has held twice in a run without faults.
-    can_hold_twice: bool,
-    seen: BTreeSet<Symptoms>,
-}
-
-impl Plan {
-    pub(super) fn trial_after(&mut self, outcome: &Outcome, lease: Millis) -> Option<Trial> {
-        let (trial, record) = (&outcome.trial, &outcome.record);
-        let work = &trial.schedule.workload.0;
-        if trial.schedule.adds_round() {
-            self.can_hold_twice |= (0..work.len()).all(|worker| record.holds_left(worker, 2) == 0);
-            return None;
-        }
-        let [applied] = record.applied[..] else {
-            return None;
-        };
-        let schedule = Schedule {
-            added_round: Some(AddedRound::AfterFaults),
-            ..trial.schedule.clone()
-        };
-        // A round that began before the fault would change the numbers of the requests.
-        let is_ready = |worker: usize| {
-            let start = start_of_round(record, &schedule, worker, 2, lease);
-            record.workers[worker].exit.is_none() && start > Some(applied.from)
-        };
-        let is_left_taken = outcome.violations.iter().any(|violation| {
-            matches!(
-                violation.property,
-                Property::StuckLock | Property::LeakedLock
-            )
-        });
-        let is_wanted = self.can_hold_twice
-            && trial.priority != Priority::AddedWorker
-            && !(schedule.has_threads
-                || work.contains(&Work::Endless)
-                || is_left_taken
-                || outcome.has_diverged())
-            && end_of_faults(record).is_some()
-            && (0..work.len()).all(is_ready)
-            && self.seen.insert(Symptoms::of(record, &applied));
-        is_wanted.then(|| Trial {
-            priority: Priority::AddedRound,
-            prefix: trial.prefix,
-            ..Trial::of(schedule)
-        })
-    }
-}
+use crate::server::node::PRIMARY;
 
 /// `None` if there is no fault, or the run does not get over one.
-fn end_of_faults(record: &Record) -> Option<Millis> {
+pub(super) fn end_of_faults(record: &Record) -> Option<Millis> {
     let lasts = record.has_lost_unlogged_state
         || record.early_end.is_some()
         || record
@@ -126,7 +34,7 @@ fn end_of_faults(record: &Record) -> Option<Millis> {
 }
 
 /// The earliest start of a second or later round: a rest after a `drop` or a cancellation.
-fn start_of_round(
+pub(super) fn start_of_round(
     record: &Record,
     schedule: &Schedule,
     worker: usize,

@@ -6,6 +6,7 @@
 mod added_round;
 mod added_worker;
 mod after_fault;
+mod after_fault_plan;
 mod calibration;
 mod contract;
 mod driver;
@@ -40,7 +41,7 @@ pub(super) struct Workers {
     traits: Traits,
     /// The entries of the lock server's file that do not match the acquisition.
     ignored: IgnoredRequests,
-    after_fault: after_fault::Plan,
+    after_fault: after_fault_plan::Plan,
 }
 
 impl Workers {
@@ -50,7 +51,7 @@ impl Workers {
             options: options.clone(),
             traits: Traits::default(),
             ignored: ignored.unwrap_or_default(),
-            after_fault: after_fault::Plan::default(),
+            after_fault: after_fault_plan::Plan::default(),
         }
     }
 
@@ -161,8 +162,6 @@ impl Subject for Workers {
                 if !has_fault || starts.iter().all(Option::is_none) {
                     findings.count_unjudged(property, "no round has followed a fault");
                 }
-            } else if is_again && self.options.schedule.is_none() {
-                findings.count_unjudged(property, "only the round after the fault was judged");
             } else if property == Property::SecondUse && (is_again || !has_added_round) {
                 findings.count_unjudged(property, "no schedule has added a second round");
             } else if let Some(reason) = judge.why_not_judged(property) {
@@ -209,9 +208,11 @@ impl Subject for Workers {
         extensions
     }
 
-    fn plan_longer_run(&mut self, outcome: &Outcome) -> Option<Trial> {
-        let trial = self.after_fault.trial_after(outcome, self.options.lease);
-        trial.filter(|_| self.traits.lingers)
+    fn plan_longer_runs(&mut self, outcome: &Outcome) -> Vec<Trial> {
+        if !self.traits.lingers {
+            return Vec::new();
+        }
+        self.after_fault.trials_after(outcome, &self.options)
     }
 
     fn judge(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {

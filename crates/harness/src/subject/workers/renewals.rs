@@ -4,24 +4,44 @@ use std::collections::BTreeSet;
 
 use super::judge::bare_request;
 use crate::findings::Renewal;
-use crate::runner::record::{Access, Record};
+use crate::runner::record::{Access, Moment, Record};
 use crate::schedule::Millis;
 
-/// The keys and tables that a worker uses to acquire and release. It may create others too.
-fn lock_targets(short: &Record) -> BTreeSet<&String> {
-    let is_schema = |access: &Access| access.pattern.to_uppercase().starts_with("CREATE ");
-    let requests = short.accesses.iter();
-    requests
-        .filter(|(at, _)| !short.holds.iter().any(|hold| hold.includes(**at)))
-        .flat_map(|(_, accesses)| accesses)
-        .filter(|access| !is_schema(access))
-        .flat_map(|access| &access.targets)
-        .collect()
+/// The keys and tables that some requests name, without those that they only create.
+fn targets(record: &Record, is_wanted: impl Fn(Moment, &Access) -> bool) -> BTreeSet<&String> {
+    let mut targets = BTreeSet::new();
+    for (at, accesses) in &record.accesses {
+        for access in accesses {
+            if is_wanted(*at, access) && !access.pattern.to_uppercase().starts_with("CREATE ") {
+                targets.extend(&access.targets);
+            }
+        }
+    }
+    targets
+}
+
+/// Those that a holder keeps writing and then releases, or else all that it uses outside its work.
+fn lock_targets<'a>(short: &'a Record, endless: &'a Record) -> BTreeSet<&'a String> {
+    let hold = &short.holds[0];
+    let released = targets(short, |at, _| {
+        hold.until
+            .is_some_and(|end| end < at && end.time == at.time)
+    });
+    let written = targets(endless, |at, access| {
+        access.can_write
+            && at.time > hold.from.time
+            && endless.holds.iter().any(|hold| hold.includes(at))
+    });
+    if released.is_disjoint(&written) {
+        targets(short, |at, _| !hold.includes(at))
+    } else {
+        released
+    }
 }
 
 /// The requests during short and endless work, without those that name only other keys or tables.
 pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<Renewal> {
-    let targets = lock_targets(short);
+    let targets = lock_targets(short, endless);
     let concerns_lock = |access: &&Access| {
         targets.is_empty()
             || access.targets.is_empty()
@@ -49,6 +69,18 @@ pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<R
                         .filter(|_| at.time <= hold.from.time + lease),
                     is_periodic,
                     can_write: accesses.iter().any(|access| access.can_write),
+                });
+            }
+        }
+    }
+    // A renewal may fall back to the read and the write of an acquisition.
+    if !found.is_empty() {
+        for (at, accesses) in short.accesses.range(..short.holds[0].from).rev().take(2) {
+            if accesses.iter().any(|access| concerns_lock(&access)) {
+                let request = bare_request(&short.steps[at.step - 1]).to_owned();
+                found.push(Renewal {
+                    request,
+                    ..Renewal::default()
                 });
             }
         }

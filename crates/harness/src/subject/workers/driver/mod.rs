@@ -188,7 +188,7 @@ impl Driver for Rounds<'_> {
         run.add_step(index, &request, &reply);
         let at = run.record.moment();
         if node != STORE && request.number.is_some() {
-            if let Some(error) = reply.error().or(reply.first_error.as_deref()) {
+            if let Some(error) = reply.any_error() {
                 run.record.error_replies.insert(at, error.to_owned());
             }
             if run.driver.setup.alone.is_some() {

@@ -26,6 +26,9 @@ impl Run<'_, Rounds<'_>> {
         // Nothing shows which thread has sent any other request than a release.
         let is_attributable =
             !self.schedule.has_threads || worker == 0 && record.is_releasing(worker);
+        if is_last_use && point.node != STORE && record.is_releasing(worker) {
+            return self.record.last_points.push(point);
+        }
         if !is_after_faults
             || !is_attributable
             || record.workers[worker].exit.is_some()
