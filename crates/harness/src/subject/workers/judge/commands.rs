@@ -30,7 +30,9 @@ pub(crate) fn bare_request(step: &Step) -> &str {
 
 /// Whether a step executes a [request](bare_request), alone or in a pipeline.
 pub(super) fn carries(step: &Step, request: &str) -> bool {
-    bare_request(step).contains(request) && commands(step).any(|command| command != "prepare")
+    !request.is_empty()
+        && bare_request(step).contains(request)
+        && commands(step).any(|command| command != "prepare")
 }
 
 /// ZooKeeper's client renews its session in this way after a broken connection.

@@ -44,12 +44,19 @@ impl Judge<'_> {
     /// Adds to each message the error that the worker at fault has just got, if there is one.
     pub(super) fn quote_errors(&self, violations: &mut [Violation]) {
         for violation in violations {
+            let is_stuck = violation.property == Property::StuckLock;
             let last_error = |worker: usize, steps: usize| {
                 let conduct = &self.record.workers[worker];
                 let contact = conduct.contacts.iter().rfind(|at| at.step <= steps)?;
+                // Of a waiter's repeated errors, only the first is recorded.
+                let since = if is_stuck {
+                    self.start_of(worker)
+                } else {
+                    *contact
+                };
                 let reported = || {
                     let mut errors = conduct.errors.iter();
-                    let error = errors.rfind(|error| *contact < error.at && error.at.step <= steps);
+                    let error = errors.rfind(|error| since < error.at && error.at.step <= steps);
                     error.map(|error| &error.text)
                 };
                 Some((
@@ -57,7 +64,7 @@ impl Judge<'_> {
                     self.record.error_replies.get(contact).or_else(reported)?,
                 ))
             };
-            let error = if violation.property == Property::StuckLock {
+            let error = if is_stuck {
                 let waiters = self.workers();
                 waiters
                     .filter(|worker| self.record.is_waiting(*worker, self.settings.rounds))
@@ -72,7 +79,7 @@ impl Judge<'_> {
                 let text = text.trim_matches('"');
                 if !violation.message.contains(text.trim_end_matches('…')) {
                     violation.message +=
-                        &format!("; {}'s last error is `{text}`", worker_name(worker));
+                        &format!("; {} has got the error `{text}`", worker_name(worker));
                 }
             }
         }
