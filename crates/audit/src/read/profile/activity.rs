@@ -47,7 +47,7 @@ impl Reference {
         let difference = self.instant(own).saturating_sub(self.instant(collected));
         let shift = nearest(difference, ZONE_STEP).saturating_mul(ZONE_STEP);
         // A difference that no zones explain must not shorten a hold.
-        let is_zone = Offset::east(shift).is_some() && (difference - shift).abs() < ZONE_STEP / 3;
+        let is_zone = Offset::east(shift).is_some() && (difference - shift).abs() < MINUTE;
         if is_zone { shift } else { shift.max(0) }
     }
 

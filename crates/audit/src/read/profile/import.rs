@@ -270,7 +270,9 @@ impl Import {
                 (stamp.local, Some(stamp))
             }
         };
+        // The start of a call that has an end is not the time of its line.
         if let (Some(first), Some(own)) = (first, stamp)
+            && !end.is_present()
             && first.local != own.local
             && dialect.renamed().all(|(field, _)| field != START)
         {

@@ -94,7 +94,7 @@ impl LineTimes {
         }
     }
 
-    /// The first is a time of the line itself. A later one may be the logger's, or part of the message.
+    /// The first is a time of the line itself. A later one may be the logger's, or only quoted.
     pub(super) fn leading(&self) -> impl Iterator<Item = &Reading> {
         self.outer.iter().chain(&self.fields).chain(&self.inner)
     }
