@@ -14,7 +14,7 @@ fn test(support: &str, options: &str, defect: &str) -> Report {
 test_each! {
     #[ignore = "needs Redis and Python"]
     a_search_names_the_defect_and_older_files_warn:
-    keeps_flag("short --kinds lose-reply", "assumed-grant", "was not granted"),
+    keeps_flag("short --kinds lose-reply", "assumed-grant", "no request of it has reached"),
     keeps_mutex("short --kinds lose-reply", "stalled-waiter", "a release is in progress"),
     loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
     loads_script_lazily("short --kinds restart", "failed-release", "NOSCRIPT"),
@@ -50,7 +50,7 @@ fn a_search_names_the_defect_and_older_files_warn(
     );
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, "format = 5\ndefects = []").unwrap();
-    let older = format!("{repeat} --expect {}", file.path().display());
+    let older = format!("{search} --expect {}", file.path().display());
     for (support, options) in [(RELEASED, &repeat), (CURRENT, &older)] {
         assert_verdict(
             &test(support, options, &defect),

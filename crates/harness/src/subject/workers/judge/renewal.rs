@@ -183,7 +183,7 @@ impl Judge<'_> {
             };
             if is_late {
                 let message = format!(
-                    "{} waits {} before a renewal, which leaves it no time to arrive within the lease",
+                    "{} waits {} before a renewal, which then cannot arrive within the lease",
                     worker_name(hold.worker),
                     shown_duration(gap)
                 );
