@@ -117,9 +117,11 @@ pub(crate) fn run(builder: TcpBuilder, commands: &Receiver<Command>, events: &Se
                 }
                 Command::CloseEpoch => input.advance_to(epoch + 1),
                 // The input is never closed, so no peer can take this for the end of an epoch.
-                Command::Stop => return,
+                Command::Stop => {
+                    worker.step();
+                    return;
+                }
             }
-            worker.step();
         }
         worker.step_or_park(None);
     }

@@ -70,7 +70,7 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
 
 /// What the sections need to know of a cell's run.
 #[derive(Clone)]
-pub(super) struct Run {
+pub(super) struct CellRun {
     cell: Cell,
     pub(super) leases: Leases,
 }
@@ -96,8 +96,8 @@ impl Leases {
 }
 
 /// Three sections use these, so they are executed once.
-pub(super) fn runs(fencing: Fencing) -> Result<Vec<Run>, StudyError> {
-    static KNOWN: Mutex<Vec<(Fencing, Vec<Run>)>> = Mutex::new(Vec::new());
+pub(super) fn runs(fencing: Fencing) -> Result<Vec<CellRun>, StudyError> {
+    static KNOWN: Mutex<Vec<(Fencing, Vec<CellRun>)>> = Mutex::new(Vec::new());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((_, runs)) = known.iter().find(|(rule, _)| *rule == fencing) {
         return Ok(runs.clone());
@@ -107,7 +107,7 @@ pub(super) fn runs(fencing: Fencing) -> Result<Vec<Run>, StudyError> {
         for pause in PAUSES {
             let execution = run(ttl, pause, fencing)?;
             let outcome = outcome(|property| execution.violations().contains(property));
-            runs.push(Run {
+            runs.push(CellRun {
                 cell: Cell {
                     ttl,
                     pause,

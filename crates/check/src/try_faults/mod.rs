@@ -27,8 +27,9 @@ const GROWTH: usize = 12;
 const STATES: (usize, usize) = (30_000, 1_000_000);
 const ZONES: (usize, usize) = (5_000, 50_000);
 
-/// The rows whose safety is still undecided share this many times the upper limit.
-const SECOND_ROUND: usize = 12;
+/// The rows whose safety is still undecided share these. Each gets a quarter at most.
+const FURTHER_STATES: usize = 28_000_000;
+const FURTHER_ZONES: usize = 200_000;
 
 /// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
 pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
@@ -100,7 +101,13 @@ fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
             row.needs_more_states && !fault.kind.multiplies_servers(&plan.model.program)
         })
         .unzip();
-    let most = SECOND_ROUND * most / faults.len().max(4);
+    let further = plan
+        .model
+        .program
+        .timing
+        .as_ref()
+        .map_or(FURTHER_STATES, |_| FURTHER_ZONES);
+    let most = further / faults.len().max(4);
     if states < most && !searches.session.budget.limits_states() {
         for (row, again) in open.into_iter().zip(searches.round(&faults, most)) {
             *row = again;

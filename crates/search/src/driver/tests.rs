@@ -154,12 +154,14 @@ fn interrupted(pass: &Pass) -> Option<Result<Findings, Abort>> {
 #[ignore = "exhaustive"]
 fn a_limit_in_any_later_search_keeps_the_counterexamples_and_only_finished_proofs() {
     let task = study_guide(&Property::ALL);
-    let first_lasso_search = Cell::new(usize::MAX);
-    let counter = scripted(|number, pass| {
-        if pass.builds_lassos {
-            first_lasso_search.set(first_lasso_search.get().min(number));
-        }
-        None
+    let proved_by_search = std::cell::RefCell::new(Vec::new());
+    let counter = scripted(|_, pass| {
+        let found = Fast::default().search(pass, &Limits::default());
+        let proved = found
+            .as_ref()
+            .map_or(CheckSet::EMPTY, |found| found.unviolated);
+        proved_by_search.borrow_mut().push(proved);
+        Some(found)
     });
     let all = findings(&counter, &task);
     assert!(counter.searches.get() > 2, "the search is split");
@@ -175,7 +177,8 @@ fn a_limit_in_any_later_search_keeps_the_counterexamples_and_only_finished_proof
         before = found.violations.len();
         for property in Property::ALL {
             let is_proved = |it: &Findings| it.verdict(property, &[]).is_proof();
-            let can_stand = last >= first_lasso_search.get() && is_proved(&all);
+            let finished = &proved_by_search.borrow()[..last];
+            let can_stand = finished.iter().any(|set| set.contains(property)) && is_proved(&all);
             assert!(can_stand || !is_proved(&found), "{property:?} after {last}");
         }
     }
@@ -317,9 +320,10 @@ fn liveness_properties_with_the_same_monitors_share_a_pass_and_keep_their_lassos
 
 #[test]
 fn a_single_safety_property_of_a_large_model_takes_one_search() {
+    let pauses = fencepost_loader::Override::parse("adversary.pauses={count=2,length=9}").unwrap();
     let file = ModelFile::parse("test.toml", catalogue::text("redis-single")).unwrap();
     let (found, searches) = counted(&Task {
-        program: file.program(Some("as-documented"), &[]).unwrap(),
+        program: file.program(Some("as-documented"), &[pauses]).unwrap(),
         asked: [Property::GrantOverlap].into_iter().collect(),
     });
     assert!(found.statistics.states > 256, "larger than a probe");

@@ -34,8 +34,13 @@ impl Driver<'_> {
     pub(super) fn search_or_widen(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let omits_pauses = pauses::can_omit_pauses(&pass.program);
         let wants_lassos = pass.builds_lassos && !pass.liveness().is_empty();
+        let has_wider = || {
+            pass.hints.needs_fast_steps
+                || omits_pauses && !pass.safety().is_empty()
+                || pauses::reduced(&pass.program, pass.asked).is_some()
+        };
         if !self.engine().allows_splitting()
-            || !(omits_pauses || pass.hints.needs_fast_steps)
+            || !has_wider()
             || pass.asked.is_empty()
             || wants_lassos && !pass.safety().is_empty()
         {
@@ -57,10 +62,9 @@ impl Driver<'_> {
             if all.limit().is_some() {
                 break;
             }
-            if pass.until == Until::AnyViolated && !all.violations.is_empty() {
-                if !all.open().is_empty() {
-                    all.stop = Stop::Answered;
-                }
+            // One violation was answer enough.
+            if all.open().iter().any(|id| !id.is_liveness()) {
+                all.stop = Stop::Answered;
                 break;
             }
         }
@@ -69,7 +73,7 @@ impl Driver<'_> {
 
     /// Adds the findings about the properties of a pass.
     fn take_turns(&mut self, mut pass: Pass, all: &mut Findings) -> Result<(), Abort> {
-        let mut states = FIRST_TURN;
+        let mut states = self.limits.states.unwrap_or(0).max(FIRST_TURN);
         while let Some(wider) = wider_pass(&pass, states)
             && let Some(proofs) = self.prove(&pass, &wider)?
         {

@@ -2,6 +2,7 @@
 //!
 //! A state's owner is a hash of the slots that groups of several clients or servers read, and that rarely change. Most
 //! transitions then stay in one process, whose transition cache and tree need only a part of the values.
+//! Long timers are better still, since a tick seldom changes their high bits.
 
 use fencepost_semantics::next_state::{NextState, Owner};
 
@@ -15,6 +16,9 @@ pub(super) struct Locality {
 
 /// Bits needed to spread states evenly.
 const MIN_PARTITION_BITS: u32 = 16;
+
+/// A timer with this many bits is long.
+const MIN_TIMER_BITS: u32 = 5;
 
 impl Locality {
     pub(super) fn new(system: &dyn NextState, packing: &Packing) -> Locality {
@@ -40,8 +44,10 @@ impl Locality {
             .filter_map(|group| group.needs.first());
         let needed: Vec<u16> = needed.map(|(slot, _)| *slot).collect();
         let count = |mask: &[u64]| mask.iter().map(|bits| bits.count_ones()).sum::<u32>();
-        let mut partition_mask =
-            packing.mask(shared.iter().filter(|slot| is_steady(system, **slot)));
+        let mut partition_mask = long_timers(system, packing);
+        if count(&partition_mask) < MIN_PARTITION_BITS {
+            partition_mask = packing.mask(shared.iter().filter(|slot| is_steady(system, **slot)));
+        }
         if count(&partition_mask) < MIN_PARTITION_BITS {
             partition_mask = packing.mask(&shared);
         }
@@ -63,6 +69,20 @@ impl Locality {
         let hash = masked(state, &self.partition_mask) >> 32;
         usize::try_from((hash * processes as u64) >> 32).unwrap_or(0)
     }
+}
+
+/// The high bits of the wide slots that a tick uses.
+fn long_timers(system: &dyn NextState, packing: &Packing) -> Vec<u64> {
+    let mut mask = vec![0; packing.words()];
+    let slots = system.parts().iter().flat_map(|part| &part.slots);
+    for field in slots.filter_map(|slot| packing.field(*slot)) {
+        let bits = field.mask().count_ones();
+        if bits >= MIN_TIMER_BITS {
+            let low = bits.saturating_sub(MIN_TIMER_BITS + 1);
+            mask[usize::from(field.word)] |= field.mask() & (field.mask() << low);
+        }
+    }
+    mask
 }
 
 /// Whether at most half of its owner's groups write a slot. Partitioning on one that changes at

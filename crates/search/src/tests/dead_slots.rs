@@ -33,6 +33,7 @@ fn processes(seed: u64) -> String {
         };
         actions += &format!("  {}\n  phase[p] = {next}\n", rng.one(&statements));
     }
+    actions += "action look for any p in 0..1, when phase[p] is 2\n  assert x[p] + common > 0\n";
     format!(
         "{FORMAT}name = 'processes'\n[service.s]\ncode = '''\nstate\n  phase: 0..3 per 0..1\n  \
          x: 0..2 per 0..1 = 2\n  common: 0..2\n{actions}'''\n"

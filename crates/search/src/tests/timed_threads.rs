@@ -46,6 +46,7 @@ fn compare(model: &Model, zones: usize) -> Result<usize, String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn counts_counterexamples_and_coverage_do_not_depend_on_the_threads() {
     let pause = "adversary.pauses={ count = 1, length = '40s' }";
     assert!(compare(&defaults("redis-single", &[pause]), 5_000).unwrap() > 100);

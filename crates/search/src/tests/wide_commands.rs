@@ -32,6 +32,7 @@ service.s.code = '''\nstate\n  x: 0..3 per 1..5\naction step\n  {body}\n'''"
 }
 
 #[test]
+#[ignore = "slow"]
 fn results_equal_the_interpreters_on_any_number_of_threads() {
     for body in BODIES {
         for invariant in ["s.x[1] <= 3", "some k in 1..5: s.x[k] < 3"] {

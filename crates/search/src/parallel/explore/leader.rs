@@ -24,7 +24,7 @@ const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
 };
 
 /// Batches per worker and round in a cluster. It bounds the size of a message. Small in the crate's tests.
-const CLUSTER_ROUND: usize = if cfg!(test) { 1 } else { 16 };
+const CLUSTER_ROUND: usize = if cfg!(test) { 1 } else { 64 };
 
 /// A cluster keeps its levels up to this many states, so that a short path needs no second search.
 const KEPT_STATES: u64 = if cfg!(test) { 1 << 4 } else { 1 << 20 };
