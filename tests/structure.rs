@@ -110,6 +110,7 @@ fn only_adapters_use_the_released_result_types() {
 
 /// Other code matches on `EventKind`, `PauseScope` and `CheckId`.
 #[test]
+#[ignore = "slow"]
 fn only_its_encoding_names_a_variant_with_two_meanings() {
     let is_forbidden = |path: &Path, word: &str| {
         let owners: &[&str] = match word {
@@ -126,6 +127,7 @@ fn only_its_encoding_names_a_variant_with_two_meanings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn core_crates_name_no_protocol_step() {
     let steps = ["acquire", "fencing", "redlock", "renew"];
     for name in [
@@ -141,6 +143,7 @@ fn core_crates_name_no_protocol_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_crate_names_a_catalogue_system() {
     let systems = [
         "chubby",
@@ -219,6 +222,7 @@ fn the_pipeline_needs_no_command_line_server_allocator_or_harness() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_files_import_each_other() {
     let crates = fs::read_dir("crates").unwrap().map(|it| it.unwrap().path());
     for directory in crates.chain([PathBuf::new()]) {

@@ -120,6 +120,7 @@ fn a_bug_that_needs_six_clients_is_unknown_with_the_largest_proved_number() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_proof_is_not_vacuous_if_more_clients_reach_its_subject() {
     let line = "--set lock.ttl=3 --clients 1 --property grant-overlap";
     assert!(first_run(line)["properties"][0]["hollow"].is_string());

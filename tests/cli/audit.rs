@@ -308,6 +308,7 @@ fn input_that_never_ends_is_unknown_after_the_timeout() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unknown_election_names_the_options_that_decide_it() {
     let home = tempfile::tempdir().unwrap();
     let line = |time: &str, message: &str| format!("I0304 {time}.000001 1 main.go:9] {message}\n");

@@ -545,6 +545,7 @@ fn export_includes_only_the_selected_properties() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_invalid_export_is_an_error_and_writes_nothing() {
     let here = tempfile::tempdir().unwrap();
     fs::write(

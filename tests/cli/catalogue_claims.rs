@@ -105,6 +105,7 @@ pub(crate) fn holds<'a>(
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_system_is_compared_and_has_real_durations_unless_time_does_not_matter() {
     let rows = rows();
     let models = Path::new(env!("CARGO_MANIFEST_DIR")).join("models");
@@ -277,6 +278,7 @@ fn every_call_that_can_be_lost_has_a_timeout() {
 
 /// A rate for one clock would take precedence over the user's `clock.drift`.
 #[test]
+#[ignore = "slow"]
 fn no_defaults_variant_fixes_the_rate_of_a_clock() {
     for row in rows().iter().filter(|it| it["untimed"].is_null()) {
         let settings = file(text(row, "model"))

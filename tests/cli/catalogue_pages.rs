@@ -29,6 +29,7 @@ fn pages_in(root: &Path) -> Vec<(String, String)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_pages_are_current() {
     let directory = tempfile::tempdir().unwrap();
     let output = fencepost(&["models", "--pages", directory.path().to_str().unwrap()]);

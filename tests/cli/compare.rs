@@ -148,6 +148,7 @@ fn a_further_step_is_no_difference() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_that_moves_behind_the_lock_gets_another_value() {
     for options in [
         "",
@@ -262,6 +263,7 @@ fn comparing_keeps_the_exit_code_and_the_suggested_commands_repeat_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_comparison_that_cannot_work_is_an_error_with_a_way_out() {
     for (command, message) in [
         (
@@ -329,6 +331,7 @@ fn an_impossible_step_ends_the_replay() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_html_report_changes_no_other_report() {
     let (one, other) = (template::text("one"), template::text("other"));
     let directory = directory_with(&[("one.toml", &one), ("other.toml", &other)]);

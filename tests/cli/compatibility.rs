@@ -216,6 +216,7 @@ fn a_released_history_gets_its_released_report() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn released_profiles_find_the_overlap_in_their_logs() {
     for (profile, logs, property, grants) in [
         (

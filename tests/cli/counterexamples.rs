@@ -109,6 +109,7 @@ const BUGS: [(&str, &str, &str, &[&str]); 39] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn every_case_shows_its_bug() {
     let stem = |it: std::io::Result<std::fs::DirEntry>| {
         it.unwrap()
@@ -285,6 +286,7 @@ fn the_cause_quotes_the_statement_that_is_the_bug() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_faults_that_are_off_are_listed_only_with_verbose() {
     let lists = |options: &[&str]| {
         let output = fencepost(&[&["check", "--fencing", "off"], options].concat());

@@ -337,6 +337,7 @@ fn a_rounding_that_recurs_in_a_line_is_reported_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_margin_ends_at_four_times_the_longest_stated_duration() {
     for (next, end) in [
         ("d * 2 if d * 2 < 1s else 1s", "ends at 20 s"),

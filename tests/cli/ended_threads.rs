@@ -73,6 +73,7 @@ fn mutex(property: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_property_that_relies_on_the_reset_passes_with_advice_that_works() {
     for property in [
         "always = '(count c in job: c.inside) <= 1'",

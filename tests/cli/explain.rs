@@ -62,6 +62,7 @@ fn the_tables_of_the_manual_are_current() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_topic_is_listed_and_has_an_example_and_a_repair() {
     let list = stdout(&run("explain"));
     for topic in topics::all() {
@@ -105,6 +106,7 @@ fn a_name_gets_all_its_meanings() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_term_of_the_glossary_is_explained() {
     let page = fencepost_test_support::manual::page("docs/start/glossary.md");
     let rows = page.lines().filter_map(|it| it.strip_prefix("| ")).skip(1);
@@ -136,6 +138,7 @@ const PLAIN_WORDS: &str = "\
     this two under verbose was with without work worse";
 
 #[test]
+#[ignore = "slow"]
 fn every_word_of_the_first_report_is_plain_or_explained() {
     let report = stdout(&run("check --fencing off")).to_lowercase();
     let words = report.split(|it: char| !it.is_ascii_alphabetic() && it != '-');

@@ -32,6 +32,7 @@ fn assert_in_side_bar(server: &Server, mount: &str, wanted: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_configuration_has_its_own_routes() {
     let (server, _) = browse("--fencing off --set lock.ttl=4");
     let page = |path: &str| request(server.addr, "GET", path);
@@ -142,6 +143,7 @@ fn a_long_check_shows_progress_and_blocks_no_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_page_gets_one_drawing_for_a_whole_path() {
     let (server, link) = browse("--fencing off --set lock.ttl=4");
     let path = path_of(&link);

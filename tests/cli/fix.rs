@@ -85,6 +85,7 @@ fn unfenced(parameter: &str, set: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_keeps_the_clients_faults_and_settings_of_the_user() {
     let with = |options| {
         fix(
@@ -121,6 +122,7 @@ fn a_parameter_that_is_no_setting_is_no_fix() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn settings_that_a_fix_does_not_need_are_dropped() {
     let model = unfenced("", "set = { fenced = true, ttl = 7 }");
     assert_eq!(fix(&model, "--set ttl=4").unwrap(), FENCED);
@@ -143,6 +145,7 @@ fn a_fix_keeps_each_setting_that_it_needs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_store_that_is_never_written_is_no_fix() {
     for (condition, evidence) in [
         ("writes or token < token", "vacuous:"),
@@ -336,6 +339,7 @@ fn assert_repaired(configuration: &str, options: &str) {
 const SQL_FENCE: &str = "--set sql-fence=true";
 
 #[test]
+#[ignore = "slow"]
 fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
     assert_repaired(
         "tests/cli/released/format-7/models/redis-single.toml --variant as-documented",

@@ -28,6 +28,7 @@ fn a_violation_fails_an_older_file_if_the_assumed_annotations_decide_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_finding_that_may_be_intended_only_warns_in_format_4() {
     for (name, code, phrase) in [
         ("waiters-give-up", 1, "leaked-lock violated"),
@@ -129,6 +130,7 @@ fn a_property_of_the_model_can_be_called_leaked_lock() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lock_that_more_clients_break_fails_both_formats() {
     for (name, property, code, phrase) in [
         (
@@ -153,6 +155,7 @@ fn a_lock_that_more_clients_break_fails_both_formats() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
     let scaled =
         model("cli/models/any-count-parameter").replace("caller for 4", "caller for workers + 2");

@@ -94,6 +94,7 @@ fn a_lost_call_without_a_timeout_can_fail_on_a_network_with_a_delay() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_whose_reads_are_all_refused_does_no_work() {
     let text = named("refused-reads");
     assert_check(&text, 1, &["FAILED work-done"]);
@@ -113,6 +114,7 @@ fn a_leader_whose_reads_are_all_refused_does_no_work() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_that_retries_a_refused_call_for_ever_does_no_work() {
     for call in ["read", "write"] {
         let text = format!(

@@ -74,6 +74,7 @@ fn violates(text: &str, property: &str, options: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn more_faults_never_turn_a_violation_into_a_proof() {
     // Each sequence only adds executions.
     let sequences = [
@@ -103,6 +104,7 @@ fn more_faults_never_turn_a_violation_into_a_proof() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn margin_and_sweep_agree_with_check_on_both_sides_of_a_boundary() {
     let mut boundaries = 0;
     for seed in seeds(4, 40) {

@@ -67,6 +67,7 @@ fn a_parameter_is_not_assumed_to_be_monotone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_can_start_at_a_violation() {
     let report = margin("MODEL work --property belief-overlap --set work=5s");
     assert_eq!(report["edge"]["value"], 2_990_000_000_i64);
@@ -77,6 +78,7 @@ fn the_search_can_start_at_a_violation() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pauses_and_delays_are_monotone() {
     for (arguments, configured) in [
         ("pause", "0 s"),
@@ -117,6 +119,7 @@ fn a_stopped_search_is_not_safe() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn axes_of_durations_share_a_unit() {
     let sweep = "sweep MODEL work=500ms..3s..500ms ttl=1s..3s --property belief-overlap";
     let (code, text) = run(&format!("{sweep} --formula work+10>=ttl"));
@@ -133,6 +136,7 @@ fn axes_of_durations_share_a_unit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_arguments_name_the_cause() {
     for (line, cause) in [
         ("margin MODEL tll", "did you mean `ttl`"),
@@ -213,6 +217,7 @@ pub(super) fn suggestions(report: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_inequality_names_the_durations_of_the_counterexample() {
     for (arguments, expected) in [
         ("pause", "pause + work + 2 steps >= ttl"),
@@ -238,6 +243,7 @@ fn the_inequality_names_the_durations_of_the_counterexample() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_reason_covers_constants_rounding_and_plain_order() {
     for (wait, expected) in [
         ("wait work + 4s", "4 s + work + 1 step >= ttl"),
@@ -315,6 +321,7 @@ fn a_configuration_that_fails_without_a_pause_gets_remedies() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_duration_for_a_model_in_ticks_suggests_the_timed_variant() {
     for line in [
         "check shedlock --set at-most=14m",
@@ -371,6 +378,7 @@ fn the_summary_names_a_model_error() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_limit_that_stops_only_the_explanation_is_reported() {
     let line = r#"margin MODEL ttl --set adversary.pauses={count=1,length="5s"} --to 4s"#;
     let within = |states: usize| run(&format!("{line} --max-states {states}"));

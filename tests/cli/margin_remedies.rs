@@ -35,6 +35,7 @@ fn with_limits(rules: [&str; 2]) -> String {
 
 /// The heartbeat also bounds the counterexample's schedule, but no heartbeat prevents the overlap.
 #[test]
+#[ignore = "slow"]
 fn a_failure_without_a_pause_has_a_fault_an_inequality_and_a_remedy() {
     let found = report(LATE_NOTICE, "MODEL pause --set network.lock.acquire.loss=1");
     assert_eq!(found["cause"]["faults"], json!(["network.lock.renew.loss"]));
@@ -54,6 +55,7 @@ fn a_failure_without_a_pause_has_a_fault_an_inequality_and_a_remedy() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_inequality_is_left_out_if_the_violation_remains_beyond_it() {
     // The holder ignores the notice.
     let model = LATE_NOTICE.replace(
@@ -66,6 +68,7 @@ fn an_inequality_is_left_out_if_the_violation_remains_beyond_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_kind_of_unneeded_fault_is_turned_off() {
     for fault in [
         "network.partition={times=1,length='1s'}",
@@ -111,6 +114,7 @@ fn a_flag_or_a_variant_can_be_the_remedy() {
 
 /// A pause of 2.5 s needs `work + 2.52 s < ttl`.
 #[test]
+#[ignore = "slow"]
 fn suggestions_stay_within_the_limits() {
     let tolerate = |pause| format!("{OVERLAP} --set require=['belief-overlap'] --tolerate {pause}");
     let model = "format = 5".to_owned() + &with_limits(["ttl <= 4s", "work >= 500ms"]);
@@ -134,6 +138,7 @@ fn suggestions_stay_within_the_limits() {
 
 /// A pause of 3.2 s needs `work + 3.22 s < ttl`, so a longer lease needs longer work too.
 #[test]
+#[ignore = "slow"]
 fn a_pair_can_move_both_sides_of_a_limit() {
     let model = "format = 5".to_owned() + &with_limits(["ttl <= 3 * work", "work >= 1s"]);
     let found = report(
@@ -195,6 +200,7 @@ fn watchdogs_and_lease_times_follow_their_sources() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_remedy_that_is_no_real_setting_says_so() {
     let arguments = format!("{OVERLAP} --set work=5s");
     let found = report(MODEL, &arguments);

@@ -49,6 +49,7 @@ fn every_searching_subcommand_has_the_search_options() {
 
 /// The error comes before any search.
 #[test]
+#[ignore = "slow"]
 fn invalid_options_give_the_same_error_in_every_subcommand() {
     let cases: [(&[&str], &str); 7] = [
         (&["--threads", "0"], "0 is not in 1..=128"),

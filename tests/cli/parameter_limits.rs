@@ -48,6 +48,7 @@ fn a_rule_compares_exactly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_broken_limit_warns_once_and_keeps_the_exit_code() {
     let model = with_limit("rule = 'ttl<=3s'\nreason = 'capped'");
     for command in [

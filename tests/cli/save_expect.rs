@@ -226,6 +226,7 @@ fn a_hard_link_gets_the_new_text() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_file_that_would_be_too_long_to_load_is_not_saved() {
     let model = format!("{MODEL}#{}\n", "x".repeat((1 << 20) - 20 - MODEL.len()));
     let directory = directory_with(&[("a.toml", &model)]);

@@ -192,6 +192,7 @@ fn run(lines: &str) -> Output {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_path_that_the_model_does_not_have_is_an_error() {
     for (lines, expected) in [
         (

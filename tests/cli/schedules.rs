@@ -209,6 +209,7 @@ fn clock_rates_and_restarts_follow_the_schedule() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn impossible_events_are_errors() {
     let redis = r#""redis-single""#;
     let texts = [
@@ -243,6 +244,7 @@ fn an_impossible_partition_lists_the_possible_ones() {
 
 /// A step can be written as `check` shows it.
 #[test]
+#[ignore = "slow"]
 fn steps_can_be_named_by_label_or_by_timeline_text() {
     let steps = |steps: &str| {
         format!("model = \"redis-single\"\n[[client]]\nname = \"A\"\nsteps = [{steps}]\n")

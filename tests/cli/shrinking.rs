@@ -25,6 +25,7 @@ fn steps(arguments: &str) -> Vec<(u64, String)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rival_starts_when_the_lease_ends_and_has_no_fault() {
     let steps = steps("etcd-mutex --variant defaults --property lost-update");
     assert!(steps.len() <= 400, "{}", steps.len());
@@ -64,6 +65,7 @@ fn a_clock_drifts_if_its_range_excludes_true_time() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lasso_has_no_needless_drift() {
     let steps = steps(
         "tests/timed/swallowed-error.toml --set network.partition=1 --property belief-without-end",
@@ -72,6 +74,7 @@ fn a_lasso_has_no_needless_drift() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn schedules_with_exact_clocks_run_again() {
     for arguments in [NEEDS_NO_DRIFT, NEEDS_A_FAST_SERVER] {
         assert_eq!(round_trip(&words(arguments)), 1);

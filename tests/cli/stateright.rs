@@ -232,6 +232,7 @@ fn no_search_starts_after_a_check_that_was_cut_off() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_violation_on_another_branch_gets_its_cause() {
     let (server, link) = browse("--fencing off --set lock.ttl=4");
     // The counterexample with A and B exchanged.
@@ -256,6 +257,7 @@ fn a_violation_on_another_branch_gets_its_cause() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_two_choices_have_the_same_label_and_ticks_are_numbered() {
     let mut command = command("redlock", "127.0.0.1:0");
     command.args(["--variant", "no-validity-check"]);

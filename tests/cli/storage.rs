@@ -55,6 +55,7 @@ fn a_proof_with_the_token_says_where_to_get_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_work_the_pause_and_the_delay_are_upper_bounds() {
     let base = "check redis-single --storage sql --property lost-update --set";
     shows(
@@ -75,18 +76,21 @@ fn the_work_the_pause_and_the_delay_are_upper_bounds() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_margin_of_unbounded_work_starts_at_no_work() {
     let output = run("margin redisson work --storage sql --set pause=0 --set watchdog=false");
     shows(&output, 0, &["safe at 0 s, 29.979 s"]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_rule_can_have_the_name_of_a_parameter() {
     let output = run("check etcd-mutex --storage sql --fencing reads --property lost-update");
     shows(&output, 0, &["the create revision"]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_does_not_apply_is_an_error_with_its_reason() {
     for (arguments, reason) in [
         ("kafka-leader --storage sql", "the partition's own log"),
@@ -127,6 +131,7 @@ fn the_library_takes_the_keys_in_any_order() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_saved_counterexample_keeps_its_storage() {
     let directory = directory_with(&[]);
     let save = "check redisson --storage api --property duplicate-effect --trace-out bug.toml";
@@ -144,6 +149,7 @@ fn a_saved_counterexample_keeps_its_storage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_version_column_passes_by_its_verdicts_since_format_8() {
     assert_check(OWN_MODEL, 1, &["`--fencing cas` (checked)"]);
     let text = OWN_MODEL.replace("'off'", "'cas'");
@@ -189,6 +195,7 @@ fn a_fix_tries_each_flag_and_choice_of_a_users_model() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_pass_or_a_fix_without_pauses_says_so_beside_other_faults() {
     let pass = run("check chubby --variant fail-over --property lost-update");
     shows(
@@ -205,6 +212,7 @@ fn a_pass_or_a_fix_without_pauses_says_so_beside_other_faults() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn redis_does_not_survive_a_restart() {
     for lock in ["redis-single --variant no-pauses", "redisson"] {
         let restart = "--set adversary.redis.restart=1 --property lost-update";

@@ -58,6 +58,7 @@ fn remove_times(report: &mut Value) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn timed_results_are_the_same_on_one_and_two_threads() {
     let model = "tests/timed/single.toml --property belief-overlap --property stuck-lock";
     for line in [

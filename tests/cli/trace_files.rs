@@ -76,6 +76,7 @@ fn a_single_trace_gets_the_given_file_name() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn several_traces_get_a_file_each_but_share_an_html_page() {
     let here = empty();
     check(
@@ -96,6 +97,7 @@ fn several_traces_get_a_file_each_but_share_an_html_page() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_suffix_precedes_the_extension() {
     for (format, file, expected) in [
         ("svg", "a/b.svg", "a/b-lost-update.svg"),

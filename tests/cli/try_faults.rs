@@ -97,6 +97,7 @@ fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_template_has_no_margin_for_clocks() {
     let others = [
         ("any pauses of worker", "already enabled"),
@@ -230,6 +231,7 @@ fn a_pass_without_faults_suggests_the_option() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_options_of_the_check_apply_to_the_table() {
     for (option, value, part) in [
         (
@@ -282,6 +284,7 @@ fn only_a_pass_is_tried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
     let directory = directory_with(&[("a.toml", PLAIN), ("b.toml", &template::text("b"))]);
     let output = run_in(&directory, "check . --try-faults --max-states 5000");
@@ -294,6 +297,7 @@ fn each_model_of_a_directory_gets_one_table_after_all_verdicts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_fault_that_makes_a_client_fail_open_breaks_it() {
     let text = super::format_6::model("cli/models/fail-open").replace("loss = \"any\"", "loss = 0");
     let rows = [
@@ -323,6 +327,7 @@ fn a_fault_replaces_the_users_setting_of_its_key() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
     for rule in ["owner", "cas", "off --set adversary.pauses=none"] {
         for fault in [

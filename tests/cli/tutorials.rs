@@ -79,6 +79,7 @@ fn copy_of(directory: &str) -> TempDir {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
         ("guides/ci", &[0, 0, 1, 1][..]),

@@ -35,6 +35,7 @@ fn models() -> [(&'static str, String, &'static str); 3] {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_warning_is_in_every_format_and_fails_only_if_denied() {
     for (kind, model, message) in models() {
         for (format, allowed, denied) in [

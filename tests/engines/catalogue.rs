@@ -223,6 +223,7 @@ const UNREPAIRED: [(&str, Property); 2] = [
 
 /// One variant proves what the first broken variant violates.
 #[test]
+#[ignore = "slow"]
 fn every_case_has_a_broken_and_a_repaired_variant() {
     let cases = files_in("models/cases");
     assert!(cases.len() >= 34, "{cases:?}");

@@ -154,6 +154,7 @@ fn samples_and_new_models_are_formatted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn agenda_prints_the_quoted_counterexample_and_boundary() {
     let agenda = sample("agenda");
     let (_, printed) = run(
@@ -183,6 +184,7 @@ fn failover_takes_one_lease() {
 
 /// Each command on the page ends in a comment: `passes`, or `violates` and the only violated property.
 #[test]
+#[ignore = "slow"]
 fn recipes_pass_and_fail_as_stated() {
     let page = fs::read_to_string(Path::new(ROOT).join("docs/guides/recipes.md")).unwrap();
     let commands = page.lines().filter_map(|it| it.strip_prefix("fencepost "));
@@ -278,6 +280,7 @@ fn errors_are_quoted_exactly() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_schedule_fails_only_without_fencing() {
     for text in blocks("toml schedule") {
         assert_eq!(run(&text, "run s.toml").0, 1);

@@ -520,6 +520,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn random_overrides_do_not_panic(
         key in "(lock|client|resource|adversary|A|\\*|ttl|pauses|rounds|\\.|[a-z]){0,6}",
         value in "\\PC{0,12}",

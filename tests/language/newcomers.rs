@@ -28,6 +28,7 @@ fn assert_error(text: &str, expected: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn errors_in_an_operation_show_what_to_write() {
     for (line, expected) in [
         ("last += 1", "help: write `raise last`"),

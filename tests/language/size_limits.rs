@@ -333,6 +333,7 @@ fn monitors_that_overflow_the_state_are_an_error_in_both_back_ends() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn long_chains_within_the_limits_keep_their_meaning() {
     let guarded = |condition: &str| {
         model(

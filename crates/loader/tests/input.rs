@@ -77,6 +77,7 @@ fn variant(model: &str, set: &str) -> Settings {
 }
 
 #[test]
+#[ignore = "slow"]
 fn dotted_keys_mean_the_same_with_and_without_quotes() {
     let long = [
         ("network.lock.loss", "1"),

@@ -4,14 +4,13 @@ use proptest::test_runner::{Config, FileFailurePersistence, RngSeed};
 
 /// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise. cargo-nextest does not pass that
 /// request on to the other tests, so the variable `FENCEPOST_EXHAUSTIVE` also makes it.
+/// With the value 0, ignored tests have their quick size.
 pub fn scale<T>(quick: T, exhaustive: T) -> T {
-    if std::env::var_os("FENCEPOST_EXHAUSTIVE").is_some()
-        || std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored")
-    {
-        exhaustive
-    } else {
-        quick
-    }
+    let is_exhaustive = match std::env::var_os("FENCEPOST_EXHAUSTIVE") {
+        Some(value) => value != "0",
+        None => std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored"),
+    };
+    if is_exhaustive { exhaustive } else { quick }
 }
 
 /// A proptest configuration with a fixed seed. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override it.

@@ -70,6 +70,7 @@ fn the_catalogue_and_library_are_formatted() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn formatting_preserves_the_syntax_tree_of_all_repository_code() {
     let mut codes = 0;
     for file in formatted::files(&in_repository("models"))
@@ -149,6 +150,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn code_with_a_deletion_is_rejected_or_keeps_its_syntax_tree(program: u64, style: u64, cut: usize, length in 0..9_usize) {
         let mut text = random::text(program, style, Style::Any);
         let from = cut % text.len();

@@ -59,6 +59,7 @@ impl Files {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_lines_of_the_catalogue_are_those_that_its_commands_print() {
     let mut files = Files::default();
     for (name, _) in crate::common::effort::sample(catalogue::entries()) {

@@ -204,6 +204,7 @@ fn compare_all(seeds: Range<u64>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_few_random_actors_agree() {
     compare_all(0..6);
 }

@@ -124,6 +124,7 @@ fn compare(seeds: Range<u64>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_few_random_actors_agree() {
     compare(0..3);
 }

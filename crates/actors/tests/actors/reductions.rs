@@ -103,6 +103,7 @@ fn whatever_tells_the_servers_apart_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ignored_messages_add_no_states_to_an_unordered_network() {
     let system = System::untimed()
         .actors([caller(&[1, 2, 2]), idle(), idle()])

@@ -68,6 +68,7 @@ fn a_deadline_changes_the_state_in_a_pause_but_sends_only_afterwards() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_check_of_the_elapsed_time_differs_from_its_absence() {
     let with = |check| {
         majority::system(1, check)
@@ -95,6 +96,7 @@ fn locks_on_three_servers_are_decided() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_handler_that_reads_the_real_clock_gets_no_proof() {
     let began = Instant::now();
     let stamp = |seconds: u64| u32::try_from(seconds % 1000).unwrap();

@@ -146,12 +146,14 @@ fn a_leader_that_works_on_may_overlap() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_time_in_the_message_is_not_that_of_the_line() {
     assert_everywhere((270_000, "next run at 2026-03-04T11:04:30Z"), NotSeen);
     assert_everywhere((330_000, "2026-03-04 10:04:50 is billed"), Possible);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_line_with_only_the_collectors_time_is_placed_by_that() {
     assert_story(&LOGGERS, &COLLECTORS, (270_000, PRINTED), NotSeen);
     assert_story(&LOGGERS, &COLLECTORS, (330_000, PRINTED), Possible);

@@ -134,6 +134,7 @@ proptest! {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn released_grants_do_not_overlap_in_any_order_of_the_lines(
         events in (turns(&[RELEASE]), any::<[bool; 2]>()).prop_map(|it| history(&it.0, it.1)).prop_shuffle(),
         precision in precisions(),

@@ -119,6 +119,7 @@ fn regions() -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_instants_are_read_back_from_every_spelling() {
     let places = PLACES.map(|(line, pattern)| (line, dialect(pattern, "")));
     let instants = (
@@ -167,6 +168,7 @@ fn random_instants_are_read_back_from_every_spelling() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_abbreviation_of_the_database_is_exact_or_asks_for_its_zone() {
     let (dialect, mut counts) = (dialect(PLAIN, "UTC"), [0, 0]);
     // `PST` is read as Pacific time.
@@ -189,6 +191,7 @@ fn every_abbreviation_of_the_database_is_exact_or_asks_for_its_zone() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn rarer_spellings_are_exact() {
     for (time, zone) in [
         ("Wed, 04 Mar 2026 11:00:00 CET", ""),
@@ -239,6 +242,7 @@ fn rarer_spellings_are_exact() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unclear_part_is_refused_although_a_zone_is_given() {
     for (time, why) in [
         ("2026-03-04 18:00:00 CST", "-06:00 or -05:00 or +08:00"),
@@ -275,6 +279,7 @@ fn an_unclear_part_is_refused_although_a_zone_is_given() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_start_of_a_message_is_no_zone() {
     for words in [
         "GET /",
@@ -326,6 +331,7 @@ fn gaps(
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_unclear_zone_is_refused_only_beside_another() {
     for (name, place) in [
         ("IST", 0),

@@ -130,6 +130,7 @@ fn advice_that_is_no_replacement_gives_no_fix() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn missing_verdicts_are_added_in_the_style_of_the_table() {
     let variants = [
         "[[variant]]\nname = \"v\" # é",

@@ -186,6 +186,7 @@ fn symmetry_changes_no_verdict_and_no_counterexample() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn resetting_dead_grants_changes_no_verdict() {
     let keeping_grants = |program: &Arc<Program>, max_states| {
         let mut keeping = Program::clone(program);

@@ -297,6 +297,7 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_generator_writes_valid_models_in_the_current_format() {
     use fencepost_test_support::*;
     let generators: [fn(u64) -> String; 9] = [

@@ -137,6 +137,7 @@ const WAITS: &[(&str, [&str; 2])] = &[
 ];
 
 #[test]
+#[ignore = "slow"]
 fn each_timed_wait_is_virtual_or_named() {
     let programs = Programs::probe();
     for (names, outcomes) in WAITS {
@@ -153,6 +154,7 @@ fn each_timed_wait_is_virtual_or_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn repeated_waits_with_a_zero_timeout_let_the_clock_move() {
     let programs = Programs::probe();
     for mechanism in MECHANISMS {

@@ -27,6 +27,7 @@ fn a_quantifier_agrees_with_a_loop() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn actions_violate_the_same_invariants_as_unlimited_faults() {
     for text in seeds(5, 60).map(text) {
         for convert in [str::to_owned, in_seconds] {

@@ -222,21 +222,25 @@ fn moving_code_into_procedures_changes_no_verdict() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn writing_retry_as_a_loop_changes_no_verdict() {
     changes_no_verdict([6, 4], at_some_sites(rewrites::retry_as_loop));
 }
 
 #[test]
+#[ignore = "slow"]
 fn reordering_threads_handlers_and_declarations_changes_no_verdict() {
     changes_no_verdict([12, 10], rewrites::reorder);
 }
 
 #[test]
+#[ignore = "slow"]
 fn adding_an_idle_thread_changes_no_verdict() {
     changes_no_verdict([12, 10], rewrites::add_idle_thread);
 }
 
 #[test]
+#[ignore = "slow"]
 fn copying_a_tested_value_changes_no_verdict() {
     changes_no_verdict([12, 10], at_some_sites(rewrites::copy_tested_value));
 }

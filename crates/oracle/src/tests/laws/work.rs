@@ -65,6 +65,7 @@ fn the_oracle_and_the_compiler_agree_on_handlers_inner_sections_and_endless_work
 }
 
 #[test]
+#[ignore = "slow"]
 fn belief_overlap_is_proved_exactly_if_the_invariant_holds() {
     let proved = each_seed(seeds(10, 100), |seed| {
         let text = random_work::text(seed, true);
