@@ -90,6 +90,7 @@ fn the_pages_without_servers_print_what_they_quote() {
         ("reference/defects", &[0]),
         ("reference/properties", &[0, 1, 1, 1]),
         ("start/proved", &[0]),
+        ("start/start", &[1, 0, 0, 0]),
     ] {
         let (page, directory) = (
             manual::page(&format!("docs/{path}.md")),
