@@ -223,7 +223,7 @@ impl Session {
         let Backend::Cluster(engine, cluster) = &self.backend else {
             return Ok(options.clone());
         };
-        let mut subject = format!("{:?}", options.compare);
+        let mut subject = String::new();
         for plan in plans {
             let passing = (
                 &plan.criterion,

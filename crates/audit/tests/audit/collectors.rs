@@ -204,3 +204,21 @@ fn a_line_without_a_usable_time_gets_a_warning_if_it_may_lengthen_a_hold() {
         }
     }
 }
+
+#[test]
+fn an_event_that_may_be_misplaced_gets_a_warning() {
+    let profile = Profile::parse("election", PROFILE).unwrap();
+    for (own, warns) in [
+        ("2026-03-04 10:00:10.000 -0500-worker", true),
+        ("2026-03-04 10:00:10.000 -12 main", true),
+        ("2026-03-04 10:00:10.000 [CET]x", true),
+        ("04.03.2026 11:00:10 CET", true),
+        ("26/03/04 10:00:10", true),
+        ("2026-03-04 11:00:10.000 CET", false),
+        ("2026-03-04 05:00:10.000", false),
+    ] {
+        let log = format!("2026-03-04T10:00:10.1Z stdout F {own} became leader");
+        let warnings = report(&files_with(Some(&profile), &[("a", &log)])).warnings;
+        assert_eq!(warnings.concat().contains("misplaced"), warns, "{own}");
+    }
+}

@@ -261,11 +261,12 @@ impl Import {
         let times = LineTimes::of(found.line, Message::At(found), dialect.zone);
         let first = times.leading().find_map(clear_part);
         self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
+        let has_doubtful_time = !start.is_present() && times.is_doubtful();
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
             false => {
                 let none = "the line has no time before its message; export the log with timestamps, or name their field with `--map start=NAME`";
-                let reading = self.event_time(times, log).ok_or(none)?;
+                let reading = self.event_time(&times, log).ok_or(none)?;
                 let stamp = self.file.zones.of_event(reading, line, dialect.zone)?;
                 (stamp.local, Some(stamp))
             }
@@ -323,6 +324,7 @@ impl Import {
             log,
             meaning,
             has_client,
+            has_doubtful_time,
             stamp,
             zone: self.logs[log].zone,
             pid,
@@ -335,8 +337,8 @@ impl Import {
     }
 
     /// The timestamp that is closest to the message. A collector's is later, but can tell its zone and year.
-    fn event_time(&mut self, times: LineTimes, log: usize) -> Option<Reading> {
-        let mut stamps = times.outwards();
+    fn event_time(&mut self, times: &LineTimes, log: usize) -> Option<Reading> {
+        let mut stamps = times.outwards().cloned();
         let own = stamps.next()?;
         let mut outer = stamps.flatten();
         let own = own.or_else(|refusal| match refusal.unclear.as_ref().map(|it| it.rest) {
@@ -444,6 +446,12 @@ impl Import {
             .push(format!("the logs follow the profile `{}`", profile.name));
         history.assumptions.extend(profile.assumes.clone());
         history.default_skew = profile.skew;
+        let doubtful = self.marks.iter().filter(|mark| mark.has_doubtful_time);
+        history.warn(
+            "events whose own time cannot be read, or has a zone that their collector contradicts",
+            &Vec::from_iter(doubtful.map(|mark| mark.record)),
+            "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`",
+        );
         calendar::complete(history, &self.marks, &self.logs);
         let has_holds = profile
             .rules

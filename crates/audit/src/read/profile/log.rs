@@ -16,6 +16,7 @@ pub(super) struct Mark {
     pub(super) log: usize,
     pub(super) meaning: Meaning,
     pub(super) has_client: bool,
+    pub(super) has_doubtful_time: bool,
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.

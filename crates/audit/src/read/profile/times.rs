@@ -99,18 +99,34 @@ impl LineTimes {
         self.outer.iter().chain(&self.fields).chain(&self.inner)
     }
 
+    /// Whether a collector's time must replace the event's own, or shows that in another zone.
+    pub(super) fn is_doubtful(&self) -> bool {
+        let mut all = self.outwards();
+        match all.next() {
+            Some(Ok(own)) => {
+                let shown = all
+                    .flatten()
+                    .find_map(|outer| own.zone_by(outer.absolute()?));
+                own.zone
+                    .zip(shown)
+                    .is_some_and(|(stated, shown)| stated != shown)
+            }
+            own => own.and_then(clear_part).is_none(),
+        }
+    }
+
     /// Those of an event, from the one that is closest to its message.
-    pub(super) fn outwards(self) -> impl Iterator<Item = Reading> + Clone {
+    pub(super) fn outwards(&self) -> impl Iterator<Item = &Reading> + Clone {
         // The fields of a bare line are about its subject, so its own timestamp comes first.
         let (near, far) = if self.is_bare {
-            (self.outer, self.inner)
+            (&self.outer, &self.inner)
         } else {
-            (self.inner, self.outer)
+            (&self.inner, &self.outer)
         };
-        near.into_iter()
+        near.iter()
             .rev()
-            .chain(self.fields)
-            .chain(far.into_iter().rev())
+            .chain(&self.fields)
+            .chain(far.iter().rev())
     }
 }
 
