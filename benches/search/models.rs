@@ -46,5 +46,5 @@ pub(crate) const ALL_PROPERTIES: [&str; 3] = [
 /// Large proofs: one with pauses in lockstep, and one without pauses at both paces.
 pub(crate) const CLUSTER: [&str; 2] = [
     "redis-single --variant as-documented --set ttl=450 --set client.*.pace=lockstep",
-    "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20",
+    "kubernetes-lease --variant as-documented --set lease-duration=450 --set renew-deadline=300",
 ];

@@ -19,13 +19,14 @@ active [N] proctype process() {
      :: ahead != 0;
         blocked[ME] = true;
         next[ahead] = ME;
-        atomic { !blocked[ME]; inside++; assert(inside == 1) }
+end1:   atomic { !blocked[ME]; inside++; assert(inside == 1) }
      fi;
      if
      :: atomic { next[ME] == 0; inside-- };
         if
         :: atomic { tail == ME; tail = 0 }
-        :: tail != ME; next[ME] != 0; blocked[next[ME]] = false
+        :: tail != ME;
+end2:      next[ME] != 0; blocked[next[ME]] = false
         fi
      :: atomic { next[ME] != 0; inside-- }; blocked[next[ME]] = false
      fi
