@@ -13,13 +13,16 @@ use fencepost_search::{Limits, ProgressHandle};
 use fencepost_trace::escape::printable;
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
-use super::output::{emit_stderr, stderr_is_terminal};
+use super::output::{emit_stderr, for_stdout, stderr_is_terminal};
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
 const HINT_AFTER: Duration = Duration::from_secs(3);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
 
-const DEBUG_BUILD: &str = "note: this is a debug build. A release build can be twice as fast:\n  cargo run --release -- …";
+const DEBUG_BUILD: &str = "note: this is a debug build. A release build can be twice as fast:\n  \
+    cargo run --release -- …";
+
+const SPINNER: &str = "{spinner} {wide_msg}\n  Ctrl-C reports partial results";
 
 static HINT: Once = Once::new();
 
@@ -46,7 +49,7 @@ pub(super) fn show_notice(notice: Notice<'_>) {
             count,
         } => format!("Trying fault {number} of {count}: {name}"),
     };
-    *caption() = wrapped(&printable(&text), "", "") + "\n";
+    *caption() = for_stdout(|| wrapped(&printable(&text), "", ""));
 }
 
 pub(super) fn clear_notice() {
@@ -83,9 +86,7 @@ impl Drop for Progress {
 
 fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
-    let bar = ProgressBar::no_length().with_style(style(
-        "{prefix}{spinner} {wide_msg}\n  Ctrl-C reports partial results",
-    ));
+    let bar = ProgressBar::no_length();
     let mut turn = None;
     while !is_over.load(Ordering::Relaxed) {
         std::thread::park_timeout(REFRESH_INTERVAL);
@@ -102,6 +103,8 @@ fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
             if cfg!(debug_assertions) && begin.elapsed() >= HINT_AFTER {
                 HINT.call_once(|| bar.suspend(|| emit_stderr(DEBUG_BUILD)));
             }
+            let above = if caption.is_empty() { "" } else { "{prefix}\n" };
+            bar.set_style(style(&format!("{above}{SPINNER}")));
             bar.set_prefix(caption);
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();

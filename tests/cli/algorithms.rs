@@ -7,8 +7,8 @@ use crate::process::{run, shows, stdout};
 /// The number of states, and of levels of the breadth-first search.
 fn size(model: &str, processes: u8, options: &str) -> (u64, u64) {
     let output = run(&format!(
-        "check {model} --variant as-published --set processes={processes} --format json --no-reductions \
-         {options}"
+        "check {model} --variant as-published --set processes={processes} --format json \
+         --no-reductions {options}"
     ));
     shows(&output, 0, &[]);
     let report: Value = serde_json::from_str(&stdout(&output)).unwrap();

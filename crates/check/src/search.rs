@@ -335,7 +335,8 @@ pub impl Search {
     }
 }
 
-/// For passes that follow from findings, which the peers of a [custom](Engine::is_custom) engine lack.
+/// For passes that follow from findings, which the peers of a [custom](Engine::is_custom) engine
+/// lack.
 pub(super) struct Local<'a>(pub &'a dyn Engine);
 
 impl Engine for Local<'_> {

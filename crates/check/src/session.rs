@@ -181,8 +181,9 @@ impl Session {
         })
     }
 
-    /// Checks one plan. `max_states` gets each query, its limits, and the states of the plan's earlier searches. That
-    /// limit must always stop a search at the same point, so a single process gives a model in ticks one thread.
+    /// Checks one plan. `max_states` gets each query, its limits, and the states of the plan's
+    /// earlier searches. That limit must always stop a search at the same point, so a single
+    /// process gives a model in ticks one thread.
     pub(crate) fn check_repeatably(
         &mut self,
         plan: CheckPlan,

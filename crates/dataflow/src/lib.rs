@@ -5,8 +5,8 @@
 //! ```
 //!
 //! An *epoch* is a timestamp of the dataflow: one level of a search, or one broadcast. A process
-//! closes its input when it has nothing more to send. The epoch ends when timely's progress tracking
-//! shows that all have done so, and that no message is under way.
+//! closes its input when it has nothing more to send. The epoch ends when timely's progress
+//! tracking shows that all have done so, and that no message is under way.
 //!
 //! The worker has a thread of its own, so messages flow while the search computes.
 

@@ -44,7 +44,8 @@ pub struct Pass {
     pub derives_promises: bool,
     /// Whether symmetry reduction may rename clients.
     pub renames_clients: bool,
-    /// Whether it follows from findings, which the peers of a [custom](Engine::is_custom) engine lack.
+    /// Whether it follows from findings, which the peers of a [custom](Engine::is_custom) engine
+    /// lack.
     pub is_local: bool,
     /// Whether the program needs the interpreter.
     pub is_interpreted: bool,

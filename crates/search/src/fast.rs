@@ -119,7 +119,8 @@ impl Engine for Distributed<'_> {
         let (parallel, goal) = (self.engine.parallel(pass), Goal::without_cycles(pass));
         let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
         let own = self.engine.compile_and(pass, search);
-        if matches!(&own, Err(Abort::Failure(failure)) if ![Cause::Model, INTERNAL_ERROR].contains(&failure.cause))
+        if let Err(Abort::Failure(failure)) = &own
+            && ![Cause::Model, INTERNAL_ERROR].contains(&failure.cause)
         {
             return own;
         }

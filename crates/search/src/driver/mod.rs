@@ -15,8 +15,8 @@
 //! | The model is large | One monitor at a time, or symbolically | `split.rs` |
 //!
 //! The search of an over-approximation yields `Proofs` (`proofs.rs`), which cannot hold a counterexample. `--verbose`
-//! prints each `Pass` with its reason. In a cluster, all processes get the findings of each pass, so they
-//! choose the same next one.
+//! prints each `Pass` with its reason. In a cluster, all processes get the findings of each pass,
+//! so they choose the same next one.
 
 mod clock_ranges;
 pub(crate) mod in_flight;
@@ -295,7 +295,8 @@ impl<'a> Driver<'a> {
                 ..task.clone()
             })?;
             open = open.filter(|it| !first.unviolated.contains(it));
-            // A custom engine may leave every liveness property open, and a symbolic search may give up on one.
+            // A custom engine may leave every liveness property open, and a symbolic search may
+            // give up on one.
             are_suspected = first.statistics.is_reduced && !self.engine().is_custom();
             all = Some(first);
         }

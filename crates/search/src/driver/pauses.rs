@@ -9,7 +9,8 @@
 //!
 //! - A pause only disables steps and handlers, and lets ticks pass without them. Timers, messages
 //!   and notices go on in both.
-//! - A paused thread may ignore a reply that comes after the end of its call, and so may a slow one.
+//! - A paused thread may ignore a reply that comes after the end of its call, and so may a slow
+//!   one.
 //! - Connections, queues of notices and counters keep their bounds. So the slow program reaches
 //!   each bound that the model reaches, and the verdict names it.
 //! - No monitor of a built-in safety property observes a pause.

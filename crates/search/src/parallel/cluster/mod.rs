@@ -1,9 +1,9 @@
 //! Distributed search: one process per machine, all started with the same command and host list.
 //!
 //! The processes `connect` once, and monitor each other (`heartbeat`) for a whole `session`. All
-//! else goes through one timely dataflow, the `channel`. Process 0 concludes each `search`, from the
-//! states that `fetch` gets, and tells the others its findings. So all choose the same next search.
-//! A missing or lost peer ends in an error on every process.
+//! else goes through one timely dataflow, the `channel`. Process 0 concludes each `search`, from
+//! the states that `fetch` gets, and tells the others its findings. So all choose the same next
+//! search. A missing or lost peer ends in an error on every process.
 
 mod channel;
 mod connect;

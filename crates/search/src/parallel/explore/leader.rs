@@ -16,14 +16,16 @@ use crate::parallel::queue::Queue;
 use crate::sequential::Cost;
 use crate::{Cause, Failure, Limit, threads};
 
-/// The leader does smaller rounds alone. Small with debug assertions, so that tests use several threads.
+/// The leader does smaller rounds alone. Small with debug assertions, so that tests use several
+/// threads.
 const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
     16
 } else {
     BATCH + BATCH / 2
 };
 
-/// Batches per worker and round in a cluster. It bounds the size of a message. Small in the crate's tests.
+/// Batches per worker and round in a cluster. It bounds the size of a message. Small in the crate's
+/// tests.
 const CLUSTER_ROUND: usize = if cfg!(test) { 1 } else { 64 };
 
 /// A cluster keeps its levels up to this many states, so that a short path needs no second search.

@@ -5,8 +5,9 @@
 //! its level is filled, unless that happened earlier. So the levels do not depend on scheduling or the number of workers.
 //!
 //! The work is done in *rounds*. The calling thread is the `leader`: it starts each round, takes part in it, and ends it
-//! by locking every `worker`. In a single process a round is a level. In a cluster rounds are shorter. Between
-//! them, the leader sends and receives states without waiting, until the dataflow ends the level.
+//! by locking every `worker`. In a single process a round is a level. In a cluster rounds are
+//! shorter. Between them, the leader sends and receives states without waiting, until the dataflow
+//! ends the level.
 
 mod lane;
 mod leader;
