@@ -516,6 +516,6 @@ fn the_explicit_search_continues_after_a_failed_symbolic_attempt() {
         text.contains("a symbolic proof (lost-update): abandoned"),
         "{text}"
     );
-    let in_lockstep = text.replace("without lockstep (", "");
-    assert_eq!(in_lockstep.matches(" (lost-update): ").count(), 2, "{text}");
+    // The start in lockstep, the attempt, and one proof with faster steps.
+    assert_eq!(text.matches(" (lost-update): ").count(), 3, "{text}");
 }

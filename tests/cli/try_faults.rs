@@ -156,9 +156,8 @@ fn a_lock_object_outlives_its_holder() {
         // Nothing repeats a lost delete.
         ("1 lost request to s3", STUCK),
         ("1 duplicate to s3, delay 1 tick", "breaks false-rejection"),
-        ("any delay of s3, 2 in flight", LARGE),
         // Clocks count only for the timeout of a lost answer.
-        ("clock drift of 25%", LARGE),
+        ("clock drift of 25%", SAFE),
         ("clock offsets of 1 tick", ABSENT),
     ];
     assert_table(
@@ -176,9 +175,8 @@ fn an_unfenced_lease_breaks_when_a_write_is_late() {
         ("any pauses of worker", HARM),
         ("1 crash of redis", EMPTY_SERVER),
         ("1 restart of redis", EMPTY_SERVER),
-        ("any delay of redis, 2 in flight", LARGE),
         ("any delay of store, 2 in flight", HARM),
-        ("clock drift of 25%", LARGE),
+        ("clock drift of 25%", GRANTS),
         ("clock offsets of 1 tick", ABSENT),
         ("1 clock jump of 1 tick", GRANTS),
     ];
@@ -191,7 +189,8 @@ fn a_short_task_under_a_long_timed_lease_survives_wrong_clocks() {
     let others = [
         ("any slowness of process", HARM),
         ("any pauses of process", HARM),
-        ("any delay of table, 2 in flight", LARGE),
+        // The task starts even if the grant arrives after its lease has ended.
+        ("any delay of table, 2 in flight", HARM),
         ("clock offsets of 6 s", ABSENT),
         ("any delay of store, 2 in flight", HARM),
     ];

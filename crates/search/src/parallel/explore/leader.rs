@@ -14,7 +14,7 @@ use crate::parallel::cluster::Channel;
 use crate::parallel::columns::BATCH;
 use crate::parallel::queue::Queue;
 use crate::sequential::Cost;
-use crate::{Cause, Failure, Limit, threads};
+use crate::{Cause, Failure, Limit, Progress, threads};
 
 /// The leader does smaller rounds alone. Small with debug assertions, so that tests use several
 /// threads.
@@ -130,8 +130,12 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                 if self.is_last(status) || !self.open(status, &mut workers) {
                     break;
                 }
-                let states = usize::try_from(status.states).unwrap_or(usize::MAX);
-                if let Some(limit) = job.budget.too_many(states) {
+                let progress = Progress {
+                    states: usize::try_from(status.states).unwrap_or(usize::MAX),
+                    depth: self.round.open.steps as usize,
+                    waiting: self.unfinished(),
+                };
+                if let Some(limit @ Limit::States(_)) = job.budget.exceeded(progress) {
                     self.cut_off(limit);
                 } else if status.violated == 0 && is_proved(status.states) {
                     self.summary.is_answered = true;
