@@ -1,4 +1,4 @@
-//! The same stories in the layout of each logger, inside that of each collector.
+//! The same lock events get the same verdict in every logger and log collector format.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
 use fencepost_audit::{Profile, Verdict};

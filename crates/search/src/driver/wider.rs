@@ -1,4 +1,4 @@
-//! Proofs by one search of a program with more executions.
+//! Proofs by over-approximation: one search of a wider program, which has more executions.
 //!
 //! That program has faster steps if the caller needs them anyway, and [no pauses](super::pauses)
 //! where that is sound. It supplies only proofs. The program itself is searched for each property

@@ -1,4 +1,4 @@
-//! The proofs of a wider program agree with complete searches at both paces.
+//! Proofs by over-approximation agree with complete searches, with and without faster steps.
 
 use std::sync::Arc;
 
