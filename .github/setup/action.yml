@@ -9,7 +9,7 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
+    - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/parts/editors
       with:
         node-version: 24
     - uses: mamba-org/setup-micromamba@v2
@@ -24,7 +24,7 @@ runs:
         shared-key: linux
         save-if: ${{ inputs.part == 'run' }}
     - id: tools
-      run: echo "key=tools-$({ node --version; python3 -VV; cat .ci/tools editors/vscode/package*.json; } | sha256sum | cut -c 1-20)" >>"$GITHUB_OUTPUT"
+      run: echo "key=tools-$({ node --version; python3 -VV; cat .ci/lib/tools editors/vscode/package*.json; } | sha256sum | cut -c 1-20)" >>"$GITHUB_OUTPUT"
       shell: bash
     # A repository has 10 GB of caches, which expire after a week. The weekly jobs therefore only read those of `run`.
     - uses: actions/cache@v6

@@ -79,7 +79,7 @@ jobs:
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - run: apt-get update -qq && apt-get install -y -qq python3-venv redis-server
-      - run: bash .ci/install
+      - run: bash .ci/parts/install
 
   action:
     name: The action on ${{ matrix.runner }}

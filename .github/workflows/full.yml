@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # .ci/install clones the checkout
+          fetch-depth: 0 # .ci/parts/install clones the checkout
       - uses: ./.github/setup
         with:
           part: ${{ matrix.part }}

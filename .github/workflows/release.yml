@@ -42,7 +42,7 @@ jobs:
         if: runner.os == 'Linux'
         run: |
           rustup component add llvm-tools
-          .ci/release-build "$TARGET"
+          .ci/extra/release-build "$TARGET"
       - name: Build
         if: runner.os != 'Linux'
         run: cargo install --locked --path . --target "$TARGET" --root installed

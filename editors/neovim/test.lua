@@ -1,4 +1,4 @@
--- Follows the tutorial in headless Neovim, with the shipped settings. See .ci/editors.
+-- Follows the tutorial in headless Neovim, with the shipped settings. See .ci/parts/editors.
 
 local api = vim.api
 

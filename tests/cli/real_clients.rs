@@ -68,7 +68,7 @@ fn a_missing_server_names_its_package() {
     );
 }
 
-/// `.ci/commands` selects these by the name of the module.
+/// `.ci/parts/commands` selects these by the name of the module.
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod with_servers {
     use std::fs;

@@ -1,4 +1,4 @@
-//! Runs the command as a process. The ignored tests need the servers that `.ci/tools` installs.
+//! Runs the command as a process. The ignored tests need the servers that `.ci/lib/tools` installs.
 
 use std::fs::{self, Permissions};
 use std::io::{BufRead, BufReader, Read};

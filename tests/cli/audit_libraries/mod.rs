@@ -1,12 +1,12 @@
 //! `fencepost audit` on the logs that real libraries write under `fencepost test`.
 
-/// `.ci/commands` selects these by the name of the module.
+/// `.ci/parts/commands` selects these by the name of the module.
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod with_servers {
     use crate::process::{command, stderr, stdout};
 
     fn libraries() -> String {
-        std::env::var("FENCEPOST_LIBRARIES").expect("the directory that .ci/tools fills")
+        std::env::var("FENCEPOST_LIBRARIES").expect("the directory that .ci/lib/tools fills")
     }
 
     /// `point` is a request that worker A sends as holder.

@@ -104,7 +104,7 @@ pub(crate) fn verdict(report: &Report, name: &str) -> &'static str {
 /// `FENCEPOST_LIBRARIES` has a directory for each pinned release.
 pub(crate) fn library_directory(release: &str) -> String {
     let libraries =
-        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/shell` sets FENCEPOST_LIBRARIES");
+        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/extra/shell` sets FENCEPOST_LIBRARIES");
     format!("{libraries}/{release}")
 }
 

@@ -1,4 +1,4 @@
-//! `examples/applications`, in the copy that `.ci/tools` builds.
+//! `examples/applications`, in the copy that `.ci/lib/tools` builds.
 //!
 //! A bug and its fixes run the schedule that shows the bug. Each version of the billing job also gets a default search.
 

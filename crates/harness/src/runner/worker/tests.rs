@@ -222,7 +222,7 @@ fn the_end_of_a_program_is_reported() {
     }
 }
 
-/// `.ci/tools` installs what these need.
+/// `.ci/lib/tools` installs what these need.
 #[cfg(target_arch = "x86_64")]
 mod with_runtimes {
     use super::*;
