@@ -16,13 +16,20 @@ jobs:
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
     timeout-minutes: 45
+    permissions:
+      contents: read
+      pages: read
     steps:
+      - uses: actions/configure-pages@v6
+        id: pages
       - uses: actions/checkout@v7
       - uses: ./.github/setup
         with:
           part: site # Only reads the caches of the CI job
       - run: .ci/full --force site playground
-      - uses: actions/upload-pages-artifact@v4
+        env:
+          MDBOOK_OUTPUT__HTML__SITE_URL: ${{ steps.pages.outputs.base_path }}/
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: target/site
 
@@ -37,5 +44,5 @@ jobs:
       name: github-pages
       url: ${{ steps.pages.outputs.page_url }}
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         id: pages
