@@ -87,6 +87,8 @@ pub(super) fn file(path: &str) -> Option<(&'static str, String)> {
 pub(super) fn with_panel(html: &str, menu: &str) -> String {
     let panel = fill(include_str!("stateright/panel.htm"), &[("menu", menu)]);
     let html = html.replacen("<script src=\"app.js\"></script>", &panel, 1);
+    // With an underscore, the language tag is not valid.
+    let html = html.replacen("lang=\"en_US\"", "lang=\"en-US\"", 1);
     in_head(&html, "<link rel=\"stylesheet\" href=\"/panel.css\">")
 }
 
