@@ -15,27 +15,31 @@ const GROUPS = {
   "models/algorithms/": "Algorithms",
 };
 
+/** @type {(text: string) => string | undefined} */
+export const nameOf = (text) => text.match(/^name *= *["'](.*?)["']/m)?.[1];
+
 /**
  * The value of an option is the text of its model.
- * @param {Catalogue["models"]} models
+ * @param {Catalogue} catalogue
  * @param {Draft[]} drafts
  * @param {string} current
  */
-export function showModels(models, drafts, current) {
+export function showModels({ models, starter }, drafts, current) {
   /** @type {Map<string, HTMLOptionElement[]>} */
   const groups = new Map();
   /** @type {(group: string, name: string, text: string) => unknown} */
   const add = (group, name, text) => groups.set(group, [...(groups.get(group) ?? []), new Option(name, text)]);
   for (const { time, input } of drafts) {
-    const name = input.text.match(/^name *= *["'](.*?)["']/m)?.[1] ?? "unnamed";
+    const name = nameOf(input.text) ?? "unnamed";
     add("Your edits", `${name}, ${new Date(time).toLocaleString([], { dateStyle: "short", timeStyle: "short" })}`, input.text);
   }
+  add("Start your own", nameOf(starter) ?? "", starter);
   for (const { name, path, text } of models) {
     const directory = path.replace(/[^/]*$/, "");
     add(GROUPS[directory] ?? directory, name, text);
   }
   const isDraft = drafts.some((it) => it.input.text === current);
-  if (!isDraft && !models.some((it) => it.text === current)) add("Not saved", "this model", current);
+  if (!isDraft && current !== starter && !models.some((it) => it.text === current)) add("Not saved", "this model", current);
   byId("model").replaceChildren(...[...groups].map(([label, options]) => element("optgroup", { label }, ...options)));
   byId("model").value = current;
   byId("discard").hidden = !isDraft;
@@ -92,7 +96,8 @@ export function showSettings({ settings }, { set, property, accept }) {
     const field = (name, index) => {
       const input = element("input", { name, autocapitalize: "off", spellcheck: false });
       input.setAttribute("list", `choices-${index}`);
-      return element("label", {}, name, input, element("datalist", { id: `choices-${index}` }));
+      const words = name.split(/(?=\.)/).flatMap((word) => [word, element("wbr", {})]);
+      return element("label", {}, element("span", {}, ...words), input, element("datalist", { id: `choices-${index}` }));
     };
     byId("fields").replaceChildren(...keys.map(field));
   }

@@ -2,7 +2,7 @@
 
 /** @import { Input, Model } from "./protocol.mjs" */
 import { call } from "./checker.mjs";
-import { RULE, STORAGE, showModels, showSettings, showStorages, showVariants } from "./controls.mjs";
+import { RULE, STORAGE, nameOf, showModels, showSettings, showStorages, showVariants } from "./controls.mjs";
 import { byId, element, messageOf } from "./dom.mjs";
 import { createEditor } from "./editor.mjs";
 import { decode, encode } from "./link.mjs";
@@ -14,11 +14,12 @@ const TYPING_PAUSE_MS = 300;
 /** @param {(Node | string)[]} content */
 const notify = (...content) => byId("notice").replaceChildren(...content);
 
-const { models, keywords } = await call("catalogue", []).catch((error) => {
+const catalogue = await call("catalogue", []).catch((error) => {
   notify(`The checker did not load (${messageOf(error)}). Reload the page in a current browser.`);
   byId("running").hidden = true;
   throw error;
 });
+const { models, starter, keywords } = catalogue;
 
 /** @type {Input} */
 const FIRST = { text: models[0].text, variant: "unfenced", set: [], property: [], accept: [], tryFaults: false };
@@ -32,15 +33,16 @@ let fileName = "model.toml";
 let isUnsaved = false;
 let describing = new AbortController();
 
-const editor = createEditor(keywords, (text) => {
-  change({ text });
+const editor = createEditor(keywords, (text, isReplaced) => {
+  const isAnotherModel = isReplaced && nameOf(text) !== nameOf(input.text);
+  change(isAnotherModel ? { ...FIRST, text, variant: null } : { text });
   void describe(TYPING_PAUSE_MS);
 });
 
-const isBuiltIn = () => models.some((it) => it.text === input.text);
+const isBuiltIn = (text = input.text) => text === starter || models.some((it) => it.text === text);
 
 function showControls() {
-  showModels(models, drafts(), input.text);
+  showModels(catalogue, drafts(), input.text);
   showVariants(model, input, isBuiltIn());
   showStorages(model, input);
   showSettings(model, input);
@@ -100,6 +102,7 @@ function check(changes = {}) {
   change(changes);
   showControls();
   void result.check(input, Number(byId("seconds").value), (fixed) => {
+    byId("state").focus(); // The button is about to be hidden.
     check(fixed);
     void describe();
   });
@@ -112,8 +115,8 @@ function check(changes = {}) {
 async function open(opened, next) {
   if (isUnsaved && !confirm("Your edits are not saved. Replace them?")) return showControls();
   const storage = byId("storage").value;
-  [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text) }, NO_MODEL, false];
-  byId("other").value = "";
+  [input, model, isUnsaved] = [{ ...opened, text: editor.open(opened.text, isBuiltIn(opened.text)) }, NO_MODEL, false];
+  byId("other").value = byId("about").textContent = "";
   if (next === "check") check();
   else change({});
   if (!(await describe()) || next !== "check the first variant") return;
@@ -206,8 +209,15 @@ byId("other").oninput = () => result.compareWith(byId("other").value ? null : in
 byId("other").onchange = takeOtherSetting;
 byId("edit").onclick = () => byId("source").scrollIntoView();
 byId("check").onclick = () => submit(false);
+byId("check-edits").onclick = () => {
+  byId("state").focus({ preventScroll: true });
+  void submit(false);
+};
 byId("try-faults").onclick = () => submit(true);
-byId("stop").onclick = result.stop;
+byId("stop").onclick = () => {
+  byId("check").focus();
+  result.stop();
+};
 addEventListener("keydown", ({ key, ctrlKey, metaKey, target }) => {
   const isInField = target instanceof HTMLInputElement && byId("settings").contains(target);
   if (key === "Enter" && (ctrlKey || metaKey || isInField)) void submit(false);
@@ -232,6 +242,7 @@ byId("download").onclick = async () => {
 byId("discard").onclick = () => {
   if (!confirm(`Delete your edited ${fileName} from this browser?`)) return;
   replaceDraft(input.text, null);
+  byId("model").focus();
   forgetLink();
   void open(FIRST, "check");
 };

@@ -11,7 +11,7 @@
  * @property {boolean} tryFaults
  */
 
-/** @typedef {{ models: { name: string, path: string, text: string }[], keywords: string[] }} Catalogue */
+/** @typedef {{ models: { name: string, path: string, text: string }[], starter: string, keywords: string[] }} Catalogue */
 /** @typedef {{ from: number, to: number, message: string }} ModelError */
 /** @typedef {{ key: string, value: string, about: string, choices: string[] }} Setting */
 /** @typedef {{ name: string, summary: string | null }} Variant */

@@ -1,20 +1,23 @@
 // Drives the page in Chromium. SCREENSHOTS names a directory for pictures.
 
+/** @import { Page } from "playwright-core" */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { deflateSync } from "node:zlib";
+import axe from "axe-core";
 import { serve } from "../site.mjs";
 import { encode } from "../src/link.mjs";
-import { builtIn, launch, ofText } from "./support.mjs";
+import { builtIn, launch, ofText, starter } from "./support.mjs";
 
 const [browser, { url, close }] = await Promise.all([launch(), serve()]);
 after(() => Promise.all([browser.close(), close()]));
 
+const [DESKTOP, PHONE] = [{ width: 1440, height: 900 }, { width: 390, height: 844 }];
 const LONG_SEARCH = builtIn("zookeeper", "defaults", { "client.count": "6" });
 
 /** A test in a new profile. It also fails on an error of a script, and on any request but one for the playground's files. */
-function pageTest(name, body, viewport = { width: 1440, height: 900 }) {
+function pageTest(name, body, viewport = DESKTOP) {
   test(name, async () => {
     const context = await browser.newContext({ viewport });
     context.setDefaultTimeout(120_000);
@@ -35,6 +38,9 @@ function pageTest(name, body, viewport = { width: 1440, height: 900 }) {
 const shows = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: "attached" });
 const open = async (page, input) => page.goto(`${url}#${await encode(input)}`);
 
+/** @type {(page: Page) => Promise<string>} */
+const focused = (page) => page.evaluate("document.activeElement.id");
+
 /** Waits for the end of the check, and returns its text report. */
 async function report(page) {
   await page.waitForSelector("#result[aria-busy=false]");
@@ -44,6 +50,13 @@ async function report(page) {
 async function prepend(page, text) {
   await page.click(".cm-content");
   await page.keyboard.press("Control+Home");
+  await page.keyboard.insertText(text);
+}
+
+/** @type {(page: Page, text: string) => Promise<void>} */
+async function replaceAll(page, text) {
+  await page.click(".cm-content");
+  await page.keyboard.press("Control+A");
   await page.keyboard.insertText(text);
 }
 
@@ -60,7 +73,7 @@ pageTest("it opens on the counterexample beside its fix", async (page) => {
   const drawings = page.frameLocator("iframe").locator(".strip:visible");
   const [bug, fix] = [await drawings.nth(0).boundingBox(), await drawings.nth(1).boundingBox()];
   assert.ok(bug.x + bug.width <= fix.x && fix.y < 900, JSON.stringify([bug, fix]));
-});
+}, { ...DESKTOP, width: 1280 });
 
 pageTest("a link within the report stays in the report", async (page) => {
   await page.goto(url);
@@ -81,11 +94,88 @@ pageTest("menus choose the lock, the storage and the rule", async (page) => {
   await shows(page, "#about", "PX of SET");
 });
 
+pageTest("the meaning of a field is in view among many fields", async (page) => {
+  await open(page, builtIn("kubernetes-lease", "as-documented"));
+  await page.focus("[name=speed]");
+  await shows(page, "#about", "fastest clock");
+  const { x, y } = await page.locator("#about").boundingBox();
+  assert.equal(await page.evaluate(`document.elementFromPoint(${x + 5}, ${y + 5}).id`), "about");
+});
+
 pageTest("it fits a phone", async (page) => {
   await page.goto(url);
   await shows(page.frameLocator("iframe"), "body", "Cause");
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 390);
-}, { width: 390, height: 844 });
+  assert.equal(await page.evaluate("scrollY"), 0);
+}, PHONE);
+
+pageTest("on a phone, Check stays beside the editor and leads to the result", async (page) => {
+  /** @type {(selector: string) => Promise<void>} */
+  const assertOnScreen = async (selector) => {
+    const { y, height } = await page.locator(selector).boundingBox();
+    assert.ok(y > -1 && y + height <= PHONE.height, `${selector} is at ${y}`);
+  };
+  await page.goto(url);
+  await report(page);
+  await page.fill("[name='resource.fencing']", "reads");
+  await page.evaluate("scrollTo(0, document.body.scrollHeight)");
+  await assertOnScreen("#check-edits");
+  await page.click("#check-edits");
+  assert.match(await report(page), /^PASSED/m);
+  await assertOnScreen("#state");
+}, PHONE);
+
+for (const viewport of [DESKTOP, PHONE]) {
+  pageTest(`at ${viewport.width} px, the editor opens on code and cuts off no line`, async (page) => {
+    await open(page, builtIn("kubernetes-lease", "as-documented"));
+    await report(page);
+    await page.locator("#editor").scrollIntoViewIfNeeded();
+    await page.waitForFunction(() => {
+      const { x, y } = document.querySelector("#editor").getBoundingClientRect();
+      return document.elementFromPoint(x + 100, y + 12).closest(".cm-line")?.textContent.startsWith("format");
+    });
+    assert.equal(await page.$eval(".cm-scroller", (scroller) => scroller.scrollWidth - scroller.clientWidth), 0);
+  }, viewport);
+
+  pageTest(`at ${viewport.width} px, axe-core finds nothing in the page or the report`, async (page) => {
+    await page.goto(url);
+    await shows(page.frameLocator("iframe"), "body", "Cause");
+    for (const frame of page.frames()) {
+      await frame.evaluate(axe.source);
+      const { violations } = await frame.evaluate("axe.run({ iframes: false })");
+      assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => `${id}: ${target}`)), []);
+    }
+  }, viewport);
+}
+
+pageTest("the menu begins with a starter, whose edits can be discarded", async (page) => {
+  await page.goto(url);
+  await page.selectOption("#model", { index: 0 });
+  await shows(page, "#command", "fencepost check my-lock.toml --variant fenced");
+  assert.match(await report(page), /^PASSED/m);
+  await prepend(page, "# mine\n");
+  page.on("dialog", (dialog) => dialog.accept());
+  await page.click("#discard");
+  assert.equal(await focused(page), "model");
+  assert.deepEqual(await page.selectOption("#model", { index: 0 }), [starter]);
+});
+
+pageTest("an applied fix keeps the focus, and lasts until another model is pasted", async (page) => {
+  await page.goto(url);
+  await report(page);
+  await page.press("#fix", "Enter");
+  assert.match(await report(page), /^PASSED/m);
+  assert.equal(await focused(page), "state");
+
+  await replaceAll(page, `# mine\n${builtIn("study-guide").text}\n`);
+  await page.click("#check");
+  await shows(page, "#command", /study-guide.toml --fencing reads/);
+
+  await replaceAll(page, starter);
+  await page.click("#check");
+  assert.match(await report(page), /^AS EXPECTED/m);
+  assert.equal(await page.textContent("#command"), "fencepost check my-lock.toml");
+});
 
 pageTest("an error is shown at its line, and its correction passes", async (page) => {
   await page.goto(url);
@@ -109,9 +199,7 @@ pageTest("an error is shown at its line, and its correction passes", async (page
 pageTest("a pasted model is checked without the variant of the previous one", async (page) => {
   await page.goto(url);
   await shows(page, "#variant", "fenced-reads");
-  await page.click(".cm-content");
-  await page.keyboard.press("Control+A");
-  await page.keyboard.insertText(builtIn("study-guide").text.split("[[variant]]")[0].replace('"study-guide"', '"mine"'));
+  await replaceAll(page, builtIn("study-guide").text.split("[[variant]]")[0].replace('"study-guide"', '"mine"'));
   await page.click("#check");
   assert.match(await report(page), /^mine: FAILED/);
   await page.reload();
@@ -143,6 +231,7 @@ pageTest("a long search shows progress, allows edits and can be stopped", async 
   await shows(page, "#progress", /States: [1-9]/);
   await prepend(page, "# mine\n");
   await page.click("#stop");
+  assert.equal(await focused(page), "check");
   assert.equal(await report(page), "");
   await shows(page, "#state", /stopped.*unknown.*fencepost check zookeeper --clients 6 --variant defaults/);
   await Promise.all(page.workers().map((it) => new Promise((resolve) => it.on("close", resolve))));

@@ -27,7 +27,7 @@ export async function instance() {
   };
 }
 
-export const { models } = (await instance()).catalogue();
+export const { models, starter } = (await instance()).catalogue();
 
 export const ofText = (text, variant = null, set = {}) => ({ text, variant, set: Object.entries(set), property: [], accept: [], tryFaults: false });
 export const builtIn = (name, ...rest) => ofText(models.find((it) => it.name === name).text, ...rest);

@@ -17,14 +17,19 @@ pub fn start() {
     fencepost_search::PROGRESS_OBSERVER.get_or_init(|| |it| host::progress(it.states));
 }
 
-/// The built-in models, and the keywords of the language.
+/// The built-in models, the model of `fencepost new`, and the keywords of the language.
 #[wasm_bindgen]
 #[must_use]
 pub fn catalogue() -> String {
     let models = fencepost_catalogue::entries().iter().map(|(name, text)| {
         json!({ "name": name, "path": fencepost_catalogue::path(name), "text": text })
     });
-    json!({ "models": Vec::from_iter(models), "keywords": Vec::from_iter(keywords()) }).to_string()
+    json!({
+        "models": Vec::from_iter(models),
+        "starter": fencepost_loader::template::text("my-lock"),
+        "keywords": Vec::from_iter(keywords()),
+    })
+    .to_string()
 }
 
 /// A model's errors, variants and settings.
