@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
 use fencepost_check::{Query, Request};
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile, without_lockstep};

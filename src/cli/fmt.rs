@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost_language::document::read;
+use fencepost_document::read;
 use fencepost_loader::formatted::{self, Formatted};
 use fencepost_report::sanitise::Sanitised;
 use fencepost_trace::escape::printable;

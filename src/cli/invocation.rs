@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::wording::for_a_shell;
 use fencepost_report::{Invocation, ReportOptions};
 
 pub(super) fn default_address() -> SocketAddr {

@@ -3,8 +3,8 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_check::arguments::fencing_rules;
-use fencepost_language::document::client::MAX_CLIENTS;
-use fencepost_language::document::{Location, SourceText};
+use fencepost_document::{Location, SourceText};
+use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
     CLIENT_COUNT, FENCING, Model, ModelFile, Override, STORAGE, Storage, broken_limits,
 };

@@ -10,7 +10,7 @@ use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
 use fencepost_check::Conclusion;
-use fencepost_language::document::encoding::Encoding;
+use fencepost_document::encoding::Encoding;
 use fencepost_report::sanitise::Sanitised;
 use fencepost_report::{ReportOptions, WIDTH, terminal};
 use terminal_size::terminal_size_of;

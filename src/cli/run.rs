@@ -2,7 +2,7 @@
 
 use clap::Args;
 use fencepost_check::Conclusion;
-use fencepost_language::document::SpecError;
+use fencepost_document::SpecError;
 use fencepost_report::schedule as report;
 use fencepost_schedule::catalogue;
 

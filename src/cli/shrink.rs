@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Search};
-use fencepost_language::document::Override;
-use fencepost_language::document::wording::listed;
+use fencepost_document::wording::listed;
+use fencepost_language::settings::Override;
 use fencepost_loader::ModelFile;
 use fencepost_search::size::Size;
 use fencepost_search::{Limit, Limits, Undecided};

@@ -4,8 +4,8 @@ use std::fs::OpenOptions;
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
 
-use fencepost_language::document::harmless;
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::harmless;
+use fencepost_document::wording::for_a_shell;
 use fencepost_report::formats::files::place;
 
 use crate::atomic_file;

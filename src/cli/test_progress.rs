@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
+use fencepost_document::wording::counted;
 use fencepost_harness::Update;
-use fencepost_language::document::wording::counted;
 use indicatif::ProgressBar;
 
 use super::output::{emit_stderr, stderr_is_terminal};

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant, SystemTime};
 use std::{fs, thread};
 
 use fencepost_check::Conclusion;
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::read;
+use fencepost_document::collections::IntoTree;
+use fencepost_document::read;
 use fencepost_loader::Override;
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 

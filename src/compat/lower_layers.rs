@@ -7,10 +7,11 @@ pub mod compile {
 }
 
 pub mod document {
-    pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
+    pub use fencepost_document::SpecError;
+    pub use fencepost_language::settings::{DEFAULT_MODEL, Override};
 
     pub mod read {
-        pub use fencepost_language::document::read::{STANDARD_INPUT, standard_input, text};
+        pub use fencepost_document::read::{STANDARD_INPUT, standard_input, text};
     }
 }
 

@@ -4,7 +4,7 @@ mod glossary;
 mod spelling;
 mod topics;
 
-use fencepost_language::document::wording::{listed, nearest, quoted};
+use fencepost_document::wording::{listed, nearest, quoted};
 use fencepost_report::wrapped;
 
 use topics::{COMMANDS, Kind, Topic};

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use toml::de::DeTable;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{counted, for_a_shell, joined};
+use fencepost_document::SpecError;
+use fencepost_document::wording::{counted, for_a_shell, joined};
 use fencepost_trace::escape::printable;
 
 use super::file_kind::{FileKind, is_hidden};

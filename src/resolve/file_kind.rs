@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{SourceText, read, toml};
 use fencepost_harness::is_expectations;
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{SourceText, read, toml};
 
 /// The top-level tables that only a model has. `client` is missing, because a schedule has it too.
 const MODEL_TABLES: [&str; 9] = [

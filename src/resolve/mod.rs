@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use fencepost_catalogue as catalogue;
 use fencepost_check::LoadError;
-use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::wording::quoted;
 use fencepost_loader::ModelFile;
 
 use directory::Listing;

@@ -2,7 +2,7 @@
 
 use fencepost_audit::{Finding, PropertyResult};
 use fencepost_check::Conclusion;
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_report::block::Block;
 
 use crate::Audit;

@@ -3,7 +3,7 @@
 use fencepost_audit::{
     FOREVER, Finding, Nanos, Outcome, PropertyResult, Unit, Verdict, show_duration,
 };
-use fencepost_language::document::{self, wording::counted};
+use fencepost_document::wording::counted;
 use fencepost_report::wrapped;
 use fencepost_trace::escape::printable;
 
@@ -12,7 +12,7 @@ use crate::Audit;
 pub(super) fn duration(nanos: Nanos) -> String {
     match nanos {
         FOREVER => show_duration(nanos),
-        _ => document::duration::format(nanos),
+        _ => fencepost_document::duration::format(nanos),
     }
 }
 

@@ -1,7 +1,7 @@
 //! The JSON report of an audit.
 
 use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 

@@ -1,8 +1,8 @@
 //! The table of who held each lock when.
 
 use fencepost_audit::{Nanos, Term};
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::wording::counted;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::wording::counted;
 use fencepost_report::ruled;
 use fencepost_trace::escape::printable;
 

@@ -1,8 +1,8 @@
 //! The built-in models: the files of `models/` and its directories, embedded at compile time.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::help::Help;
-use fencepost_language::document::wording::{ask_if_meant, did_you_mean, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::help::Help;
+use fencepost_document::wording::{ask_if_meant, did_you_mean, quoted};
 use fencepost_loader::ModelFile;
 use fencepost_loader::origin::BUILT_IN;
 

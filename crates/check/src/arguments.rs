@@ -1,7 +1,7 @@
 //! Writes an override as the user would type it.
 
-use fencepost_language::document::Override;
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::wording::for_a_shell;
+use fencepost_language::settings::Override;
 use fencepost_loader::{CLIENT_COUNT, FENCING, Fencing, STORAGE, Storage};
 use indexmap::IndexSet;
 

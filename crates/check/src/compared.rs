@@ -1,6 +1,6 @@
 //! Plans and runs the check of the variant that `--compare` names.
 
-use fencepost_language::document::wording::quoted;
+use fencepost_document::wording::quoted;
 use fencepost_loader::{ModelFile, SpecError};
 
 use crate::fix::DESCRIPTIONS;

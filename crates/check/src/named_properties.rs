@@ -1,6 +1,6 @@
 //! `--property` on several models: finds the named properties that apply to each.
 
-use fencepost_language::document::wording::did_you_mean;
+use fencepost_document::wording::did_you_mean;
 use fencepost_loader::SpecError;
 use fencepost_semantics::property::PropertyId;
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use fencepost_language::document::Override;
 use fencepost_language::pace::could_be_faster;
+use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, SpecError,
     VariantKind, described,

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_language::document::SpecError;
+use fencepost_document::SpecError;
 use fencepost_semantics::property::{Property, PropertyId};
 
 /// Why a check could not be planned.

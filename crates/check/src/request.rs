@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::{Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_document::collections::IntoTree;
+use fencepost_language::settings::Override;
 use fencepost_loader::{Expectation, Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Undecided, Verdict};

@@ -1,6 +1,6 @@
 //! Replays a failed search in the interpreter to report a model error with its source location and path.
 
-use fencepost_language::document::SpecError;
+use fencepost_document::SpecError;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::choice::Choice;

@@ -3,7 +3,7 @@
 //! Most built-in properties are named after the failure that they exclude, so "lost-update proved" would read as if the
 //! bug had been proved.
 
-use fencepost_language::document::wording::joined;
+use fencepost_document::wording::joined;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 

@@ -4,7 +4,7 @@
 
 use std::fmt::Write;
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 
 use super::Compiled;

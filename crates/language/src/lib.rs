@@ -1,21 +1,20 @@
 //! The front end of the modelling language.
 //!
-//! [`document`] reads TOML with source locations, and [`syntax`] parses and formats the code in it.
+//! [`settings`] reads the values of a model file, and [`syntax`] parses and formats the code in it.
 //! [`mod@resolve`] checks that code against the declarations of the model file and lowers it to a [`program`].
 //! [`analysis`] answers questions about a program, and [`transform`] changes it.
 
 pub mod actions;
 pub mod analysis;
-pub mod document;
 pub mod failed_calls;
 pub mod pace;
 pub mod program;
 pub mod released;
 pub mod resolve;
+pub mod settings;
 pub mod syntax;
 pub mod transform;
 
-pub use fencepost_document::collections;
 pub use resolve::resolve;
 pub use syntax::format::format;
 pub use syntax::parse::formula::{parse_binder, parse_condition};

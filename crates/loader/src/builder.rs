@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, SourceText, SpecError, toml};
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::pace::state_lockstep;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;

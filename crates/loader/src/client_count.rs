@@ -2,11 +2,11 @@
 //!
 //! A number resizes the list of clients. `any` leaves the document as it is; the check then asks for other numbers.
 
-use fencepost_language::document::client::MAX_CLIENTS;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::quoted;
-use fencepost_language::document::{Location, SpecError};
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::quoted;
+use fencepost_document::{Location, SpecError};
+use fencepost_language::settings::client::MAX_CLIENTS;
 
 use super::common_keys::CLIENT_COUNT;
 use super::short;

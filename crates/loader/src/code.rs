@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use fencepost_language::document::help::Help;
-use fencepost_language::document::{Location, SourceText, SpecError};
+use fencepost_document::help::Help;
+use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_language::syntax::ast::{Code, Span};
 use fencepost_language::syntax::diagnostic::Diagnostic;
 
@@ -172,7 +172,7 @@ mod tests {
 
     fn source(content: &str) -> (usize, String) {
         let file = SourceText::file("x.toml", content);
-        let document = fencepost_language::document::toml::parse(&file).unwrap();
+        let document = fencepost_document::toml::parse(&file).unwrap();
         let place = &document.entry("code").unwrap().node.place;
         let source = Source::of_string(place);
         (source.span.start, source.code().to_string())

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{Override, SourceText, read, toml};
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{SourceText, read, toml};
+use fencepost_language::settings::Override;
 
 /// The value of each `file` key in a model file, its variants and the overrides, as a path beside the model.
 ///

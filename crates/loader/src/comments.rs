@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::document::Location;
+use fencepost_document::Location;
 
 /// The comment at the end of a key's line; empty if there is none. No parameter contains `#`.
 pub(crate) fn beside(key: &Location) -> &str {

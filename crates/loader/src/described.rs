@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::document::Override;
-use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_language::settings::Override;
 
 use crate::comments;
 use crate::library::Component;

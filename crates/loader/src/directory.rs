@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use fencepost_language::document::{SpecError, read};
+use fencepost_document::{SpecError, read};
 
 /// Where the code files of a model are.
 #[derive(Clone, Debug)]

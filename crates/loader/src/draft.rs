@@ -1,8 +1,9 @@
 //! Loads a model as an editor has it: unsaved, and perhaps not valid TOML.
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::toml::Recovered;
-use fencepost_language::document::{SpecError, file_kind};
+use fencepost_document::SpecError;
+use fencepost_document::node::Node;
+use fencepost_document::toml::Recovered;
+use fencepost_language::settings::file_kind;
 use fencepost_language::syntax::tokens;
 
 pub use crate::code_files::in_node as code_files;

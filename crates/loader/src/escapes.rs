@@ -63,7 +63,7 @@ fn escape(written: &str) -> Option<(Option<char>, usize)> {
 
 #[cfg(test)]
 mod tests {
-    use fencepost_language::document::{SourceText, toml};
+    use fencepost_document::{SourceText, toml};
 
     use super::*;
 

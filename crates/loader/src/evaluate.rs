@@ -1,16 +1,16 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::SpecError;
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::characters::with_plain_spaces;
-use fencepost_language::document::duration;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::help::Help;
-use fencepost_language::document::node::Value;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::characters::with_plain_spaces;
+use fencepost_document::collections::IntoTree;
+use fencepost_document::duration;
+use fencepost_document::fields::Field;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::help::Help;
+use fencepost_document::node::Value;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::resolve::declaration::Parameter;
+use fencepost_language::settings::amount::Amount;
 use fencepost_language::syntax::hints::minus;
 
 #[derive(Debug, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::help::{Change, Help};
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::collections::IntoTree;
+use fencepost_document::fields::Field;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{Errors, SpecError};
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 
 use super::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};

@@ -2,8 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::keys::{names, range};
+use fencepost_document::keys::names;
 use fencepost_language::resolve::declaration::OWN_FAULTS;
+use fencepost_language::settings::range;
 
 use super::keys;
 

@@ -5,9 +5,9 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::Node;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::node::Node;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::Property;
 

@@ -1,7 +1,7 @@
 //! Dispatches an override to the short or the long form.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::node::{Entry, Node};
+use fencepost_document::SpecError;
+use fencepost_document::node::{Entry, Node};
 
 use super::{client_count, overrides as long_overrides, pause_length, short, storage};
 

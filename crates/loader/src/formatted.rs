@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::characters::with_plain_spaces;
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read, toml};
+use fencepost_document::characters::with_plain_spaces;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{Errors, SourceText, SpecError, harmless, read, toml};
 
 use super::code::Source;
 

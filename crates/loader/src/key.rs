@@ -2,8 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-pub(super) use fencepost_language::document::keys::key;
-use fencepost_language::document::{client, keys};
+use fencepost_document::keys;
+pub(super) use fencepost_document::keys::key;
+use fencepost_language::settings::client;
 use serde_json::{Map, Value, json};
 
 /// A `Key<()>` has no schema.

@@ -2,8 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::client::MAX_CLIENTS;
-use fencepost_language::document::keys::range;
+use fencepost_language::settings::client::MAX_CLIENTS;
+use fencepost_language::settings::range;
 use serde_json::{Value, json};
 
 use crate::common_keys as common;

@@ -76,7 +76,8 @@ pub use warning::Warning;
 
 pub use expectation::{Expectation, Expected};
 pub use expected_verdict::{ExpectedVerdict, vacuous_word};
-pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
+pub use fencepost_document::SpecError;
+pub use fencepost_language::settings::{DEFAULT_MODEL, Override};
 
 /// The first error, for callers that can report only one.
 #[must_use]

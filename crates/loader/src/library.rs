@@ -1,6 +1,6 @@
 //! Built-in service components that models include with `use = "library/store"`.
 
-use fencepost_language::document::SourceText;
+use fencepost_document::SourceText;
 
 use crate::code::Source;
 use crate::fencing::Fencing;

@@ -5,14 +5,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use fencepost_language::document::duration::NEEDS_STEP;
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::wording::{did_you_mean, for_a_shell, listed, quoted};
-use fencepost_language::document::{
-    Errors, Override, Quantity, SourceText, SpecError, file_kind, read, toml,
-};
+use fencepost_document::duration::NEEDS_STEP;
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::wording::{did_you_mean, for_a_shell, listed, quoted};
+use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::STEP_KEY;
+use fencepost_language::settings::{Override, Quantity, file_kind};
 
 use super::builder::ModelBuilder;
 use super::code::ParseCache;

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::annotations::Annotations;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};

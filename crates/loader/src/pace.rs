@@ -1,7 +1,7 @@
 //! The key `pace` of a client, in either form.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Fields;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Fields;
 
 /// Without the key, a step takes at most one tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

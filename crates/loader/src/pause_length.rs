@@ -1,6 +1,6 @@
 //! The `pause` setting of variants and overrides: the longest pause, in either form. It means what it does in `margin`.
 
-use fencepost_language::document::node::{Entry, Node, Table, Value};
+use fencepost_document::node::{Entry, Node, Table, Value};
 
 use crate::settings::derived;
 

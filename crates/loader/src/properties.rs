@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::properties::LocalReset;
 use fencepost_semantics::property::{Property, PropertyId};
 

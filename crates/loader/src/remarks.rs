@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::quoted;
+use fencepost_document::duration;
+use fencepost_document::wording::quoted;
 use fencepost_language::program::site::Site;
 use fencepost_language::program::work::Unclear;
 use fencepost_language::program::{CodeId, Program};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::Override;
-use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_document::collections::IntoTree;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_language::settings::Override;
 
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 

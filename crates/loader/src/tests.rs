@@ -1,7 +1,7 @@
 //! Loader tests on whole files: diagnostics, overrides and short-form expansion.
 
-use fencepost_language::document::Override;
 use fencepost_language::program::{PauseTarget, Program};
+use fencepost_language::settings::Override;
 use fencepost_test_support::catalogue;
 
 use super::formatted::Formatted;
@@ -38,7 +38,7 @@ fn errors(text: &str) -> Vec<String> {
     found.iter().map(located_title).collect()
 }
 
-fn located_title(error: &fencepost_language::document::SpecError) -> String {
+fn located_title(error: &fencepost_document::SpecError) -> String {
     let place = error.line_and_column();
     let place = place.map_or("?".into(), |(line, column)| format!("{line}:{column}"));
     format!("{place} {}", error.title())

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::SpecError;
-use fencepost_language::document::help::Help;
+use fencepost_document::SpecError;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::help::Help;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_language::syntax::ast::{Item, Span};

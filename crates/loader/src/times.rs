@@ -2,16 +2,16 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::duration;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::help::Help;
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::{counted, quoted};
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::duration;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::help::Help;
+use fencepost_document::node::Node;
+use fencepost_document::wording::{counted, quoted};
+use fencepost_document::{Errors, SpecError};
 use fencepost_language::program::timing::{MAX_DURATIONS, Nanos, Timing};
 use fencepost_language::program::{Bound, Ticks};
 use fencepost_language::resolve::declaration::Parameter;
+use fencepost_language::settings::amount::Amount;
 
 use crate::evaluate;
 use crate::key::{Key, key, with_unit};

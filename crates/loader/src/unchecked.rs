@@ -1,7 +1,7 @@
 //! What a model says but no search can check: an error since format 8, and a warning before.
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Location, SpecError};
+use fencepost_document::node::Node;
+use fencepost_document::{Location, SpecError};
 use fencepost_language::failed_calls::timeout_in_handler;
 use fencepost_semantics::property::PropertyId;
 

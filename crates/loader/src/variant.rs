@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::help::{Change, Help};
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::wording::quoted;
-use fencepost_language::document::{Errors, SpecError, client};
+use fencepost_document::collections::IntoTree;
+use fencepost_document::fields::Field;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::wording::quoted;
+use fencepost_document::{Errors, SpecError};
+use fencepost_language::settings::client;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::expectation::{self, Bounds, Expectation, Expected};
@@ -120,7 +121,7 @@ fn read<'a>(
     }
     let mut is_known = true;
     if let Some(set) = fields.optional("set") {
-        let settings = errors.take(fencepost_language::document::overrides::settings(&set));
+        let settings = errors.take(fencepost_language::settings::overrides::settings(&set));
         is_known = settings.is_some();
         variant.settings = settings.unwrap_or_default();
     }

@@ -1,6 +1,6 @@
 //! Durations with units: what they resolve to, and the errors for their misuse.
 
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 use fencepost_language::program::{Expr, Instruction, Literal, Program};
 use fencepost_loader::{Model, ModelFile, Override};
 

@@ -3,9 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::toml::Recovered;
-use fencepost_language::document::{Location, SourceText, SpecError, harmless};
+use fencepost_document::node::Node;
+use fencepost_document::toml::Recovered;
+use fencepost_document::{Location, SourceText, SpecError, harmless};
 use fencepost_loader::draft::{self, Directory};
 use fencepost_loader::{Model, ModelFile, Source};
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity, Message};

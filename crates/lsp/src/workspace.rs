@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use fencepost_language::document::toml::{self, Recovered};
-use fencepost_language::document::{Location, SourceText, read};
+use fencepost_document::toml::{self, Recovered};
+use fencepost_document::{Location, SourceText, read};
 use fencepost_loader::draft::{self, Directory, code_files};
 use fencepost_loader::formatted::begins_code;
 use gen_lsp_types::{self as lsp, Uri};

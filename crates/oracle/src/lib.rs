@@ -21,7 +21,7 @@ mod work;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::Program;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::concrete::Execution;

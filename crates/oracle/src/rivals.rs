@@ -1,6 +1,6 @@
 //! The threads of one client that compete for a lock: which of them act as holder, and whose a promise is.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};

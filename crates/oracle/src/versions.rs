@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::analysis::repeated_writes::continued_writes;
-use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
 use fencepost_semantics::interpreter::{Observation, Provenance};

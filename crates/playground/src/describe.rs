@@ -1,6 +1,6 @@
 //! What the page shows of a model while it is edited: its errors, its variants and its settings.
 
-use fencepost_language::document::harmless;
+use fencepost_document::harmless;
 use fencepost_loader::{
     CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, SpecError, Storage, described,
     draft, takes_storage,

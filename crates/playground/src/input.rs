@@ -2,8 +2,8 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Options, WantedFixes};
-use fencepost_language::document::wording::for_a_shell;
-use fencepost_language::document::{SourceText, toml};
+use fencepost_document::wording::for_a_shell;
+use fencepost_document::{SourceText, toml};
 use fencepost_loader::{ModelFile, Override, STORAGE, SpecError};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;

@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::System;
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 
 use crate::expression::Expressions;
 use crate::monitors::Monitors;

@@ -4,7 +4,7 @@
 
 use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
-use fencepost_language::document::wording::{for_a_shell, joined};
+use fencepost_document::wording::{for_a_shell, joined};
 use fencepost_loader::VariantKind;
 use indexmap::IndexMap;
 

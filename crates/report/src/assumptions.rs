@@ -4,9 +4,9 @@ use std::fmt;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
+use fencepost_document::duration;
+use fencepost_document::wording::counted;
 use fencepost_language::actions::has_actions;
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::counted;
 use fencepost_language::failed_calls::lossy_calls;
 use fencepost_language::pace::can_step_again;
 use fencepost_language::program::{Delay, Instruction, LossKind, Program, ServiceId};

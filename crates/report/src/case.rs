@@ -1,7 +1,7 @@
 //! A replayed counterexample with its check and property: the input of every trace format.
 
 use fencepost_check::{CheckResult, PropertyResult};
-use fencepost_language::document::Override;
+use fencepost_language::settings::Override;
 use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, timeline};
 

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 use fencepost_trace::escape::printable;
 
 const ANY: &str = "any number of clients";

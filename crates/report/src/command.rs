@@ -3,8 +3,8 @@
 use fencepost_check::arguments::override_arguments;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Query};
-use fencepost_language::document::Override;
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::wording::for_a_shell;
+use fencepost_language::settings::Override;
 use fencepost_semantics::property::PropertyId;
 
 /// The program name and Explorer address to use in suggested commands.
@@ -118,7 +118,7 @@ pub impl Invocation {
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let options = options(variant, overrides);
     // Omit the default model unless it would be the only argument.
-    match model == fencepost_language::document::DEFAULT_MODEL && !options.is_empty() {
+    match model == fencepost_language::settings::DEFAULT_MODEL && !options.is_empty() {
         true => options,
         false => format!("{} {options}", for_a_shell(model)),
     }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, FaultOutcome, FaultRow};
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_trace::escape::printable;
 use serde::Serialize;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 
 const MAX_NAME_LENGTH: usize = 40;

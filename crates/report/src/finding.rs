@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
 use fencepost_trace::{Trace, timeline};
 

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix, verdict_words};
-use fencepost_language::document::wording::joined;
+use fencepost_document::wording::joined;
 use fencepost_loader::origin::is_built_in;
 use fencepost_loader::{Change, Fencing, storage_of};
 use fencepost_semantics::property::blind_writes::Unfenced;

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
-use fencepost_language::document::wording::joined;
+use fencepost_document::wording::joined;
 use fencepost_language::program::Program;
 use fencepost_search::Verdict;
 

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_search::Verdict;

@@ -4,8 +4,8 @@ use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harmless,
 };
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::joined;
+use fencepost_document::duration;
+use fencepost_document::wording::joined;
 use fencepost_loader::{Described, Fencing, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;

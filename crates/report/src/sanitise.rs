@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_language::document::text::is_harmful;
+use fencepost_document::text::is_harmful;
 
 const REPLACEMENT: char = '\u{fffd}';
 /// Prefixes of the annotations that Fencepost emits.

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use fencepost_language::document::{Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_language::settings::Override;
 use fencepost_schedule::{Execution, ExecutionExt, ScheduleFile, ScheduleFileExt};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{time, timeline};

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Search};
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let mut lines = Vec::new();

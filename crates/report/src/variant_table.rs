@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Status};
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;

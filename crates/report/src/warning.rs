@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;

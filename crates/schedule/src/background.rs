@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::interpreter::{Event, runs_action};
 use fencepost_trace::event_wordings;
 

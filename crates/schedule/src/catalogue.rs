@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use fencepost_catalogue::{self as models, SCHEDULES};
-use fencepost_language::document::SpecError;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 
 use crate::ScheduleFile;
 

@@ -1,9 +1,9 @@
 //! Parses a schedule's `[[client]]` table: either arrival, rounds and pauses, or explicit steps.
 
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::Node;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Errors, SpecError};
 use fencepost_language::program::{ClientId, Program};
 use fencepost_loader::{Arrival, Model};
 use fencepost_trace::time::{instant, interval, short};
@@ -16,7 +16,7 @@ pub(super) struct ParsedClient {
     pub client: ClientId,
     pub schedule: ClientSchedule,
     pub locations: ClientLocations,
-    pub name: fencepost_language::document::text::Location,
+    pub name: fencepost_document::text::Location,
 }
 
 /// Returns `None` if the name is missing or not in the model.

@@ -2,15 +2,14 @@
 
 use std::path::Path;
 
-use fencepost_language::document::client::tables;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::text::SourceText;
-use fencepost_language::document::wording::{listed, quoted};
-use fencepost_language::document::{
-    Errors, Location, Override, SpecError, file_kind, overrides, read, toml,
-};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::text::SourceText;
+use fencepost_document::wording::{listed, quoted};
+use fencepost_document::{Errors, Location, SpecError, read, toml};
 use fencepost_language::program::{ClientId, Program};
+use fencepost_language::settings::client::tables;
+use fencepost_language::settings::{Override, file_kind, overrides};
 use fencepost_loader::{Arrival, Model, ModelFile};
 use fencepost_trace::time::{instant, short};
 

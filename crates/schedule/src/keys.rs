@@ -1,6 +1,6 @@
 //! The TOML keys of a schedule file, each with an example value for diagnostics.
 
-use fencepost_language::document::keys::{Key, key};
+use fencepost_document::keys::{Key, key};
 
 pub(super) const SCHEDULE: &[Key] = &[
     key("summary", r#""what happens, in one line""#),

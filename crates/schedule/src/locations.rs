@@ -1,7 +1,7 @@
 //! Source locations of a plan's parts, used to report an [`Obstacle`] in the schedule file.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::text::Location;
+use fencepost_document::SpecError;
+use fencepost_document::text::Location;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use fencepost_catalogue as catalogue;
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::wording::{listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::wording::{listed, quoted};
 use fencepost_loader::ModelFile;
 
 pub(super) fn read(

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::{counted, quoted};
+use fencepost_document::duration;
+use fencepost_document::wording::{counted, quoted};
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, ModelError, Product};

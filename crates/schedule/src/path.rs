@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::wording::{listed, quoted};
-use fencepost_language::document::{Errors, Location, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::wording::{listed, quoted};
+use fencepost_document::{Errors, Location, SpecError};
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_semantics::exact_rates;

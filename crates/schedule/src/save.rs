@@ -3,9 +3,10 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use fencepost_language::document::node::Value;
-use fencepost_language::document::{Override, duration};
+use fencepost_document::duration;
+use fencepost_document::node::Value;
 use fencepost_language::pace::has_fast_steps;
+use fencepost_language::settings::Override;
 use fencepost_loader::Model;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, describe_event};

@@ -1,9 +1,9 @@
 //! Parses a client's `steps` list. Ticks must be strictly increasing.
 
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, Location, SpecError};
+use fencepost_document::fields::Field;
+use fencepost_document::node::Node;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Errors, Location, SpecError};
 use fencepost_language::program::{ClientId, Program};
 use fencepost_trace::time::{short, title};
 

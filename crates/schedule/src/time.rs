@@ -1,9 +1,9 @@
 //! Parses the times of a schedule: ticks, or durations since the start in a timed model.
 
-use fencepost_language::document::characters::with_plain_spaces;
-use fencepost_language::document::fields::{Field, must_be};
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{SpecError, duration};
+use fencepost_document::characters::with_plain_spaces;
+use fencepost_document::fields::{Field, must_be};
+use fencepost_document::node::Node;
+use fencepost_document::{SpecError, duration};
 use fencepost_language::program::Program;
 
 const MAX_TICK: u16 = 10_000;

@@ -1,6 +1,6 @@
 //! [`Family`]: acceptance conditions whose union can be checked under client symmetry.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::CheckId;
 

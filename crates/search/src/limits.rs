@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use serde::{Deserialize, Serialize};
 use web_time::Instant;
 

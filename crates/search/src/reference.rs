@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;

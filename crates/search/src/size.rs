@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use fencepost_compiler::{Compiled, Options};
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::CheckSet;

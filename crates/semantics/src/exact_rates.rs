@@ -3,7 +3,7 @@
 //! Like most delays, these events are enabled but not listed. A search needs only the ends of each range, and a
 //! counterexample should have only the drift that it needs.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::{Clock, Rate};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_semantics::interpreter::{EventKind, Observation};
 
 use super::escape::printable;

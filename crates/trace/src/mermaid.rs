@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{CheckId, carrier};

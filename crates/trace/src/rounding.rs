@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::document::duration::format;
+use fencepost_document::duration::format;
 
 use crate::wrap::NBSP;
 use crate::{Step, Trace};

@@ -1,7 +1,7 @@
 //! Converts and formats instants and durations. They count ticks, or nanoseconds in a timed program.
 
-use fencepost_language::document::duration::format;
-use fencepost_language::document::wording::counted;
+use fencepost_document::duration::format;
+use fencepost_document::wording::counted;
 use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_language::program::{Program, Ticks};
 

@@ -1,6 +1,6 @@
 //! Chooses round values for one duration, each beyond the threshold of the latest counterexample.
 
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 
 use super::inequality::Threshold;
 use super::plan::is_of_system;

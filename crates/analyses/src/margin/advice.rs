@@ -2,8 +2,8 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::{joined, listed};
+use fencepost_document::duration;
+use fencepost_document::wording::{joined, listed};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexSet;
 

@@ -1,6 +1,6 @@
 //! Finds the cycle of difference constraints that first becomes contradictory when one duration changes.
 
-use fencepost_language::document::fraction::Fraction;
+use fencepost_document::fraction::Fraction;
 use fencepost_search::Constraint;
 
 /// The constraints that set a limit to a change.

@@ -1,7 +1,7 @@
 //! The condition on durations under which a counterexample is possible.
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::fraction::Fraction;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
 use fencepost_semantics::property::Property;
 

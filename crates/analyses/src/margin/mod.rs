@@ -26,7 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_loader::{BrokenLimit, broken_limits};
 use fencepost_report::warning;
 use fencepost_search::Limit;

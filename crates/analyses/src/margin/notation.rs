@@ -1,8 +1,8 @@
 //! Writes an inequality: exactly, or with its drift and small terms gathered into one allowance.
 
-use fencepost_language::document::duration;
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::wording::counted;
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::wording::counted;
 use fencepost_language::program::timing::STEP_KEY;
 use indexmap::IndexSet;
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use fencepost_check::fix::{Trials, promising_variants};
 use fencepost_check::{CheckPlan, CheckResult};
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
 
 use super::adjustment::{Adjustment, round_values};

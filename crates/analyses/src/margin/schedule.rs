@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::duration::MAX_DURATION;
-use fencepost_language::document::fraction::Fraction;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::duration::MAX_DURATION;
+use fencepost_document::fraction::Fraction;
 use fencepost_language::program::Program;
 use fencepost_language::resolve::declaration::Constant;
 use fencepost_loader::Tunable;

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, Status};
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_loader::broken_limits;
 use fencepost_report::block::{Block, MEASURED};
 use fencepost_report::{

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use fencepost_language::document::SpecError;
+use fencepost_document::SpecError;
 use fencepost_loader::first;
 use fencepost_schedule::Obstacle;
 use fencepost_search::{Failure, Limit};

@@ -2,8 +2,9 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use fencepost_language::document::{Override, SpecError};
+use fencepost_document::SpecError;
 use fencepost_language::program::ClientId;
+use fencepost_language::settings::Override;
 use fencepost_loader::{Model, first};
 use fencepost_schedule::{ClientSchedule, Execution, Pause, Plan, ScheduleFile, catalogue};
 use fencepost_semantics::property::{Level, Property};

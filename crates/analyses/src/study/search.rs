@@ -9,7 +9,7 @@ use fencepost_catalogue as catalogue;
 use fencepost_check::prelude::*;
 use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{self as check, Search, verdict_words};
-use fencepost_language::document::Override;
+use fencepost_language::settings::Override;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;

@@ -139,7 +139,7 @@ pub struct UnknownSection {
 
 impl fmt::Display for UnknownSection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let asked = fencepost_language::document::wording::quoted(&self.asked);
+        let asked = fencepost_document::wording::quoted(&self.asked);
         writeln!(f, "error: there is no section {asked}; the sections are")?;
         for (number, title) in &self.known {
             writeln!(f, "  {number:<3}  {title}")?;

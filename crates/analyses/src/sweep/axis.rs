@@ -3,10 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{
-    Location, NUMERIC_KEYS, Override, Quantity, SourceText, SpecError,
-};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Location, SourceText, SpecError};
+use fencepost_language::settings::{NUMERIC_KEYS, Override, Quantity};
 use fencepost_loader::ModelFile;
 
 use super::unit::{Dimension, Unit};

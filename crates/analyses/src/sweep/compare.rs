@@ -1,6 +1,6 @@
 //! Compares the predictions of `--formula` with the verdicts of a sweep.
 
-use fencepost_language::document::SpecError;
+use fencepost_document::SpecError;
 use fencepost_semantics::property::PropertySet;
 
 use super::plan::combinations;

@@ -1,6 +1,6 @@
 //! Lists the numeric settings that no axis varies, for the subtitle of a sweep's image.
 
-use fencepost_language::document::Quantity;
+use fencepost_language::settings::Quantity;
 use fencepost_loader::Model;
 
 use super::Axis;

@@ -1,6 +1,6 @@
 //! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 use fencepost_language::pace::states_lockstep;
 use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;

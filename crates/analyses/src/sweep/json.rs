@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use serde::Serialize;
 
 use super::boundary::{Region, Shape};

@@ -4,7 +4,8 @@ use std::time::Instant;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
-use fencepost_language::document::{Override, Quantity, SpecError};
+use fencepost_document::SpecError;
+use fencepost_language::settings::{Override, Quantity};
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::Limits;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use fencepost_check::Conclusion;
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 use fencepost_report::{Paint, width, wrapped};
 
 use super::{Comparison, Grid, sentences};

@@ -1,6 +1,6 @@
 //! Prose summaries of a sweep's boundaries and formula comparison, for text reports and image captions.
 
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
 use fencepost_report::{advice, pace, warning};
 use fencepost_semantics::property::Property;

@@ -1,7 +1,7 @@
 //! The unit in which an axis of durations or fractions counts. Grids and formulas see only the 16-bit counts.
 
-use fencepost_language::document::duration;
-use fencepost_language::document::fraction::Fraction;
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Dimension {

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_search::{Limit, Limits};
 
 use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot};

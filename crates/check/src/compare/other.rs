@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::document::wording::{counted, for_a_shell};
+use fencepost_document::wording::{counted, for_a_shell};
 use fencepost_language::pace::has_fast_steps;
 use fencepost_language::program::Program;
 use fencepost_loader::Model;

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{Instruction, Program, ThreadId};
 use fencepost_schedule::deadlines::{awaits_due_timer, due_sites};
 use fencepost_semantics::exact_rates;

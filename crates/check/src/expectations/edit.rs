@@ -5,9 +5,9 @@
 
 use std::ops::Range;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{SourceText, SpecError, toml};
+use fencepost_document::collections::OrderBy;
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{SourceText, SpecError, toml};
 
 /// A part of the text, and what replaces it.
 pub(super) struct Edit(Range<usize>, String);

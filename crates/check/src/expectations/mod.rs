@@ -6,10 +6,10 @@ mod edit;
 
 use std::path::{Path, PathBuf};
 
-use fencepost_language::document::encoding::Encoding;
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::toml::{self, Recovered};
-use fencepost_language::document::{Location, SourceText, SpecError, read};
+use fencepost_document::encoding::Encoding;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::toml::{self, Recovered};
+use fencepost_document::{Location, SourceText, SpecError, read};
 use fencepost_loader::ModelFile;
 use fencepost_loader::draft::{self, Directory};
 

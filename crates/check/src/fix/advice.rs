@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::wording::for_a_shell;
 use fencepost_loader::{Change, Override, Settings};
 use fencepost_semantics::property::PropertyId;
 

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_loader::{
     CLIENT_COUNT, Change, FENCING, ModelFile, Override, STORAGE, Settings, Variant, VariantKind,
     is_configurable, storage_of,

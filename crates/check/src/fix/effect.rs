@@ -1,6 +1,6 @@
 //! Compares the verdicts with and without a candidate: whether it is a fix, and what it costs.
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_loader::{Model, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};

@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::document::{Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_language::settings::Override;
 use fencepost_loader::{Expected, Model, ModelFile, Settings};
 use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo, PropertySet};
 

@@ -1,6 +1,6 @@
 //! [`VariantVerdicts`]: the fixes for a violation, for built-in properties only.
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_loader::{Change, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 

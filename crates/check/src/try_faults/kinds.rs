@@ -1,8 +1,8 @@
 //! The faults to try: their sizes, their settings, and which properties a design can keep under each.
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::duration;
-use fencepost_language::document::wording::counted;
+use fencepost_document::collections::IntoTree;
+use fencepost_document::duration;
+use fencepost_document::wording::counted;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{

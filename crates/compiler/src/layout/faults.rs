@@ -2,7 +2,7 @@
 //!
 //! A budget that is unlimited or 0 has no slot.
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{Bound, Machine};

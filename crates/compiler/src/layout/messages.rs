@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Link, Machine, Program, ThreadId};
 use fencepost_semantics::next_state::Owner;

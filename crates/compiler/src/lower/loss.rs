@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{LossKind, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 

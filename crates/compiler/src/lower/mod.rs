@@ -34,7 +34,7 @@ mod work;
 
 use std::sync::Arc;
 
-use fencepost_language::collections::{IntoTree, OrderBy};
+use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 

@@ -2,8 +2,8 @@
 //!
 //! A worklist turns each reachable line into a block. Every block ends in a goto or a failure.
 
+use fencepost_document::collections::OrderBy;
 use fencepost_language::analysis::steps::Progress;
-use fencepost_language::collections::OrderBy;
 use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };

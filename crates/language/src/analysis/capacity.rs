@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::failed_calls::fails_at_any_time;
 use crate::program::clocks::ClockOwner;
 use crate::program::control_flow::successors;

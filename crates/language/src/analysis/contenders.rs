@@ -5,7 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::annotations::{Contender, Mode};
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::site::Site;

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::reach_from;
 use crate::program::{
     Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::{CodeId, Instruction, Program};
 
 impl Program {

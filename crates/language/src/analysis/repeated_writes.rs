@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::{
     Base, Basis, Call, ClientId, CodeId, DataId, Expr, Instruction, Pc, Program, ServiceId,

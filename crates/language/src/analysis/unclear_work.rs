@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::reach_from;
 use crate::program::site::Site;
 use crate::program::work::{Change, Unclear};

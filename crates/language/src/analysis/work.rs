@@ -50,7 +50,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::{reach, reach_from};
 use crate::program::work::Change;
 use crate::program::{ClientId, ClientKind, CodeId, Instruction, LockId, Program, ThreadId};

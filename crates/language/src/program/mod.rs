@@ -24,7 +24,8 @@ pub mod work;
 
 use std::collections::{BTreeSet, HashSet};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::syntax::ast::Span;
 use clocks::{ClockOwner, Clocks};
 use properties::Properties;

@@ -1,6 +1,7 @@
 //! Network partitions: the possible two-way splits, and which machines they can separate.
 
-use crate::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
+
 use crate::program::{Adversary, CodeId, Machine, PartitionRule, Program, ServiceId, ThreadId};
 
 /// The maximum number of separable machines, since every split is explored.

@@ -5,7 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
     Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,

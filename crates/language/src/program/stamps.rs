@@ -13,9 +13,10 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_document::duration::Nanos;
+
 use super::clocks::Rate;
 use super::{CodeId, Program};
-use crate::document::duration::Nanos;
 
 /// The result of analysing the uses of `now` and `left of`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

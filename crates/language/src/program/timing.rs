@@ -2,8 +2,9 @@
 //!
 //! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
 
-pub use crate::document::duration::{MAX_DURATION, Nanos};
-use crate::document::wording::counted;
+pub use fencepost_document::duration::{MAX_DURATION, Nanos};
+use fencepost_document::wording::counted;
+
 use crate::program::stamps::Stamps;
 use crate::program::{Program, Ticks, Type};
 
@@ -75,7 +76,7 @@ impl Program {
     /// One of its times in words: `3 ticks` or `30 s`.
     pub fn describe_time(&self, time: Ticks) -> String {
         match &self.timing {
-            Some(timing) => crate::document::duration::format(timing.duration(time)),
+            Some(timing) => fencepost_document::duration::format(timing.duration(time)),
             None => counted(time, "tick"),
         }
     }

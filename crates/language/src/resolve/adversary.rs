@@ -1,9 +1,10 @@
 //! Resolves the names in pause, loss, crash, partition and fault rules to indexes.
 
+use fencepost_document::wording::{listed, quoted};
+
 use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::number::to_id;
-use crate::document::wording::{listed, quoted};
 use crate::program::partition::MOST_APART;
 use crate::program::pauses::PauseScope;
 use crate::program::{

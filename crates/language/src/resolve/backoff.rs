@@ -1,10 +1,11 @@
 //! Lowers the interval of `retry CALL every first doubling to cap`.
 
+use fencepost_document::help::Help;
+
 use super::durations::{Usage, constant_index};
 use super::lower::Lower;
 use super::tabulation::lookup;
 use super::types::{self, number};
-use crate::document::help::Help;
 use crate::program::{Base, Expr, Instruction, Literal, Place, Ticks};
 use crate::syntax::ast::{self, Formula, Span, SpannedExpr};
 

@@ -1,5 +1,8 @@
 //! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
 
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::{counted, listed, quoted};
+
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
@@ -7,8 +10,6 @@ use super::types::{
     Ty, can_be_none, is_assignable, is_duration, number, only_none, optional, type_name,
 };
 use super::{constant, type_exprs};
-use crate::document::help::{Change, Help};
-use crate::document::wording::{counted, listed, quoted};
 use crate::program::{
     self, Base, CallTarget, DataId, Domain, Expr, Instruction, Place, ReplyMode, ServiceId, Type,
 };

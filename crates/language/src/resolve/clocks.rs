@@ -3,11 +3,12 @@
 //! A rate matters only for clocks that drive a timer, lease or wait; an offset only for clocks read
 //! by `now`.
 
+use fencepost_document::help::Help;
+use fencepost_document::wording::{listed, quoted};
+
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::contains_timer;
-use crate::document::help::Help;
-use crate::document::wording::{listed, quoted};
 use crate::failed_calls::fails_at_any_time;
 use crate::program::clocks::{Clock, ClockOwner, Clocks, JumpRule, Rate, beats, constant_phases};
 use crate::program::{

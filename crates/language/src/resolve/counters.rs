@@ -1,8 +1,9 @@
 //! The errors for code that takes a counter for a number.
 
+use fencepost_document::help::Help;
+
 use super::lower::{Context, Lower};
 use super::types::Ty;
-use crate::document::help::Help;
 use crate::program::Type;
 use crate::syntax::ast::{BinaryOp, Expr, SpannedExpr};
 

@@ -3,13 +3,14 @@
 //! The loader builds a [`ModelDecl`] after applying variants and overrides. Names are still
 //! strings; [`crate::resolve()`] checks them.
 
-use crate::document::amount::Amount;
-use crate::document::fraction::Fraction;
-use crate::document::help::Help;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::help::Help;
+
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::Nanos;
 use crate::program::{Bound, Delay, LossKind, Ticks};
+use crate::settings::amount::Amount;
 use crate::syntax::ast;
 use crate::syntax::diagnostic::Diagnostic;
 

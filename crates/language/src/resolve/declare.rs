@@ -2,6 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::{listed, quoted};
+
 use super::diagnostics::{Diagnostics, head};
 use super::duration_table::DurationTable;
 use super::env::{
@@ -13,8 +16,6 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
 use super::{sharing, size};
-use crate::document::help::{Change, Help};
-use crate::document::wording::{listed, quoted};
 use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing, Type};
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, StateKind};

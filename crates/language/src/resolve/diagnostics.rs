@@ -2,9 +2,10 @@
 
 use std::collections::HashSet;
 
-use crate::collections::OrderBy;
-use crate::document::help::Help;
-use crate::document::wording::{did_you_mean, listed};
+use fencepost_document::collections::OrderBy;
+use fencepost_document::help::Help;
+use fencepost_document::wording::{did_you_mean, listed};
+
 use crate::resolve::declaration::LocatedDiagnostic;
 use crate::syntax::ast::{Name, Span};
 use crate::syntax::diagnostic::Diagnostic;

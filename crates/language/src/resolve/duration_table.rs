@@ -6,11 +6,12 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashSet};
 
+use fencepost_document::collections::IntoTree;
+use fencepost_document::fraction::Fraction;
+
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::{can_be_none, is_duration};
-use crate::collections::IntoTree;
-use crate::document::fraction::Fraction;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 use crate::program::{Program, Ticks, Type};

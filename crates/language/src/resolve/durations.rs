@@ -2,13 +2,14 @@
 //!
 //! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
 
+use fencepost_document::duration;
+
 use super::constant::dimensions;
 use super::constant::{self, NotConstant, Parameters, Value};
 use super::duration_table::RemarkKind;
 use super::lower::{Lower, Typed};
 use super::number::to_id;
 use super::types::{self, Ty, contains_timer, is_duration, is_zero, type_name};
-use crate::document::duration;
 use crate::program::timing::Nanos;
 use crate::program::{Expr, Literal, Ticks, Type};
 use crate::syntax::ast::{self, BinaryOp, Span, SpannedExpr};

@@ -1,13 +1,14 @@
 //! Type-checks and lowers expressions, folding constants and hoisting calls.
 
+use fencepost_document::help::Help;
+use fencepost_document::wording::{listed, quoted};
+
 use super::counters::NO_NUMERIC_VALUE;
 use super::durations::Usage;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_stack};
 use super::number::to_id;
 use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
 use super::{clocks, constant, type_exprs};
-use crate::document::help::Help;
-use crate::document::wording::{listed, quoted};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{self, BinaryOp, Spanned, SpannedExpr};

@@ -1,9 +1,10 @@
 //! Limits the number of initial states that `= any` declarations produce.
 
+use fencepost_document::wording::quoted;
+
 use super::diagnostics::Diagnostics;
 use super::env::{Env, VariableEnv, declared, initial_value_count, members};
 use super::size::owners;
-use crate::document::wording::quoted;
 use crate::program::{Literal, Type};
 
 /// All initial states are explored.

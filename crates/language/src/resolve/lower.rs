@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::wording::quoted;
+
 use super::constant;
 use super::diagnostics::Diagnostics;
 use super::emit::{Emitter, Finished, Mark};
@@ -10,7 +12,6 @@ use super::names::check_name;
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};
-use crate::document::wording::quoted;
 use crate::program::properties::Probe;
 use crate::program::{self, Base, Expr, Literal, PathStep, Place, Type};
 use crate::resolve::declaration::{Constant, Parameter};

@@ -51,8 +51,8 @@ mod tests;
 
 pub use types::{can_be_none, type_name};
 
-use crate::document::help::{Change, Help};
-use crate::document::wording::quoted;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::quoted;
 
 use crate::analysis::live_variables;
 use crate::program::{ClassId, CounterClass, Lock, Program, Type};

@@ -1,8 +1,9 @@
 //! The names that a declaration cannot have.
 
+use fencepost_document::wording::{listed, quoted};
+
 use super::declaration::Parameter;
 use super::diagnostics::Diagnostics;
-use crate::document::wording::{listed, quoted};
 use crate::syntax::ast;
 
 pub(super) const RESERVED: [&str; 16] = [

@@ -1,5 +1,7 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
+use fencepost_document::wording::{listed, quoted};
+
 use super::counters::COUNTER_IS_A_TYPE;
 use super::diagnostics::DiagnosticBuilder;
 use super::env::{Part, Variable, innermost, member_at};
@@ -7,7 +9,6 @@ use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
 use super::returned_words::choice_with;
 use super::types::{Ty, is_duration, number, type_name};
-use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
 use crate::syntax::ast::{self, Expr, SpannedExpr, at};
 use crate::syntax::hints;

@@ -3,6 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::quoted;
+
 use super::diagnostics::Diagnostics;
 use super::env::{self, Env, VariableEnv};
 use super::lower::{Binding, Context, Lower};
@@ -10,9 +14,6 @@ use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{as_domain, type_name};
 use super::{adversary, paths, summary};
-use crate::collections::IntoTree;
-use crate::document::help::{Change, Help};
-use crate::document::wording::quoted;
 use crate::failed_calls::fails_at_any_time;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,

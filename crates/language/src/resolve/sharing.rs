@@ -1,10 +1,11 @@
 //! Resolves the `at most` and `excluding` clauses of shared grants.
 
+use fencepost_document::help::Help;
+use fencepost_document::wording::quoted;
+
 use super::diagnostics::Diagnostics;
 use super::env::Env;
 use super::type_exprs::{self, Owner};
-use crate::document::help::Help;
-use crate::document::wording::quoted;
 use crate::program::{Domain, LockId, Type};
 use crate::syntax::ast::{Declaration, Expr, TypeExpr, at};
 

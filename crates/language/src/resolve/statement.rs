@@ -11,12 +11,13 @@ mod procedures;
 mod replies;
 mod waits;
 
+use fencepost_document::help::Help;
+use fencepost_document::wording::quoted;
+
 use super::env::{Part, Variable};
 use super::lower::{Context, GoTo, Lower, ResolvedPlace, with_stack};
 use super::number::to_id;
 use super::types::{Ty, is_assignable, type_name};
-use crate::document::help::Help;
-use crate::document::wording::quoted;
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt, at};
 use crate::syntax::extensions::StmtKind;

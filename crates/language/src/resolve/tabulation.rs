@@ -6,17 +6,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+use fencepost_document::duration;
+use fencepost_document::wording::quoted;
+
 use super::constant::{self, NotConstant, Parameters, Value, dimensions};
 use super::duration_table::RemarkKind;
 use super::durations::{Usage, constant_index};
 use super::lower::{Lower, Typed};
 use super::types::{self, Ty, number};
-use crate::document::amount::Amount;
-use crate::document::duration;
-use crate::document::wording::quoted;
 use crate::program::timing::{MAX_DURATIONS, Nanos};
 use crate::program::{Expr, Literal, Type};
 use crate::resolve::declaration::{Constant, Parameter};
+use crate::settings::amount::Amount;
 use crate::syntax::ast::{self, BinaryOp, SpannedExpr};
 
 /// An arithmetic expression over constants and one variable.

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use fencepost_document::collections::IntoTree;
+
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use crate::analysis::instant_flow::{Facts, Flow};
-use crate::collections::IntoTree;
 use crate::program::clocks::ClockOwner;
 use crate::program::stamps::{Setting, Stamps};
 use crate::program::timing::Nanos;

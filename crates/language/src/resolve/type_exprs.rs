@@ -1,14 +1,15 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
+use fencepost_document::duration::checked;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::{counted, listed, quoted};
+
 use super::constant::{self, NotConstant, Parameters, Value, dimensions};
 use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
 use super::size;
 use super::types::{as_domain, can_be_none, duration, initial, is_duration, number, type_name};
-use crate::document::duration::checked;
-use crate::document::help::{Change, Help};
-use crate::document::wording::{counted, listed, quoted};
 use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type};
 use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr, at};

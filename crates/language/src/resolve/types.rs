@@ -1,8 +1,9 @@
 //! Type compatibility, optional types, default values and type names for messages.
 
+use fencepost_document::wording::listed;
+
 use super::number::to_id;
 use crate::analysis::types::contains;
-use crate::document::wording::listed;
 use crate::program::{Domain, Literal, Type};
 
 #[derive(Clone, Debug, PartialEq)]

@@ -3,11 +3,12 @@
 //! Assigning an undeclared name creates a local, so `onwer = nobody` would otherwise silently skip
 //! a release.
 
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::quoted;
+
 use super::diagnostics::Diagnostics;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
 use super::lower::{Lower, ResolvedPlace};
-use crate::document::help::{Change, Help};
-use crate::document::wording::quoted;
 use crate::program::Type;
 use crate::syntax::ast::Span;
 
@@ -71,7 +72,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
         known.source == assigned.source
             && matches!(other, Variable::Local(one, other) if one != code && other == name)
     });
-    if let Some(near) = crate::document::wording::did_you_mean(name, &assigned.others) {
+    if let Some(near) = fencepost_document::wording::did_you_mean(name, &assigned.others) {
         error.help(near);
     } else if is_elsewhere {
         error

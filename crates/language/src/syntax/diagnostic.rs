@@ -1,6 +1,7 @@
 //! Diagnostics for code, with spans relative to the code text. The loader maps them to files.
 
-use crate::document::help::Help;
+use fencepost_document::help::Help;
+
 use crate::syntax::ast::Span;
 
 /// An error in a code text. In its [released form](crate::released), the help is plain text.

@@ -1,6 +1,6 @@
 //! Hints that translate syntax from other programming languages, for error messages.
 
-use crate::document::help::{Change, Help};
+use fencepost_document::help::{Change, Help};
 
 /// A leading C-style operator and its equivalent keywords.
 pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {

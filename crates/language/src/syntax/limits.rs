@@ -3,7 +3,8 @@
 //! They bound the recursion depth of later passes, and keep counts within the 8- and 16-bit indexes of
 //! a resolved program.
 
-use crate::document::wording::grouped;
+use fencepost_document::wording::grouped;
+
 use crate::syntax::ast::Span;
 use crate::syntax::diagnostic::Diagnostic;
 

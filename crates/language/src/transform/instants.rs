@@ -11,8 +11,9 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_document::collections::IntoTree;
+
 use crate::analysis::instant_flow::{Facts, Flow, is_instant, largest};
-use crate::collections::IntoTree;
 use crate::program::operands::Operand;
 use crate::program::{CodeId, Expr, Instruction, Literal, Program, Ticks, Type};
 use crate::transform::rewrite::Part;

@@ -5,7 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::{
     Base, ClassId, CounterClass, DataId, DataPlace, Domain, Expr, Instruction, Literal, PathStep,
     Place, Program, Type, Variable,

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::keys::range;
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
+use fencepost_language::settings::range;
 
 use super::program_text;
 use super::reader::{Reader, unknown_key};

@@ -1,8 +1,8 @@
 //! Describes fault budgets and message limits as the bounds listed with a verdict.
 
 use crate::times::Times;
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::wording::counted;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::wording::counted;
 use fencepost_language::program::LossKind;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::resolve::declaration::{

@@ -2,8 +2,8 @@
 
 use std::collections::HashSet;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, SpecError};
 use fencepost_language::resolve::declaration::{LocatedDiagnostic, ModelDecl};
 use fencepost_language::syntax::ast::Span;
 use fencepost_language::syntax::diagnostic::Diagnostic;

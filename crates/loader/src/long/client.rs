@@ -1,11 +1,11 @@
 //! Reads `[client.NAME]`: a client kind and its uniquely named copies.
 
-use fencepost_language::document::client::{MAX_CLIENTS, client_name};
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::quoted;
-use fencepost_language::document::{Location, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::quoted;
+use fencepost_document::{Location, SpecError};
 use fencepost_language::resolve::declaration::{ClientDecl, CopyDecl, Parameter};
+use fencepost_language::settings::client::{MAX_CLIENTS, client_name};
 
 use super::reader::Reader;
 use super::{parameter, program_text, without_clients};

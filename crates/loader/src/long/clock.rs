@@ -1,10 +1,10 @@
 //! Reads `[clock]` and `[clock.NAME]`: offsets, rates and jumps.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::help::{Change, Help};
-use fencepost_language::document::node::{Entry, Value};
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::help::{Change, Help};
+use fencepost_document::node::{Entry, Value};
+use fencepost_document::wording::quoted;
 use fencepost_language::resolve::declaration::{ClockDecl, JumpDecl, Offset};
 
 use super::adversary::machines;

@@ -6,10 +6,10 @@
 
 use std::ops::Range;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::quoted;
 use fencepost_language::program::Delay;
 
 use super::reader::Reader;

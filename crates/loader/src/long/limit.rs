@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::wording::did_you_mean;
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::wording::did_you_mean;
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::Reader;

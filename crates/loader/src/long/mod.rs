@@ -23,8 +23,8 @@ mod without_clients;
 
 use std::collections::BTreeSet;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, Location};
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, Location};
 use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
 
 use super::code::{ParseCache, Source};

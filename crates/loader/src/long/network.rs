@@ -1,9 +1,9 @@
 //! Reads `[network]`: budgets for `loss`, `lost-answers` and `duplicates`, globally, per service or
 //! per operation.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::Entry;
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::Entry;
 use fencepost_language::program::LossKind;
 use fencepost_language::resolve::declaration::LossDecl;
 

@@ -1,12 +1,12 @@
 //! Reads `[parameter]`, and the parameters of client copies and library components.
 
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::keys::Key;
-use fencepost_language::document::node::{Node, Value};
-use fencepost_language::document::wording::{did_you_mean, listed};
-use fencepost_language::document::{SpecError, duration};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::keys::Key;
+use fencepost_document::node::{Node, Value};
+use fencepost_document::wording::{did_you_mean, listed};
+use fencepost_document::{SpecError, duration};
 use fencepost_language::resolve::declaration::{Constant, Parameter};
+use fencepost_language::settings::amount::Amount;
 
 use super::reader::{Reader, name};
 use crate::library::{EXPIRY, MAX_PARAMETER, TTL};

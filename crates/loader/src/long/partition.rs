@@ -2,10 +2,10 @@
 //!
 //! By default any machines can be separated, for any length of time.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::{Entry, Value};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Value};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::PartitionDecl;
 

@@ -1,8 +1,8 @@
 //! Loads and parses the code of a service, client or node from `code`, `file` or `use`.
 
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{SourceText, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{SourceText, SpecError};
 use fencepost_language::resolve::declaration::{NodeDecl, SourceCode};
 use fencepost_language::syntax::ast::{Code, Item, TypeExpr};
 
@@ -33,7 +33,7 @@ pub(super) fn read_nodes(reader: &mut Reader<'_>, fields: &Fields<'_>) {
 /// The component named by `use`, which determines the table's allowed keys.
 pub(super) fn component(
     reader: &mut Reader<'_>,
-    node: &fencepost_language::document::node::Node,
+    node: &fencepost_document::node::Node,
 ) -> Option<&'static Component> {
     let used = node.entry("use")?;
     let name = used.node.text().unwrap_or_default();

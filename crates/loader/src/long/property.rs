@@ -3,10 +3,10 @@
 #[cfg(test)]
 mod tests;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::Entry;
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::Entry;
+use fencepost_document::wording::quoted;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::resolve::declaration::{PropertyDecl, SourceCode};
 use fencepost_language::syntax::diagnostic::Diagnostic;

@@ -1,11 +1,11 @@
 //! Reads `rate` and `drift`: the speeds at which a clock can run.
 
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::node::{Node, Value};
-use fencepost_language::document::wording::quoted;
+use fencepost_document::fields::Field;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::node::{Node, Value};
+use fencepost_document::wording::quoted;
 use fencepost_language::program::clocks::Rate;
+use fencepost_language::settings::amount::Amount;
 
 use super::Reader;
 use crate::{keys, times};

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::amount::{Amount, NEVER_ROUNDED, not_whole};
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::keys::Key;
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, Location, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::fraction::Fraction;
+use fencepost_document::keys::Key;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
+use fencepost_language::settings::amount::{Amount, NEVER_ROUNDED, not_whole};
 
 use super::broken::Broken;
 use crate::code::{ParseCache, Source};

@@ -1,11 +1,11 @@
 //! Reads `[service.NAME]`: the number of servers, the quorum and the code.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::keys::range;
-use fencepost_language::document::node::Entry;
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::node::Entry;
+use fencepost_document::wording::quoted;
 use fencepost_language::resolve::declaration::ServiceDecl;
+use fencepost_language::settings::range;
 
 use super::reader::Reader;
 use super::{parameter, program_text};

@@ -1,6 +1,6 @@
 //! The one-line summary of a long-form model's settings, shown in reports.
 
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 use fencepost_language::program::Delay;
 use fencepost_language::resolve::declaration::{
     AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, Parameter,

@@ -1,7 +1,7 @@
 //! A model with actions needs no client. It then cannot have what only clients use.
 
-use fencepost_language::document::fields::Fields;
-use fencepost_language::document::{Location, SpecError};
+use fencepost_document::fields::Fields;
+use fencepost_document::{Location, SpecError};
 use fencepost_language::resolve::declaration::ModelDecl;
 use fencepost_language::syntax::ast::{Item, TypeExpr};
 

@@ -5,10 +5,10 @@
 mod older_files;
 mod released;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::help::{Change, Help};
-use fencepost_language::document::node::Node;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::node::Node;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::model::Required;

@@ -1,6 +1,6 @@
 //! Describes the round and attempt limits of a short form as the bounds listed with a verdict.
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_language::program::Bound;
 
 use super::shape::{ClientSetup, Short};

@@ -1,7 +1,7 @@
 //! The faults of a short form that have the keys of the long form, whose reader validates them.
 
-use fencepost_language::document::Override;
-use fencepost_language::document::node::{Entry, Node};
+use fencepost_document::node::{Entry, Node};
+use fencepost_language::settings::Override;
 
 use super::shape::{Reach, Short};
 use crate::fencing::Fencing;

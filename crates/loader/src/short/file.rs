@@ -1,7 +1,7 @@
 //! Expands a short form to the text of an equivalent long-form model file.
 
-use fencepost_language::document::duration;
-use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_document::duration;
+use fencepost_document::node::{Entry, Node, Value};
 use fencepost_semantics::property::PropertyId;
 
 use super::service::{self, Service};
@@ -270,8 +270,8 @@ mod tests {
     #[test]
     fn every_fencing_rule_has_a_component() {
         let text = fencepost_test_support::catalogue::text("study-guide");
-        let text = fencepost_language::document::SourceText::file("study-guide", text);
-        let root = fencepost_language::document::toml::parse(&text).unwrap();
+        let text = fencepost_document::SourceText::file("study-guide", text);
+        let root = fencepost_document::toml::parse(&text).unwrap();
         let guide = super::super::read::read(&root).unwrap();
         for fencing in Fencing::ALL {
             let short = Short {

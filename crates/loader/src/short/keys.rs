@@ -1,7 +1,7 @@
 //! The keys of the short form, shared by the reader, overrides and the schema.
 
-use fencepost_language::document::client::MAX_CLIENTS;
-use fencepost_language::document::keys::range;
+use fencepost_language::settings::client::MAX_CLIENTS;
+use fencepost_language::settings::range;
 use serde_json::{Map, Value, json};
 
 use super::seeded_fault::SeededFault;

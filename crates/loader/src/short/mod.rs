@@ -24,7 +24,7 @@ pub(super) use shape::{Expiry, Short};
 pub(super) use summary::line;
 
 use crate::times::Times;
-use fencepost_language::document::node::Node;
+use fencepost_document::node::Node;
 use fencepost_language::program::Bound;
 use fencepost_language::program::timing::Nanos;
 

@@ -1,11 +1,11 @@
 //! Applies variant settings and `--set` overrides to short-form documents.
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::help::Help;
-use fencepost_language::document::keys::names;
-use fencepost_language::document::node::{Entry, Node, Table, Value};
-use fencepost_language::document::overrides::format_is_fixed;
-use fencepost_language::document::wording::{ask_if_meant, did_you_mean, listed, quoted};
+use fencepost_document::SpecError;
+use fencepost_document::help::Help;
+use fencepost_document::keys::names;
+use fencepost_document::node::{Entry, Node, Table, Value};
+use fencepost_document::wording::{ask_if_meant, did_you_mean, listed, quoted};
+use fencepost_language::settings::overrides::format_is_fixed;
 
 use super::keys;
 

@@ -1,6 +1,6 @@
 //! The one-line summary of a short-form model's settings, shown in reports.
 
-use fencepost_language::document::duration;
+use fencepost_document::duration;
 use fencepost_language::program::Bound;
 
 use super::bounds::often;

@@ -1,6 +1,6 @@
 //! The storages of the library.
 
-use fencepost_language::document::node::Node;
+use fencepost_document::node::Node;
 use fencepost_semantics::property::Property;
 
 use crate::library::{self, Component};

@@ -8,10 +8,10 @@ pub(crate) mod kinds;
 pub(crate) mod table;
 pub(crate) mod work;
 
-use fencepost_language::document::SpecError;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::{Entry, Node, Table, Value};
-use fencepost_language::document::wording::quoted;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Table, Value};
+use fencepost_document::wording::quoted;
 use fencepost_semantics::property::PropertyId;
 
 use crate::model::Model;

@@ -1,8 +1,9 @@
 //! Reads the table `[storage]`.
 
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{Errors, SpecError, overrides};
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::{Errors, SpecError};
+use fencepost_language::settings::overrides;
 
 use crate::key::{Key, any_table, array, key, words};
 

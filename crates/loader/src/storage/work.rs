@@ -1,6 +1,6 @@
 //! `work = "any"`: the work can take any time. The code tests for that with `if work is unbounded`.
 
-use fencepost_language::document::node::Node;
+use fencepost_document::node::Node;
 
 use super::table;
 

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::quoted;
-use fencepost_language::document::{Override, SpecError, duration};
+use fencepost_document::collections::IntoTree;
+use fencepost_document::fields::Field;
+use fencepost_document::node::Node;
+use fencepost_document::wording::quoted;
+use fencepost_document::{SpecError, duration};
 use fencepost_language::resolve::declaration::Constant;
+use fencepost_language::settings::Override;
+use fencepost_language::settings::amount::Amount;
 
 use super::Kind;
 use crate::{Model, ModelFile, evaluate, settings};

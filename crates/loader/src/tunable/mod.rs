@@ -4,12 +4,13 @@ mod configuration;
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::amount::Amount;
-use fencepost_language::document::duration;
-use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{NUMERIC_KEYS, Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::timing::MAX_DURATION;
+use fencepost_language::settings::amount::Amount;
+use fencepost_language::settings::{NUMERIC_KEYS, Override};
 
 use crate::{ModelFile, storage};
 use configuration::Configuration;

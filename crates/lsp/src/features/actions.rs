@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::ops::Range;
 
-use fencepost_language::document::{SpecError, toml};
+use fencepost_document::{SpecError, toml};
 use gen_lsp_types::{CodeAction, CodeActionKind, Command, Diagnostic, Uri, WorkspaceEdit};
 
 use super::{annotations, diagnostics, expectations, fixes};

@@ -2,8 +2,8 @@
 
 use std::collections::HashSet;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::harmless;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::harmless;
 use fencepost_semantics::property::PropertyId;
 use gen_lsp_types::{CompletionItem, CompletionItemKind, CompletionItemTextEdit, Documentation};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use fencepost_language::document::{Location, SpecError, harmless};
+use fencepost_document::{Location, SpecError, harmless};
 use fencepost_loader::draft;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};

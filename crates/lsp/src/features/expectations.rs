@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::listed;
+use fencepost_document::node::Node;
+use fencepost_document::wording::listed;
 use fencepost_semantics::property::{Property, PropertyId};
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
 

@@ -4,9 +4,9 @@
 
 use std::ops::Range;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::help::{Change, Suggestion};
-use fencepost_language::document::{SpecError, suggested_changes};
+use fencepost_document::collections::OrderBy;
+use fencepost_document::help::{Change, Suggestion};
+use fencepost_document::{SpecError, suggested_changes};
 use fencepost_language::syntax::tokens;
 
 use crate::analysis::Analysis;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::syntax::function::Function;
 use gen_lsp_types::{Position, SemanticToken, SemanticTokens};
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_language::document::harmless;
+use fencepost_document::harmless;
 use fencepost_language::resolve::type_name;
 use fencepost_semantics::property::{Property, PropertyId};
 use gen_lsp_types::{self as lsp, Contents, Hover, MarkupContent, MarkupKind};

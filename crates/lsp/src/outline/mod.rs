@@ -7,8 +7,8 @@ mod tables;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::{Location, SourceText};
+use fencepost_document::collections::OrderBy;
+use fencepost_document::{Location, SourceText};
 use fencepost_loader::Source;
 
 pub(crate) use code::top_level;

@@ -1,7 +1,7 @@
 //! Finds the code and the names in the TOML of a model.
 
-use fencepost_language::document::node::{Entry, Node, Value};
-use fencepost_language::document::{Location, SourceText};
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::{Location, SourceText};
 use fencepost_loader::Source;
 use fencepost_loader::draft::{self, Directory};
 

@@ -210,7 +210,7 @@ impl Server {
     }
 
     fn show(&mut self, kind: MessageType, message: &str) {
-        let message = fencepost_language::document::harmless(message);
+        let message = fencepost_document::harmless(message);
         self.notify(
             "window/showMessage",
             lsp::ShowMessageParams { kind, message },

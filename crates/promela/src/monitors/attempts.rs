@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::property::reads_beliefs;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, Instruction, LockId};
 use fencepost_semantics::next_state::SlotType;
 use fencepost_semantics::property::Property;

@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use fencepost_catalogue::COMPARISON;
-use fencepost_language::document::wording::for_a_shell;
+use fencepost_document::wording::for_a_shell;
 use fencepost_loader::{ModelFile, Storage};
 use serde::Deserialize;
 

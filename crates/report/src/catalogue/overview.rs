@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_check::fix::{Fix, Verdicts};
 use fencepost_check::harm_first;
-use fencepost_language::collections::{IntoTree, OrderBy};
+use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexMap;

@@ -4,7 +4,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, Status, Waiver, can_try_faults, harm_first,
 };
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
 
 use crate::block::Block;

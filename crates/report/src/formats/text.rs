@@ -6,7 +6,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver, describe_path,
 };
-use fencepost_language::document::wording::{counted, grouped};
+use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::Model;
 use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
 use fencepost_semantics::interpreter::Product;

@@ -8,7 +8,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::property::{CheckSet, Monitors};
 
 use super::Driver;

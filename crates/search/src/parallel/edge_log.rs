@@ -3,7 +3,7 @@
 //!
 //! States have no numbers yet, so the log holds roots. It is given up if it would take too much of the memory.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Job;

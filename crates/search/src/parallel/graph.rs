@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 
 use super::budget::{Budget, Claim};
 use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph, narrow};

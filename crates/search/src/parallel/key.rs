@@ -1,6 +1,6 @@
 //! Keys of the transition cache: the bits of a read set, rotated so that they fill few words.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 
 use super::columns::{Column, Columns};
 

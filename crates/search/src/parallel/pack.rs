@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use fencepost_language::collections::{IntoTree, OrderBy};
+use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
 use super::word::unequal_slots;

@@ -7,7 +7,7 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
 use fencepost_semantics::property::CheckId;
 use std::collections::{BTreeMap, BTreeSet};

@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use fencepost_compiler::{Compiled, Part};
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
 use super::columns::Columns;

@@ -4,7 +4,7 @@
 //! time spent so far, and then lasts as long as it finds states faster than the explicit search would. The budget
 //! counts operations, so it is deterministic.
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Owner};
 
 /// With messages to several servers, a state of the explicit search takes about as long as this much work.

@@ -18,7 +18,7 @@ mod tick;
 
 use std::collections::HashMap;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel};
 use web_time::Instant;

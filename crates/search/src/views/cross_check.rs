@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::naive;
 use fencepost_semantics::next_state::NextState;
 

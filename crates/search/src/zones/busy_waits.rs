@@ -1,6 +1,6 @@
 //! The parts of an accelerated path that a thread spends in a busy loop, and times that keep them short.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;

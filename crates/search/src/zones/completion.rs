@@ -5,7 +5,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 
 use super::abstraction::Abstraction;
 use super::automaton::{Automaton, INITIAL};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckId;
 

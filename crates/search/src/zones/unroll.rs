@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;

@@ -1,6 +1,6 @@
 //! The names and values of the variables that an expression reads, for counterexamples.
 
-use fencepost_language::document::duration::format;
+use fencepost_document::duration::format;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, Program, Type};
 

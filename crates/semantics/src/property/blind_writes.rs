@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::control_flow::reach_from;
 use fencepost_language::program::{Basis, ClientId, Instruction, LockId, Program};
 use serde::{Deserialize, Serialize};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::Program;
 
 use super::acceptance::AcceptanceCondition;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, DataId, Instruction, LockId, Pc, Program, ServiceId, ThreadId,
 };

@@ -7,7 +7,7 @@ mod conditions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ServerId, ThreadId};
 
 use super::basis::{Allocate, Store, Term};

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{
     ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId, Place,
     Program, ServiceId, Ticks, Type,

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::analysis::work::{
     self, begins_by_asking, can_release_beside, inherits_hold, workers,
 };
-use fencepost_language::collections::IntoTree;
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ThreadId};
 

@@ -1,6 +1,6 @@
 //! The text of a listing, without marks.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{CodeId, Program, service_codes};
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;

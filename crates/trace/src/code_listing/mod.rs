@@ -10,8 +10,8 @@ mod execution;
 mod relevance;
 mod values;
 
-use fencepost_language::collections::OrderBy;
-use fencepost_language::document::wording::counted;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::wording::counted;
 use fencepost_language::program::Machine;
 use fencepost_loader::Source;
 use fencepost_semantics::interpreter::{Event, EventKind};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ServiceId;
 
 /// How much a fact explains, the most first.

@@ -1,6 +1,6 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{
     DeliveryStage, Observation, ObservedValue, Reply, awaits_lost_call,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::properties::{Ghost, NamedProperty, Probe};
 use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_oracle::{Claim, Witness};

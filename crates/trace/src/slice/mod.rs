@@ -10,7 +10,7 @@ mod races;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::interpreter::journal::Location;
 use fencepost_semantics::property::CheckId;
 

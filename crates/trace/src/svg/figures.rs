@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 

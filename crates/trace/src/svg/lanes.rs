@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::{IntoTree, OrderBy};
-use fencepost_language::document::wording::truncated;
+use fencepost_document::collections::{IntoTree, OrderBy};
+use fencepost_document::wording::truncated;
 use fencepost_language::program::{ClientId, Program, ServerId};
 
 use super::elements::{Actor, Track};

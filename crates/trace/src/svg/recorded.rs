@@ -1,7 +1,7 @@
 //! Draws the steps of a real system, from a log or a test, like those of a model.
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::wording::counted;
+use fencepost_document::collections::IntoTree;
+use fencepost_document::wording::counted;
 
 use super::Diagram;
 use super::elements::{Actor, Condition, Fate, Symbol};

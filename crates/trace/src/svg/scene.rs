@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
-use fencepost_language::document::wording::counted;
+use fencepost_document::collections::IntoTree;
+use fencepost_document::wording::counted;
 
 use super::elements::{Actor, Condition, Fate, Symbol};
 use super::figures::{Arrow, Figures};

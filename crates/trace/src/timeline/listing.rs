@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
 use fencepost_loader::origin::file_to_open;
 

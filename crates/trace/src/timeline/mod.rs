@@ -13,7 +13,7 @@ mod timed;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 

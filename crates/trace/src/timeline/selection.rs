@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::{IntoTree, OrderBy};
+use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_language::program::Instruction;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::{Location, SourceText, SpecError};
+use fencepost_document::{Location, SourceText, SpecError};
 
 pub(super) fn error_at(
     text: &Arc<SourceText>,

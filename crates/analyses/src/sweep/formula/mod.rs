@@ -11,7 +11,7 @@ mod tree;
 
 use std::sync::Arc;
 
-use fencepost_language::document::{SourceText, SpecError};
+use fencepost_document::{SourceText, SpecError};
 
 use super::Axis;
 use error::error_at;

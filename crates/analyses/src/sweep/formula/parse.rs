@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::{SourceText, SpecError};
+use fencepost_document::{SourceText, SpecError};
 use winnow::ascii::{digit1, multispace0};
 use winnow::combinator::{
     alt, cut_err, delimited, eof, fail, opt, preceded, repeat, separated, terminated,

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{SourceText, SpecError};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{SourceText, SpecError};
 
 use super::Axis;
 use super::error::error_at;

@@ -1,6 +1,6 @@
 //! Geometry of a sweep image, in pixels from the upper left corner.
 
-use fencepost_language::document::harmless;
+use fencepost_document::harmless;
 
 use super::paint::{BODY, TITLE};
 use crate::sweep::{Axis, Grid, Kind, sentences};

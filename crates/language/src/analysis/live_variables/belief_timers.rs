@@ -3,8 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::collections::IntoTree;
+
 use super::dataflow::Live;
-use crate::collections::IntoTree;
 use crate::program::control_flow::successors;
 use crate::program::{Base, Code, Instruction, LockId, Pc};
 

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::successors;
 use crate::program::{Basis, DataId, Instruction, LockId, Program};
 

@@ -5,7 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
 use crate::program::site::Site;

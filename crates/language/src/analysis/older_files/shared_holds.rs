@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::collections::IntoTree;
+
 use crate::analysis::work::has_timer;
-use crate::collections::IntoTree;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::site::Site;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};

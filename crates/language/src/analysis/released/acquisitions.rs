@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
+
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::{
     Base, Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, LossKind, PathStep,

@@ -4,14 +4,15 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::help::Help;
+use fencepost_document::wording::quoted;
+
 use super::{NotConstant, Operand, Parameters, Value, as_amount, evaluate, find, function_call};
-use crate::document::amount::Amount;
-use crate::document::duration;
-use crate::document::fraction::Fraction;
-use crate::document::help::Help;
-use crate::document::wording::quoted;
 use crate::program::timing::{Nanos, STEP_KEY};
 use crate::resolve::declaration::{Constant, Parameter};
+use crate::settings::amount::Amount;
 use crate::syntax::ast::{BinaryOp, Expr, Span, SpannedExpr};
 
 fn named<'p>(name: &str, parameters: &Parameters<'p>) -> Option<&'p Parameter> {

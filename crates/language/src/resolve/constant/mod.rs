@@ -4,13 +4,14 @@ pub(super) mod dimensions;
 
 use std::collections::BTreeSet;
 
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::help::Help;
+use fencepost_document::wording::{did_you_mean, quoted};
+
 use super::diagnostics::Diagnostics;
-use crate::document::amount::{Amount, NEVER_ROUNDED, not_whole};
-use crate::document::duration;
-use crate::document::fraction::Fraction;
-use crate::document::help::Help;
-use crate::document::wording::{did_you_mean, quoted};
 use crate::resolve::declaration::{Constant, Parameter};
+use crate::settings::amount::{Amount, NEVER_ROUNDED, not_whole};
 use crate::syntax::ast::{BinaryOp, CallTarget, Expr, Span, SpannedExpr};
 use crate::syntax::function::Function;
 use crate::syntax::hints;

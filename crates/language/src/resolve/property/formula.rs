@@ -4,7 +4,8 @@
 //! every operand, so even its run-time errors do not depend on the order of clients or servers.
 //! Ids, counters and records have too many values, so their sum is over the positions of the collection.
 
-use crate::document::wording::{listed, quoted};
+use fencepost_document::wording::{listed, quoted};
+
 use crate::program::call_failure::Failure;
 use crate::program::{Domain, Expr, Literal, PathStep, Type};
 use crate::resolve::env::{Part, member_at};

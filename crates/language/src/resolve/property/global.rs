@@ -1,11 +1,12 @@
 //! Resolves a property's references to the global state. Each becomes a [`Probe`]: a local of the
 //! condition that aliases a variable, so that the rest of the expression language applies unchanged.
 
+use fencepost_document::collections::IntoTree;
+use fencepost_document::help::Help;
+use fencepost_document::wording::{listed, quoted};
+
 use super::formula::any;
 use crate::analysis::types::contains;
-use crate::collections::IntoTree;
-use crate::document::help::Help;
-use crate::document::wording::{listed, quoted};
 use crate::program::initial_state::VariableOwner;
 use crate::program::properties::{Ghost, Probe};
 use crate::program::{

@@ -1,8 +1,9 @@
 //! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
 
+use fencepost_document::help::Help;
+use fencepost_document::wording::{listed, quoted};
+
 use super::lock_indices::NamedLock;
-use crate::document::help::Help;
-use crate::document::wording::{listed, quoted};
 use crate::program::{Instruction, Lock, LockId, Snapshot, Type};
 use crate::resolve::lower::Lower;
 use crate::resolve::number::to_id;

@@ -1,6 +1,7 @@
 //! Lowers `notify` and `await`, and infers the payload types of notifications.
 
-use crate::document::wording::{listed, quoted};
+use fencepost_document::wording::{listed, quoted};
+
 use crate::program::{Instruction, Type};
 use crate::resolve::env::NotificationEnv;
 use crate::resolve::lower::Lower;

@@ -1,6 +1,7 @@
 //! Inlines procedure calls. Recursion is an error.
 
-use crate::document::wording::{ask_if_meant, counted, quoted};
+use fencepost_document::wording::{ask_if_meant, counted, quoted};
+
 use crate::program::{Expr, Instruction};
 use crate::resolve::declare::arguments;
 use crate::resolve::lower::{Binding, Lower};

@@ -1,6 +1,7 @@
 //! Lowers `wait`, `wait until` and `wait any`.
 
-use crate::document::help::Help;
+use fencepost_document::help::Help;
+
 use crate::program::{Domain, Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
 use crate::syntax::ast::{MaxWait, Span, SpannedExpr};

@@ -1,8 +1,9 @@
 //! A cursor over the tokens of one line, with lookahead, depth limits and "expected …" errors.
 
+use fencepost_document::help::{Change, Help};
+
 use super::reserved::is_reserved;
 use super::token::{Lexeme, Token};
-use crate::document::help::{Change, Help};
 use crate::syntax::ast::{Formula, Name, Span, Spanned, at};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::{hints, limits};

@@ -238,7 +238,7 @@ impl Cursor<'_> {
                 Ok(at(Expr::Number(*number), self.since(start)))
             }
             Some(Token::Duration(text)) => {
-                crate::document::duration::parse(text)
+                fencepost_document::duration::parse(text)
                     .map_err(|cause| Diagnostic::new(self.here(), cause, "invalid duration"))?;
                 self.advance();
                 Ok(at(Expr::Name(text.clone()), self.since(start)))

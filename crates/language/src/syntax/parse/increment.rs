@@ -2,9 +2,10 @@
 
 use std::mem::discriminant;
 
+use fencepost_document::help::Help;
+
 use super::reserved::is_statement;
 use super::token::{Lexeme, Token};
-use crate::document::help::Help;
 use crate::syntax::ast::{Code, Item, TypeExpr};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::format::spacing::has_space;

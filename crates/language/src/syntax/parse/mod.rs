@@ -17,11 +17,12 @@ mod stmt;
 pub(crate) mod token;
 mod types;
 
+use fencepost_document::collections::OrderBy;
+
 use self::block::{Tree, trees};
 use self::cursor::{Cursor, ParseResult};
 use self::stmt::Parser;
 use self::token::{Line, Token};
-use crate::collections::OrderBy;
 use crate::syntax::ast::{
     Action, Binder, Block, Code, Declaration, Domain, Formula, Item, Spanned, StateKind, at,
 };

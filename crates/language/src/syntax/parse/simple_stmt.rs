@@ -1,11 +1,12 @@
 //! Parses the statements that take no block.
 
+use fencepost_document::help::Help;
+
 use super::cursor::{Cursor, ParseResult};
 use super::expr::into_call;
 use super::lookahead::begins_with_keyword;
 use super::reserved::STATEMENTS;
 use super::token::Token;
-use crate::document::help::Help;
 use crate::syntax::ast::{
     Basis, Call, Expr, Formula, Guard, MaxWait, Spanned, SpannedExpr, Stmt, at,
 };

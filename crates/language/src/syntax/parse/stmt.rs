@@ -1,10 +1,11 @@
 //! Recursive-descent parser for blocks and the statements that take one, with error recovery at each line.
 
+use fencepost_document::help::{Change, Help};
+
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::increment::{self, Increment};
 use super::token::{Line, Token};
-use crate::document::help::{Change, Help};
 use crate::syntax::ast::{Binder, Block, Formula, Span, Spanned, Stmt, at};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::extensions::annotation;

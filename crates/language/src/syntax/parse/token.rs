@@ -3,17 +3,17 @@
 use std::collections::HashSet;
 use std::fmt;
 
+use fencepost_document::characters::{invisible, is_space, is_typographic_quote};
+use fencepost_document::duration;
+use fencepost_document::fraction::Fraction;
+use fencepost_document::help::{Change, Help};
+use fencepost_document::wording::quoted;
 use winnow::ascii::digit1;
 use winnow::combinator::{alt, repeat};
 use winnow::prelude::*;
 use winnow::token::{one_of, take_while};
 
 use super::indent::{Levels, width};
-use crate::document::characters::{invisible, is_space, is_typographic_quote};
-use crate::document::duration;
-use crate::document::fraction::Fraction;
-use crate::document::help::{Change, Help};
-use crate::document::wording::quoted;
 use crate::syntax::ast::Span;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;

@@ -1,9 +1,9 @@
 //! Reads the short form's `[adversary]`: the number and length of pauses.
 
-use fencepost_language::document::Errors;
-use fencepost_language::document::fields::Field;
-use fencepost_language::document::keys::range;
-use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_document::Errors;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Value};
+use fencepost_language::settings::range;
 
 use crate::short::keys;
 use crate::short::shape::Pauses;

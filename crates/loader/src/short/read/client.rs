@@ -1,9 +1,9 @@
 //! Reads the short form's `[[client]]` tables.
 
-use fencepost_language::document::client::{MAX_CLIENTS, client_name, tables};
-use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::keys::range;
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::{Errors, SpecError};
+use fencepost_language::settings::client::{MAX_CLIENTS, client_name, tables};
+use fencepost_language::settings::range;
 
 use super::program;
 use crate::pace::Pace;

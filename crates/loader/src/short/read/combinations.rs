@@ -1,9 +1,9 @@
 //! Rejects short-form settings that are valid individually but conflict.
 
-use fencepost_language::document::help::{Change, Help};
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::listed;
-use fencepost_language::document::{Location, SpecError};
+use fencepost_document::help::{Change, Help};
+use fencepost_document::node::Node;
+use fencepost_document::wording::listed;
+use fencepost_document::{Location, SpecError};
 
 use crate::short::faults::REACH_KEY;
 use crate::short::shape::{ClientSetup, Expiry, Reach, Short, Step};

@@ -1,8 +1,8 @@
 //! Reads the short form's `[lock]`: servers, lease length, expiry and reach.
 
-use fencepost_language::document::Errors;
-use fencepost_language::document::keys::range;
-use fencepost_language::document::node::Node;
+use fencepost_document::Errors;
+use fencepost_document::node::Node;
+use fencepost_language::settings::range;
 
 use crate::short::keys;
 use crate::short::shape::{Expiry, Lock, Reach};

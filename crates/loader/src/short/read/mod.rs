@@ -7,8 +7,8 @@ mod lock;
 mod program;
 mod resource;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, SpecError};
 
 use super::seeded_fault::SeededFault;
 use super::shape::Short;

@@ -1,9 +1,9 @@
 //! Reads a short-form client's `program` and validates the order of its steps.
 
-use fencepost_language::document::fields::{Field, must_be};
-use fencepost_language::document::node::Node;
-use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{Errors, SpecError};
+use fencepost_document::fields::{Field, must_be};
+use fencepost_document::node::Node;
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Errors, SpecError};
 
 use crate::short::keys::MAX_STEPS;
 use crate::short::shape::Step;

@@ -1,7 +1,7 @@
 //! Reads the short form's `[resource]`: the fencing rule.
 
-use fencepost_language::document::Errors;
-use fencepost_language::document::node::Node;
+use fencepost_document::Errors;
+use fencepost_document::node::Node;
 
 use crate::fencing::Fencing;
 use crate::short::keys;

@@ -10,7 +10,7 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};
 use std::time::Duration;
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 
 use super::Cluster;
 use crate::{Cause, Failure};

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use fencepost_language::document::wording::counted;
+use fencepost_document::wording::counted;
 
 use crate::{Cause, Failure};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Slots, TransitionLabel};
 
 use super::moves::trailer;

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 use foldhash::fast::FixedState;
 

@@ -1,6 +1,6 @@
 //! A [`Candidate`]: an accelerated path to the goal, with the estimated cost of its execution.
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::{Event, Product};

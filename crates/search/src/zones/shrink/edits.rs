@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_language::program::clocks::Rate;
 use fencepost_semantics::exact_rates::can_be_exact;

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use fencepost_language::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::{EventKind, runs_action};
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::program::{DataId, Machine, Program, ThreadId};
 
 use super::rows::{get, put_number};

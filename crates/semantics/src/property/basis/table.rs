@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::analysis::repeated_writes::continued_writes;
-use fencepost_language::collections::IntoTree;
 use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
 };

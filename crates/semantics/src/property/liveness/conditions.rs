@@ -17,7 +17,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::collections::IntoTree;
+use fencepost_document::collections::IntoTree;
 use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program, ServiceId};

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use fencepost_document::collections::IntoTree;
 use fencepost_language::analysis::older_files::callbacks::announces_grant;
-use fencepost_language::collections::IntoTree;
 use fencepost_language::program::guesses::Callback;
 use fencepost_language::program::site::Site;
 use fencepost_language::program::{ClientId, LockId, Machine, Program, ThreadId};

@@ -10,7 +10,7 @@ mod story;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::document::wording::truncated;
+use fencepost_document::wording::truncated;
 
 use super::elements::Actor;
 use super::paint::{Canvas, Colour, MARGIN, length, text_width};

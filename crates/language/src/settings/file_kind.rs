@@ -1,8 +1,8 @@
 //! Detects a schedule file passed as a model, and the reverse.
 
-use super::SpecError;
-use super::node::{Entry, Node};
-use super::wording::for_a_shell;
+use fencepost_document::SpecError;
+use fencepost_document::node::{Entry, Node};
+use fencepost_document::wording::for_a_shell;
 
 /// The key that every schedule has and no model.
 const SCHEDULE_KEY: &str = "model";

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use super::duration::{self, Nanos};
-use super::fraction::Fraction;
+use fencepost_document::duration::{self, Nanos};
+use fencepost_document::fraction::Fraction;
 
 /// The value of an arithmetic expression. Only a final result is rounded, or has to be whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

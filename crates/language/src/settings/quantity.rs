@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::keys::range;
+use super::range;
 
 /// The keys that take a number, as a message lists them.
 pub const NUMERIC_KEYS: [&str; 7] = [

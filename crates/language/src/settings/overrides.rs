@@ -3,12 +3,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use super::fields::Field;
-use super::node::{Entry, Node, Table, Value};
-use super::text::{Location, SourceText};
-use super::wording::quoted;
-use super::{SpecError, toml};
-use crate::collections::OrderBy;
+use fencepost_document::collections::OrderBy;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Table, Value};
+use fencepost_document::text::{Location, SourceText};
+use fencepost_document::wording::quoted;
+use fencepost_document::{SpecError, toml};
 
 /// An override of one value: `--set KEY=VALUE`.
 ///
@@ -77,10 +77,15 @@ impl Override {
     pub fn duration(
         key: &str,
         key_place: Location,
-        nanos: super::duration::Nanos,
+        nanos: fencepost_document::duration::Nanos,
         place: Location,
     ) -> Override {
-        Override::literal(key, key_place, &super::duration::literal(nanos), place)
+        Override::literal(
+            key,
+            key_place,
+            &fencepost_document::duration::literal(nanos),
+            place,
+        )
     }
 
     /// As [`Override::number`], for a value with a unit.

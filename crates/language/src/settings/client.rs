@@ -1,9 +1,9 @@
 //! Validation of `[[name]]` table arrays and of client names.
 
-use super::SpecError;
-use super::fields::Field;
-use super::node::{Node, Value};
-use crate::document::help::Help;
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::help::Help;
+use fencepost_document::node::{Node, Value};
 
 /// The maximum number of clients, limited by the initials and lanes available in traces.
 pub const MAX_CLIENTS: usize = 8;
