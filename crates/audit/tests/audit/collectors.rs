@@ -222,3 +222,66 @@ fn an_event_that_may_be_misplaced_gets_a_warning() {
         assert_eq!(warnings.concat().contains("misplaced"), warns, "{own}");
     }
 }
+
+/// What the report on one event says of its time, behind each collector.
+fn assert_remark(layout: &'static str, expected: &str) {
+    let profile = Profile::parse("election", PROFILE).unwrap();
+    let time: Timestamp = "2026-03-04T10:00:10.123456Z".parse().unwrap();
+    for collector in COLLECTORS {
+        let line = written((0, layout), time, "became leader");
+        let log = written(collector, time + SignedDuration::from_secs(20), &line);
+        let report = report(&files_with(Some(&profile), &[("a", &log)]));
+        let remark = if report.warnings.concat().contains("misplaced") {
+            "warning"
+        } else if report.assumptions.concat().contains("no number between") {
+            "assumption"
+        } else {
+            "none"
+        };
+        assert_eq!(remark, expected, "{log}");
+    }
+}
+
+#[test]
+fn a_collectors_time_in_place_of_an_unknown_form_gets_a_warning() {
+    for layout in [
+        "20260304T110010+0100 TEXT",
+        "INFO [%Y%m%d%H%M%S] TEXT",
+        "%F-%H.%M.%S%.6f main TEXT",
+        "%Hh%Mm%Ss TEXT",
+        "%H時%M分%S秒 TEXT",
+        "%-I:%M%p INF TEXT",
+        "%G-W%V-%uT%H%M%SZ TEXT",
+        "[%s%3f] TEXT",
+        "%H%M%S%.3f level=info msg=QUOTED",
+        "time=%Y%m%d-%H%M%S msg=QUOTED",
+        r#"{"msg":QUOTED,"when":"ISO"}"#,
+    ] {
+        assert_remark(layout, "warning");
+    }
+}
+
+#[test]
+fn numbers_that_may_be_a_time_or_an_id_become_an_assumption() {
+    for layout in [
+        "%H%M%S TEXT",
+        "%H %M %S TEXT",
+        "@4000000069a8029a075bca00 TEXT",
+        "ISO INFO 48213 --- TEXT",
+    ] {
+        assert_remark(layout, "assumption");
+    }
+}
+
+#[test]
+fn known_forms_and_numbers_in_a_message_get_no_remark() {
+    let others = [
+        "TEXT",
+        "TEXT until 20260304T110010",
+        "ISO 10.12.13.14:80 sh[48213]: TEXT",
+    ];
+    let known = LOGGERS.iter().filter(|(hours, _)| *hours == 0);
+    for layout in known.map(|(_, layout)| *layout).chain(others) {
+        assert_remark(layout, "none");
+    }
+}

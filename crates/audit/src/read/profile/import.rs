@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::log::{Activity, Log, Mark, Shows, Stamps, StoredTtl};
 use super::source::{Source, header_pid};
 use super::times::{LineTimes, Message, clear_part};
+use super::unread::Doubt;
 use super::{
     EXPIRY, Kind, Line, Match, Meaning, Profile, activity, builtin, calendar, grants, holds,
     milliseconds, processes, restart, times,
@@ -261,7 +262,7 @@ impl Import {
         let times = LineTimes::of(found.line, Message::At(found), dialect.zone);
         let first = times.leading().find_map(clear_part);
         self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
-        let has_doubtful_time = !start.is_present() && times.is_doubtful();
+        let doubt = times.doubt().filter(|_| !start.is_present());
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
             false => {
@@ -324,7 +325,7 @@ impl Import {
             log,
             meaning,
             has_client,
-            has_doubtful_time,
+            doubt,
             stamp,
             zone: self.logs[log].zone,
             pid,
@@ -446,7 +447,18 @@ impl Import {
             .push(format!("the logs follow the profile `{}`", profile.name));
         history.assumptions.extend(profile.assumes.clone());
         history.default_skew = profile.skew;
-        let doubtful = self.marks.iter().filter(|mark| mark.has_doubtful_time);
+        if self
+            .marks
+            .iter()
+            .any(|mark| mark.doubt == Some(Doubt::Numbers))
+        {
+            history
+                .assume("no number between a line's timestamp and its message is the event's time");
+        }
+        let doubtful = self
+            .marks
+            .iter()
+            .filter(|mark| mark.doubt == Some(Doubt::Time));
         history.warn(
             "events whose own time cannot be read, or has a zone that their collector contradicts",
             &Vec::from_iter(doubtful.map(|mark| mark.record)),

@@ -29,12 +29,24 @@ const UNITS: [&str; 5] = [
     "syslog_identifier",
 ];
 
+const LOG4J_SECONDS: &str = "instant.epochSecond";
+
 pub(in crate::read) struct Line<'a> {
     /// The line as it is written, unless it is only JSON or a row of a table.
     pub(super) text: &'a str,
     entries: &'a Entries<'a>,
     /// The wrapped messages, from the innermost.
     wrapped: Vec<&'a str>,
+}
+
+/// The fields that one logger or collector has put around a message.
+#[derive(Default)]
+pub(super) struct Wrapper<'a> {
+    /// The text before the fields, if another wrapper holds it.
+    pub(super) prefix: &'a str,
+    /// The values whose names are those of times.
+    pub(super) times: Vec<Cow<'a, str>>,
+    pub(super) others: Vec<&'a Scalar<'a>>,
 }
 
 impl<'a> Line<'a> {
@@ -82,10 +94,38 @@ impl<'a> Line<'a> {
             .iter()
             .rev()
             .filter(|it| is_named(&it.0, &TIMES));
-        let log4j = self.field("instant.epochSecond").and_then(|seconds| {
+        let log4j = self.field(LOG4J_SECONDS).and_then(|seconds| {
             Some(format!("{seconds}.{:0>9}", self.field("instant.nanoOfSecond")?).into())
         });
         log4j.into_iter().chain(fields.map(|it| it.1.text()))
+    }
+
+    /// From the innermost.
+    pub(super) fn wrappers(&self) -> impl Iterator<Item = Wrapper<'a>> {
+        let Entries(fields) = self.entries;
+        let depth = |path: &str| {
+            let parents = path.rsplit('.').skip(1);
+            parents.filter(|key| is_named(key, &MESSAGES)).count()
+        };
+        let messages = fields.iter().filter(|(path, _)| is_named(path, &MESSAGES));
+        let deepest = messages.map(|(path, _)| depth(path)).max().unwrap_or(0);
+        let mut all = Vec::from_iter((0..=deepest).map(|_| Wrapper::default()));
+        for (path, value) in fields {
+            match (depth(path), value) {
+                (level, _) if level > deepest => {}
+                (_, Scalar::Object(_)) => {}
+                (level, Scalar::Text(text)) if is_named(path, &MESSAGES) => {
+                    if let Some(inner) = all.get_mut(level + 1) {
+                        inner.prefix = text.split(['{', '=']).next().unwrap_or_default();
+                    }
+                }
+                (level, _) if is_named(path, &TIMES) || path.ends_with(LOG4J_SECONDS) => {
+                    all[level].times.push(value.text());
+                }
+                (level, _) => all[level].others.push(value),
+            }
+        }
+        all.into_iter().rev()
     }
 
     /// The innermost message that is the value of a field.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::Meaning;
 use super::source::Source;
+use super::unread::Doubt;
 use crate::history::Name;
 use crate::stamp::Stamp;
 use crate::time::{Nanos, SECOND};
@@ -16,7 +17,7 @@ pub(super) struct Mark {
     pub(super) log: usize,
     pub(super) meaning: Meaning,
     pub(super) has_client: bool,
-    pub(super) has_doubtful_time: bool,
+    pub(super) doubt: Option<Doubt>,
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.

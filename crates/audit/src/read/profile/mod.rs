@@ -16,6 +16,7 @@ mod restart;
 mod source;
 mod threads;
 mod times;
+mod unread;
 
 use std::borrow::Cow;
 use std::io::{BufReader, Read};

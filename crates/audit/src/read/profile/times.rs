@@ -1,9 +1,11 @@
 //! Chooses the timestamps of a line. `zone` is the one that the user has given.
 
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use regex::Regex;
 
+use super::unread::{Doubt, doubt_in};
 use super::{Line, Match};
 use crate::date::Missing;
 use crate::stamp::{self, Reading, Stamp, starts_with_level};
@@ -34,6 +36,8 @@ pub(super) struct LineTimes {
     inner: Vec<Reading>,
     /// Whether a rule has matched outside any wrapper.
     is_bare: bool,
+    /// What is left between the closest of them and the message of an event.
+    unread: Option<Doubt>,
     /// The number of words before the first.
     pub(super) prefix_words: usize,
 }
@@ -53,7 +57,7 @@ impl LineTimes {
         let mut prefix_words = 0;
         let mut header = |text: &str, length: usize| {
             let mut all = in_text(text, length, zone);
-            if let Some((start, _)) = all.first() {
+            if let Some((Range { start, .. }, _)) = all.first() {
                 let words = text[..*start].split_whitespace().count();
                 prefix_words = prefix_words.max(words);
                 if let Message::Unknown { prefix_words } = message
@@ -62,7 +66,7 @@ impl LineTimes {
                     all.clear();
                 }
             }
-            Vec::from_iter(all.into_iter().map(|(_, reading)| reading))
+            all
         };
         let fields = Vec::from_iter(line.times().filter_map(|text| of_field(&text, zone)));
         let (text, wrapped) = (
@@ -85,10 +89,22 @@ impl LineTimes {
         if matches!(message, Message::Unknown { .. }) && outer.is_empty() && fields.is_empty() {
             outer = header(line.text, line.text.len());
         }
+        let unread = match message {
+            Message::At(found) => {
+                let own = if is_bare { &outer } else { &inner };
+                let in_wrappers = own.is_empty().then(|| doubt_in_wrappers(line, zone));
+                doubt_after(own, found.prefix).max(in_wrappers.flatten())
+            }
+            // A collector's time is later, so it can only lengthen a hold.
+            Message::Unknown { .. } => None,
+        };
+        let [outer, inner] =
+            [outer, inner].map(|all| Vec::from_iter(all.into_iter().map(|(_, reading)| reading)));
         LineTimes {
             outer,
             fields,
             inner,
+            unread,
             is_bare,
             prefix_words,
         }
@@ -99,8 +115,13 @@ impl LineTimes {
         self.outer.iter().chain(&self.fields).chain(&self.inner)
     }
 
+    /// Why the closest time that can be read may not be that of the event.
+    pub(super) fn doubt(&self) -> Option<Doubt> {
+        self.is_overruled().then_some(Doubt::Time).or(self.unread)
+    }
+
     /// Whether a collector's time must replace the event's own, or shows that in another zone.
-    pub(super) fn is_doubtful(&self) -> bool {
+    fn is_overruled(&self) -> bool {
         let mut all = self.outwards();
         match all.next() {
             Some(Ok(own)) => {
@@ -130,6 +151,37 @@ impl LineTimes {
     }
 }
 
+fn doubt_after(times: &[(Range<usize>, Reading)], text: &str) -> Option<Doubt> {
+    let end = times.last().map_or(0, |(place, _)| place.end);
+    doubt_in(text.get(end..)?)
+}
+
+/// Goes outwards from a message without a time, up to the first wrapper that has one.
+fn doubt_in_wrappers(line: &Line<'_>, zone: Option<Zone>) -> Option<Doubt> {
+    let mut doubt = None;
+    for wrapper in line.wrappers() {
+        let (read, unread): (Vec<_>, Vec<_>) = wrapper
+            .times
+            .iter()
+            .partition(|text| of_field(text, zone).is_some());
+        doubt = unread
+            .iter()
+            .map(|text| doubt_in(text))
+            .fold(doubt, Ord::max);
+        if !read.is_empty() {
+            return doubt;
+        }
+        doubt = wrapper
+            .others
+            .iter()
+            .map(|text| doubt_in(&text.text()))
+            .fold(doubt, Ord::max);
+        doubt = doubt.max(doubt_in(wrapper.prefix));
+    }
+    let text = line.outer_text();
+    doubt.max(doubt_after(&in_text(text, text.len(), zone), text))
+}
+
 /// The timestamp without any zone that is unclear.
 pub(super) fn clear_part(reading: &Reading) -> Option<Stamp> {
     match reading {
@@ -153,12 +205,10 @@ fn is_quoted(text: &str, start: usize, has_long_prefix: bool) -> bool {
     last.ends_with(char::is_lowercase) && !starts_with_level(last)
 }
 
-/// The times that start in the first `length` bytes, each with its start.
-fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(usize, Reading)> {
-    let stamps = stamp::in_text(text, zone)
-        .take(MOST_STAMPS)
-        .map(|(place, reading)| (place.start, reading));
-    let mut all = Vec::from_iter(stamps.take_while(|(start, _)| *start < length));
+/// The times that start in the first `length` bytes, each with its place.
+fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(Range<usize>, Reading)> {
+    let stamps = stamp::in_text(text, zone).take(MOST_STAMPS);
+    let mut all = Vec::from_iter(stamps.take_while(|(place, _)| place.start < length));
     let words = text[..length].split_ascii_whitespace().take(LONGEST_PREFIX);
     for word in words.filter(|word| word.len() >= 10 && word.starts_with(['1', '2', '3'])) {
         let Some(time) = since_1970(word) else {
@@ -167,7 +217,7 @@ fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(usize, Reading
         let start = word.as_ptr().addr() - text.as_ptr().addr();
         let (before, after) = (text[..start].trim_end(), &text[start + word.len()..]);
         let (index, has_fraction) = (
-            all.partition_point(|(other, _)| *other < start),
+            all.partition_point(|(other, _)| other.start < start),
             word.contains('.'),
         );
         let is_first = before.is_empty() || index == 0 && before.ends_with([']', '|', ':']);
@@ -175,7 +225,7 @@ fn in_text(text: &str, length: usize, zone: Option<Zone>) -> Vec<(usize, Reading
         if is_first && (all.is_empty() || has_fraction)
             || has_fraction && starts_with_level(after.trim_start())
         {
-            all.insert(index, (start, Ok(time)));
+            all.insert(index, (start..start + word.len(), Ok(time)));
         }
     }
     all

@@ -1,0 +1,52 @@
+//! Judges the text that is closer to an event's message than any time that was recognised.
+//!
+//! That time may be a collector's, and the text the event's own time in an unknown form.
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+/// An hour and a minute need so many.
+const FEWEST_DIGITS: usize = 4;
+
+/// A word that starts with a date, a time of day or a count from 1970, whatever its separators.
+static LIKE_A_TIME: LazyLock<Regex> = LazyLock::new(|| {
+    let (hour, sixty, joint) = ("(?:[01]?[0-9]|2[0-3])", "[0-5][0-9]", "[^0-9a-f]");
+    let forms = [
+        format!("20[0-9]{{2}}{joint}*[01][0-9]{joint}*[0-3][0-9](?:[0-9]{{4,}})?"),
+        format!("[0-3]?[0-9]{joint}[0-3]?[0-9]{joint}20[0-9]{{2}}"),
+        format!("{hour}(?:[:h]|{joint}{sixty}{joint}){sixty}"),
+        format!(".*T{hour}:?{sixty}(?:{sixty})?"),
+        format!("[0-2][0-9]{sixty}{sixty}[.,+Z][0-9]*"),
+        "1[5-9][0-9]{8}(?:[0-9]{3})*".to_owned(),
+    ];
+    Regex::new(&format!("^[A-Z]?(?:{})(?:$|{joint})", forms.join("|"))).expect("a valid pattern")
+});
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Doubt {
+    /// Numbers that may be ids. The report assumes that they are.
+    Numbers,
+    /// What looks like a time. The report warns of it.
+    Time,
+}
+
+pub(super) fn doubt_in(text: &str) -> Option<Doubt> {
+    let mut digits = 0;
+    for word in text.split([' ', '\t', '=', '|', '"', ']']) {
+        let word = word.trim_matches(|letter: char| !letter.is_alphanumeric());
+        let count = word.chars().filter(|letter| letter.is_numeric()).count();
+        let letters = word.bytes().filter(u8::is_ascii_alphabetic).count();
+        let is_process = || word.starts_with(char::is_alphabetic) && word.contains('[');
+        let is_address = || word.parse::<IpAddr>().is_ok() || word.parse::<SocketAddr>().is_ok();
+        if count <= letters || is_process() || is_address() {
+            continue;
+        }
+        if LIKE_A_TIME.is_match(word) {
+            return Some(Doubt::Time);
+        }
+        digits += count;
+    }
+    (digits >= FEWEST_DIGITS).then_some(Doubt::Numbers)
+}
