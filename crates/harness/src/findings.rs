@@ -442,6 +442,8 @@ pub(crate) struct Findings {
     pub(crate) has_untried_ends: bool,
     /// The number of schedules in which a worker has begun an added round.
     pub(crate) added_rounds: usize,
+    /// The schedules in which a worker had no round after the faults, each with what prevented it.
+    pub(crate) missing_rounds: BTreeMap<Schedule, &'static str>,
     /// Why the schedules with an added worker were left out.
     pub(crate) added_worker_obstacle: Option<String>,
     /// The entries of the server file that were applied. One that matches the acquisition is not.

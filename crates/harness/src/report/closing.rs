@@ -82,9 +82,10 @@ impl Report {
                 self.server_bounds()
             ),
             (runs, None) => format!(
-                "{}, {}.{}{caveat}",
+                "{}, {}.{}{}{caveat}",
                 count(runs, "schedule"),
                 self.searched_in_brief(),
+                self.missing_rounds(),
                 self.server_bounds()
             ),
         }

@@ -36,6 +36,20 @@ impl Report {
         text
     }
 
+    /// After a pass, a sentence on any schedules that lack the round after their fault.
+    pub(super) fn missing_rounds(&self) -> String {
+        let missing = &self.findings.missing_rounds;
+        let has_passed = self.status_of_findings() == Status::Passed;
+        if missing.is_empty() || self.options.schedule.is_some() || !has_passed {
+            return String::new();
+        }
+        format!(
+            " No round followed the fault in {} with {}.",
+            count(missing.len(), "schedule"),
+            joined(missing.values().into_set(), " or ")
+        )
+    }
+
     /// A sentence on each database whose statements could overlap in production, and did not all do so here.
     fn atomic_statements(&self) -> String {
         let options = &self.options;
@@ -346,13 +360,13 @@ impl Report {
             }
             false => "",
         };
-        let servers = self.server_bounds();
+        let (rounds, servers) = (self.missing_rounds(), self.server_bounds());
         let threads = match findings.traits.has_threads {
             true => "two threads of A get faults only at their releases",
             false => "races between a worker's threads are not explored",
         };
         format!(
-            "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{keepalive}{servers}",
+            "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{rounds}{keepalive}{servers}",
             self.searched()
         )
     }

@@ -19,6 +19,9 @@ test_each! {
     loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
     loads_script_lazily("short --kinds restart", "failed-release", "NOSCRIPT"),
     stops_renewing("long --kinds error-reply", "missed-renewal", "after the fault has ended"),
+    saves_request("short --kinds delay-reply", "assumed-grant", "no request of it has reached"),
+    opens_breaker("short --kinds delay-reply", "stalled-waiter", "breaker is open"),
+    sheds_release("short --kinds pause-reply", "release-error", "congested"),
     adds_lease("long --faults 0", "no-expiry", "grows with each renewal"),
     has_no_margin("long --faults 0", "missed-renewal", "waits 2 s before a renewal"),
 }
@@ -82,4 +85,26 @@ fn a_worker_for_one_round_gets_none_after_a_fault() {
     let report = test_script("recovery.py", CURRENT, options, "raises-at-reuse");
     assert_verdict(&report, Status::Passed, "Accepted: failed-reuse.");
     assert_eq!(verdict(&report, "use-after-fault"), "not asked");
+    let scope = report.scope();
+    assert!(
+        scope.contains("with workers that do not hold twice."),
+        "{scope}"
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
+    for (bounds, reason) in [
+        ("short", None),
+        ("endless", Some("endless work")),
+        ("short --rounds 1", Some("a fixed number of rounds")),
+    ] {
+        let options = format!("--workers 2 --yields 0 --kinds error-reply --workload {bounds}");
+        let scope = test(CURRENT, &options, "").scope();
+        let mut sentences = scope.split(". ");
+        let sentence = sentences.find(|text| text.starts_with("No round followed the fault"));
+        let named = sentence.and_then(|text| text.split(" with ").nth(1));
+        assert_eq!(named, reason, "{scope}");
+    }
 }

@@ -23,7 +23,7 @@ def ask(*words: object) -> str:
 class Lock:
     def __init__(self) -> None:
         self.owner = self.script = ""
-        self.is_releasing = self.has_failed_renewal = False
+        self.is_releasing = self.has_failed_renewal = self.is_congested = False
 
     def renew(self, done: threading.Event) -> None:
         if self.has_failed_renewal and "stops-renewing" in on:
@@ -41,6 +41,10 @@ class Lock:
             return True
         if self.is_releasing and "keeps-mutex" in on:
             raise RuntimeError("a release is in progress")
+        if self.is_congested and "saves-request" in on:
+            return True
+        if self.is_congested and "opens-breaker" in on:
+            raise RuntimeError("the circuit breaker is open")
         if "loads-script-once" in on:
             self.script = self.script or ask("SCRIPT", "LOAD", RELEASE)
         self.owner, asked = os.urandom(4).hex(), time.monotonic()
@@ -50,7 +54,12 @@ class Lock:
         self.is_releasing = True
         if not (self.script and on & {"loads-script-once", "loads-script-lazily"}):
             self.script = ask("SCRIPT", "LOAD", RELEASE)
+        if self.is_congested and "sheds-release" in on:
+            raise RuntimeError("the server is congested")
+        asked = time.monotonic()
         ask("EVALSHA", self.script, 0, self.owner)
+        # A short delay and a long one have the same requests, answers and errors.
+        self.is_congested = 0 < time.monotonic() - asked < job.lease_seconds
         self.is_releasing = False
 
     def use(self) -> None:

@@ -1,57 +1,13 @@
-//! Chooses the schedules that get a round after their fault.
-
-use std::collections::BTreeSet;
+//! Repeats schedules with a round after their fault.
+//!
+//! No schedule stands for another: equal requests and errors can leave a lock in different states.
 
 use super::after_fault::{end_of_faults, start_of_round};
-use crate::findings::{Action, Step};
 use crate::options::Options;
 use crate::property::Property;
-use crate::runner::record::{Applied, Moment, Record};
+use crate::runner::record::Moment;
 use crate::runner::trial::{Outcome, Priority, Trial};
 use crate::schedule::{AddedRound, Fault, Kind, Schedule, Work};
-use crate::server::codec::text::without_identifiers;
-use crate::server::node::STORE;
-
-/// What a worker has seen of a fault. Runs that agree in this share one added round.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Symptoms {
-    kind: Kind,
-    node: usize,
-    /// The patterns of its requests, with their answers.
-    before: BTreeSet<String>,
-    after: BTreeSet<String>,
-    errors: BTreeSet<String>,
-}
-
-impl Symptoms {
-    fn of(record: &Record, applied: &Applied) -> Symptoms {
-        let worker = applied.fault.worker;
-        let patterns = |steps: &[Step]| {
-            let own = steps
-                .iter()
-                .filter(|step| step.worker == Some(worker) && step.action != Action::Notice);
-            own.filter_map(|step| step.pattern.clone())
-                .collect::<BTreeSet<_>>()
-        };
-        let (before, after) = record.steps.split_at(applied.from.step);
-        let (mut before, mut after) = (patterns(before), patterns(after));
-        // The library does not see the data.
-        let store = format!("{STORE} ");
-        before.retain(|pattern| !pattern.starts_with(&store));
-        after.retain(|pattern| !pattern.starts_with(&store));
-
-        let errors = record.workers[worker].errors.iter();
-        Symptoms {
-            kind: applied.fault.kind,
-            node: applied.node,
-            before,
-            after,
-            errors: errors
-                .map(|error| without_identifiers(&error.text))
-                .collect(),
-        }
-    }
-}
 
 #[derive(Clone, Default)]
 pub(super) struct Plan {
@@ -59,16 +15,19 @@ pub(super) struct Plan {
     can_hold_twice: bool,
     /// The trials that wait for that.
     pending: Vec<Trial>,
-    seen: BTreeSet<Symptoms>,
 }
 
 impl Plan {
+    pub(super) fn can_hold_twice(&self) -> bool {
+        self.can_hold_twice
+    }
+
     pub(super) fn trials_after(&mut self, outcome: &Outcome, options: &Options) -> Vec<Trial> {
         let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
         if schedule.adds_round() {
             let mut workers = 0..schedule.workload.0.len();
             self.can_hold_twice |= workers.all(|worker| record.holds_left(worker, 2) == 0);
-        } else if options.adds_round() && can_go_on(outcome) {
+        } else if obstacle(outcome, options).is_none() {
             self.add_trials(outcome, options);
         }
         if self.can_hold_twice {
@@ -99,10 +58,7 @@ impl Plan {
             })
         };
         if let [only] = record.applied[..] {
-            if end_of_faults(record).is_some()
-                && precedes_round(only.from)
-                && self.seen.insert(Symptoms::of(record, &only))
-            {
+            if end_of_faults(record).is_some() && precedes_round(only.from) {
                 self.pending.push(trial(only.fault, only.prefix));
             }
         } else if record.applied.is_empty() && options.faults > 0 {
@@ -125,23 +81,31 @@ impl Plan {
     }
 }
 
-/// Whether a run of the usual workers ends with all of them alive, and the lock free.
-fn can_go_on(outcome: &Outcome) -> bool {
+/// What keeps a run from being repeated with one more round.
+pub(super) fn obstacle(outcome: &Outcome, options: &Options) -> Option<&'static str> {
     let schedule = &outcome.trial.schedule;
-    let mut properties = outcome
-        .violations
-        .iter()
-        .map(|violation| violation.property);
-    outcome.trial.priority != Priority::AddedWorker
-        && schedule.has_default_times()
-        && !schedule.has_threads
-        && !schedule.workload.0.contains(&Work::Endless)
-        && !outcome.has_diverged()
-        && outcome
-            .record
-            .workers
-            .iter()
-            .all(|conduct| conduct.exit.is_none())
-        && !properties
-            .any(|property| matches!(property, Property::StuckLock | Property::LeakedLock))
+    let mut workers = outcome.record.workers.iter();
+    let has_exit = workers.any(|conduct| conduct.exit.is_some());
+    let stays_taken = outcome.violations.iter().any(|violation| {
+        matches!(
+            violation.property,
+            Property::StuckLock | Property::LeakedLock
+        )
+    });
+    [
+        (!options.adds_round(), "a fixed number of rounds"),
+        (
+            outcome.trial.priority == Priority::AddedWorker,
+            "an added worker",
+        ),
+        (schedule.workload.0.contains(&Work::Endless), "endless work"),
+        (schedule.has_threads, "two threads"),
+        (schedule.fault_count() > 1, "two faults"),
+        (!schedule.has_default_times(), "a later start"),
+        (outcome.has_diverged(), "steps that did not repeat"),
+        (has_exit, "a worker that exits"),
+        (stays_taken, "a lock that stays taken"),
+    ]
+    .into_iter()
+    .find_map(|(applies, obstacle)| applies.then_some(obstacle))
 }

@@ -130,6 +130,7 @@ impl Subject for Workers {
 
     fn guard_run(&self, outcome: &mut Outcome, findings: &mut Findings) {
         added_worker::warn_under_old_contract(outcome, Rules::new(&self.options, findings));
+        self.note_missing_round(outcome, findings);
         let (record, schedule) = (&mut outcome.record, &outcome.trial.schedule);
         let (ends, policy) = (record.triggers.len(), self.options.policy);
         record.triggers.retain(|it| policy.tries_end(*it));
