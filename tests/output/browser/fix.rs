@@ -71,6 +71,10 @@ fn the_default_model_shows_the_refused_write() {
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
     chrome.wait_for("document.body.innerText.includes('Safety holds: Always no-grant-overlap')");
     assert!(chrome.holds(&select(".compared .pointer")));
+    assert_eq!(chrome.text("document.documentElement.lang"), "en-US");
+    let labels = "[...document.querySelectorAll('.drawing')].map(drawing => drawing.ariaLabel)";
+    let labels = chrome.text(&format!("{labels}.join('; ')"));
+    assert_eq!(labels, "Timeline; Timeline of the replay");
     // Fencing leaves two holders, and the second drawing must not hide that.
     let fixed = chrome.text(&format!("{}.textContent", select(".compared .diagram")));
     assert!(fixed.contains("note: belief-overlap") && !fixed.contains("violates stale"));

@@ -35,6 +35,8 @@ impl Steps<'_> {
 pub struct Figure<'a> {
     layouts: [Layout; 2],
     name: &'a str,
+    /// What a screen reader calls it.
+    label: &'static str,
     steps: Option<&'a Steps<'a>>,
     pointer: Option<(usize, &'a str)>,
 }
@@ -69,9 +71,14 @@ impl<'a> Figure<'a> {
         Figure {
             layouts,
             name,
+            label: "Timeline",
             steps,
             pointer,
         }
+    }
+
+    pub(super) fn with_label(self, label: &'static str) -> Figure<'a> {
+        Figure { label, ..self }
     }
 
     pub fn html(&self) -> String {
@@ -84,8 +91,9 @@ impl<'a> Figure<'a> {
             .pointer
             .map(|it| format!("<span class=\"key\">{}</span>", it.1));
         format!(
-            "<div class=\"drawing{tall}\" role=\"region\" aria-label=\"Timeline\">{}\
+            "<div class=\"drawing{tall}\" role=\"region\" aria-label=\"{}\">{}\
              </div><p class=\"tools\">{}<a class=\"save\" href=\"#\" download=\"{}.svg\">Save the drawing</a></p>",
+            self.label,
             String::from_iter(layouts),
             key.unwrap_or_default(),
             markup(self.name),
