@@ -8,6 +8,7 @@ use fencepost_loader::Model;
 use fencepost_search::fast::Distributed;
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0, require_same};
 use fencepost_search::{Abort, Engine, Failure, Fast, Findings, Limits, Pass};
+use fencepost_semantics::property::PropertyId;
 
 use crate::budget::{Budget, limited};
 use crate::notice::Notify;
@@ -190,8 +191,8 @@ impl Session {
         max_states: &dyn Fn(&Query, &Limits, usize) -> usize,
     ) -> Result<CheckResult, SearchError> {
         let mut engine = match self.backend {
-            Backend::Fast(engine) | Backend::Cluster(engine, _) => engine,
-            Backend::Interpreted(_) => Fast::default(),
+            Backend::Fast(engine) => engine,
+            Backend::Interpreted(_) | Backend::Cluster(..) => Fast::default(),
         };
         if plan.model.program.timing.is_none() {
             engine.threads = 1;
@@ -212,36 +213,53 @@ impl Session {
         })
     }
 
-    /// The options with the advice that process 0 wants, which depends on its reports.
+    /// In a cluster, these options with what process 0 accepts, denies and wants as advice.
     ///
     /// # Errors
-    /// If a process of the cluster has other plans.
-    pub fn agree(
+    /// If a peer is lost.
+    pub fn options_of_process_0(
         &self,
-        plans: &[Arc<CheckPlan>],
         options: &Options,
-    ) -> Result<Options, SearchError> {
+        plans: &[Arc<CheckPlan>],
+    ) -> Result<Option<Options>, SearchError> {
+        let Backend::Cluster(_, cluster) = &self.backend else {
+            return Ok(None);
+        };
+        let accept = Vec::from_iter(options.accept.iter().map(PropertyId::to_string));
+        let own = (
+            accept,
+            options.deny_warnings,
+            options.fixes,
+            options.try_faults,
+        );
+        let (accept, deny_warnings, fixes, try_faults) = on_process_0(Some(cluster), || own)
+            .map_err(|failure| (failure, plans[0].model.clone()))?;
+        Ok(Some(Options {
+            accept: accept.iter().map(|name| name.as_str().into()).collect(),
+            deny_warnings,
+            fixes,
+            try_faults,
+            ..options.clone()
+        }))
+    }
+
+    /// # Errors
+    /// If a process of the cluster has other plans.
+    pub fn require_same(&self, plans: &[Arc<CheckPlan>]) -> Result<(), SearchError> {
         let Backend::Cluster(engine, cluster) = &self.backend else {
-            return Ok(options.clone());
+            return Ok(());
         };
         let mut subject = String::new();
         for plan in plans {
             let passing = (
                 &plan.criterion,
-                plan.denies_warnings,
                 plan.model.format.number,
                 plan.any_clients.is_some(),
             );
             subject += &format!("{:?}", (&plan.model.program, &plan.properties, passing));
         }
-        let advice = require_same(cluster, &subject, engine.reductions)
-            .and_then(|()| on_process_0(Some(cluster), || (options.fixes, options.try_faults)));
-        let (fixes, try_faults) = advice.map_err(|failure| (failure, plans[0].model.clone()))?;
-        Ok(Options {
-            fixes,
-            try_faults,
-            ..options.clone()
-        })
+        require_same(cluster, &subject, engine.reductions)
+            .map_err(|failure| Box::new((failure, plans[0].model.clone())))
     }
 
     /// Advice survives a failed search, but the command must not survive a lost peer.

@@ -48,7 +48,15 @@ pub fn check<E>(
 ) -> Result<(Reports, Session), Error<E>> {
     let mut plans = options.plan(files).map_err(Error::Plan)?;
     let mut session = start(&plans.all).map_err(Error::Caller)?;
-    let options = session.agree(&plans.all, options).map_err(Error::Search)?;
+    let shared = session
+        .options_of_process_0(options, &plans.all)
+        .map_err(Error::Search)?;
+    // A process that cannot follow them has another model, which all report as a mismatch.
+    if let Some(Ok(same)) = shared.as_ref().map(|options| options.plan(files)) {
+        plans = same;
+    }
+    session.require_same(&plans.all).map_err(Error::Search)?;
+    let options = shared.as_ref().unwrap_or(options);
     session.budget.reserve_for(&plans.all);
     let mut show = |session: &Session, stage, checks: &[CheckResult]| {
         session

@@ -100,6 +100,23 @@ fn assert_single_process_report(processes: usize, arguments: &[&str], expected: 
 }
 
 #[test]
+#[ignore = "slow"]
+fn process_0_decides_what_is_accepted_and_denied() {
+    let accept = ["--accept", "stale-overwrite", "--accept", "lost-update"];
+    let deny = ["--deny-warnings"];
+    for (options, expected) in [([&accept[..], &deny], 0), ([&deny, &accept], 1)] {
+        let list = file(&hosts(2).join("\n"));
+        let member = |process: usize| {
+            let place = ["--hosts", path(&list), "--process", &process.to_string()];
+            start(&[&["--fencing", "off"], options[process], &place].concat())
+        };
+        for output in [0, 1].map(member).map(wait) {
+            assert_eq!(code(&output), Some(expected), "{}", stderr(&output));
+        }
+    }
+}
+
+#[test]
 #[ignore = "exhaustive"]
 fn two_processes_print_the_single_process_report() {
     for (fencing, expected) in [("off", 1), ("on", 0), ("reads", 0)] {
