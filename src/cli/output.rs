@@ -94,10 +94,7 @@ fn write(bytes: &[u8]) -> Result<(), CliError> {
 /// Write errors are ignored: there is nowhere left to report them.
 pub(super) fn emit_stderr(message: impl Into<Sanitised>) {
     let mut message = message.into();
-    // The marks of a diagnostic must stay below the code that it quotes.
-    if let Some((width, _)) = terminal_size_of(std::io::stderr())
-        && !message.as_str().contains("-->")
-    {
+    if let Some((width, _)) = terminal_size_of(std::io::stderr()) {
         message = terminal::fitted(&message, width.0.into());
     }
     let mut err = anstream::stderr().lock();

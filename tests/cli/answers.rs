@@ -15,6 +15,42 @@ fn a_report_on_variants_begins_with_what_breaks_and_repairs_the_lock() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_report_on_variants_has_one_line_for_each_and_one_fix() {
+    let text = shows(
+        &run("check redis-single"),
+        0,
+        &["The proofs assume: 2 clients"],
+    );
+    let list = text.split("\n\n").nth(2).unwrap();
+    assert_eq!(list.lines().count(), 12, "{text}");
+    assert_eq!(text.matches("(checked)").count(), 1, "{text}");
+    let rest = [
+        "With DEL instead of the script",
+        "--set compare=true`",
+        "no pause longer than 25 s",
+    ];
+    shows(&run("check redis-single --verbose"), 0, &rest);
+}
+
+#[test]
+fn a_row_that_says_never_has_a_negative_sentence() {
+    for options in ["", "--verbose"] {
+        let text = stdout(&run(&format!(
+            "check --fencing reads --set adversary.pauses=none {options}"
+        )));
+        let rows = Vec::from_iter(text.lines().filter_map(|line| line.split_once("  never  ")));
+        assert!(rows.len() >= 10, "{text}");
+        for (property, sentence) in rows {
+            let is_negative = sentence
+                .split(' ')
+                .any(|word| matches!(word, "no" | "never"));
+            assert!(is_negative, "{property}: {sentence}");
+        }
+    }
+}
+
+#[test]
 fn a_sound_first_variant_hides_no_broken_one() {
     let headline =
         "t: safe with pauses (variant fenced); LOST UPDATES with 1 pause (variant unfenced)";

@@ -53,6 +53,15 @@ fn every_report_fits_80_columns() {
     }
 }
 
+#[test]
+#[ignore = "needs script"]
+fn an_error_wraps_between_words() {
+    for options in ["--set job=45s", "--variant none", "--property none"] {
+        let text = in_terminal(80, &format!("\"$BINARY\" check redis-single {options}"));
+        assert!(text.starts_with("error: ") && widest(&text) <= 80, "{text}");
+    }
+}
+
 /// The search for progress takes seconds.
 #[test]
 #[ignore = "needs script"]

@@ -2,8 +2,8 @@
 //!
 //! All of it follows from the verdicts of this run. A variant's `kind` only decides which variant is named first.
 
-use fencepost_check::CheckResult;
 use fencepost_check::prelude::*;
+use fencepost_check::{CheckResult, Conclusion};
 use fencepost_document::wording::{for_a_shell, joined};
 use fencepost_loader::VariantKind;
 use indexmap::IndexMap;
@@ -18,8 +18,10 @@ pub struct Answer {
     pub tone: Tone,
     /// "LOST UPDATES with 1 pause (variant as-documented)".
     pub headline: String,
-    /// Sentences: the other faults that break the lock, and the fix.
-    pub details: Vec<String>,
+    /// A sentence about the other faults that break the lock.
+    pub(crate) other_triggers: Option<String>,
+    /// Sentences about the fix.
+    pub(crate) repair: Vec<String>,
     /// The worst variant of the headline.
     pub(crate) variant: Option<String>,
 }
@@ -59,12 +61,29 @@ impl Answer {
                 false => format!("{}; {}", clause(first), clause(worst)),
             },
             variant: worst.plan().variant.clone(),
-            details: other_triggers(&variants)
-                .into_iter()
-                .chain(repair(&variants).into_iter().filter(|_| with_fix))
-                .collect(),
+            other_triggers: other_triggers(&variants),
+            repair: if with_fix {
+                repair(&variants)
+            } else {
+                Vec::new()
+            },
         }
     }
+
+    /// The sentences after the headline.
+    pub fn details(&self) -> impl Iterator<Item = &String> {
+        self.other_triggers.iter().chain(&self.repair)
+    }
+}
+
+/// Whether the text report on the variants of one model has a checked fix in its answer.
+pub(crate) fn begins_with_fix(variants: &[&CheckResult]) -> bool {
+    let worst = variants.iter().map(|variant| Severity::of(variant)).max();
+    let has_fix = |variant: &&CheckResult| {
+        Some(Severity::of(variant)) == worst && variant.advice().fix.is_some()
+    };
+    let is_expected = |variant: &&CheckResult| variant.conclusion() == Conclusion::Holds;
+    variants.iter().all(is_expected) && variants.iter().any(has_fix)
 }
 
 /// Marks a variant that no current release can run.

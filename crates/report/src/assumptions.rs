@@ -81,6 +81,11 @@ impl Assumptions {
 
 /// The assumptions that most often decide a verdict: "2 clients; no message delay; faults: pauses".
 pub(super) fn in_brief(check: &CheckResult) -> String {
+    main_phrases(check).join("; ")
+}
+
+/// The parts of [`in_brief`].
+pub(super) fn main_phrases(check: &CheckResult) -> Vec<String> {
     let (model, program) = (&check.plan().model, &*check.plan().model.program);
     let mut clients = counted(program.clients.len(), "client");
     if check.any_clients().is_some() {
@@ -105,7 +110,7 @@ pub(super) fn in_brief(check: &CheckResult) -> String {
         phrases.push("a poller eventually wins a lock that is free infinitely often".to_owned());
     }
     phrases.retain(|it| !it.is_empty());
-    phrases.join("; ")
+    phrases
 }
 
 impl fmt::Display for Assumptions {

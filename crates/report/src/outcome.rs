@@ -87,6 +87,21 @@ impl VariantOutcome<'_> {
     }
 }
 
+/// What a single line must add to [`VariantOutcome::text`]: all that qualifies a pass, and whether
+/// a defect spares the data.
+pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
+    match Severity::of(check) {
+        Severity::Sound | Severity::Undecided => other_verdicts(check, None),
+        Severity::Defect if harm::is_ruled_out(check) => {
+            let mut text = "data safe".to_owned();
+            text.extend(check.plan().lacks_pauses().then_some(" without pauses"));
+            text.extend((!check.bounds().is_empty()).then_some(" within bounds"));
+            vec![text]
+        }
+        Severity::Defect | Severity::Harm => Vec::new(),
+    }
+}
+
 fn is_unknown(row: &PropertyResult) -> bool {
     matches!(row.verdict, Verdict::Unknown(_))
 }

@@ -213,15 +213,15 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
     let has_several = program.locks.len() > 1;
     match property {
         Property::GrantOverlap if has_shared => (
-            "leases overlap only as locks allow",
+            "no more leases overlap than allowed",
             "too many leases overlap",
         ),
         Property::DoubleGrant if has_shared => (
-            "quorums overlap only as locks allow",
+            "no more hold a quorum than allowed",
             "too many hold a quorum",
         ),
         Property::BeliefOverlap if has_shared => (
-            "holders overlap only as locks allow",
+            "no more act as holder than allowed",
             "too many act as holder",
         ),
         Property::GrantOverlap if has_several => (
@@ -270,7 +270,7 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "an effect happens twice for a job",
         ),
         Property::FalseRejection => (
-            "a valid holder's writes all pass",
+            "no valid holder's write is refused",
             "a valid holder's write is refused",
         ),
         Property::UnlockedWrite => (
@@ -278,7 +278,7 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "a write passes with no quorum",
         ),
         Property::BeliefWithoutEnd => (
-            "a holder without a quorum gives up",
+            "no endless hold without a quorum",
             "a holder without a quorum never stops",
         ),
         Property::StuckLock => (

@@ -37,21 +37,33 @@ pub fn fitted(text: &Sanitised, columns: usize) -> Sanitised {
     let columns = columns.max(NARROWEST);
     let (mut lines, mut result) = (text.as_str().split('\n').peekable(), Vec::new());
     while let Some(line) = lines.next() {
-        result.push(if display_width(line) <= columns {
-            line.to_owned()
-        } else if let Some(start) = command_start(line) {
-            folded_command(line, start, columns)
-        } else {
-            let indent = hanging_indent(line, columns);
-            let (mut paragraph, mut last) = (line.to_owned(), line);
-            while let Some(next) = lines.next_if(|it| continues(last, it, indent)) {
-                paragraph = format!("{paragraph} {}", next.trim_start());
-                last = next;
-            }
-            folded(paragraph.split_inclusive(' '), indent, columns, "\n")
-        });
+        result.push(
+            if display_width(line) <= columns || must_stay_aligned(line, columns) {
+                line.to_owned()
+            } else if let Some(start) = command_start(line) {
+                folded_command(line, start, columns)
+            } else {
+                let indent = hanging_indent(line, columns);
+                let (mut paragraph, mut last) = (line.to_owned(), line);
+                while let Some(next) = lines.next_if(|it| continues(last, it, indent)) {
+                    paragraph = format!("{paragraph} {}", next.trim_start());
+                    last = next;
+                }
+                folded(paragraph.split_inclusive(' '), indent, columns, "\n")
+            },
+        );
     }
     Sanitised::ours(&result.join("\n"))
+}
+
+/// Whether it is a line of code that a diagnostic quotes, or has marks for it beyond the edge.
+fn must_stay_aligned(line: &str, columns: usize) -> bool {
+    let Some((gutter, _)) = line.split_once('|') else {
+        return false;
+    };
+    let is_number_or_colour = |sign: char| sign.is_ascii_digit() || " \u{1b}[;m".contains(sign);
+    let marks = line.rfind('^').map(|at| display_width(&line[..=at]));
+    gutter.chars().all(is_number_or_colour) && marks.is_none_or(|end| end > columns)
 }
 
 /// Where a suggested command begins: after the indentation, or after a label.
@@ -154,6 +166,16 @@ mod tests {
         assert_eq!(
             at_60(&format!("{}\n  word\n  item", words(20))),
             format!("{}\n  {}\n  item", words(12), words(9))
+        );
+    }
+
+    #[test]
+    fn a_diagnostic_is_folded_around_its_code() {
+        let words = |count| vec!["word"; count].join(" ");
+        let code = format!("7 | {}\n  | {:65}^^^^ this", words(14), "");
+        assert_eq!(
+            at_60(&format!("{code}\n  = note: {}", words(12))),
+            format!("{code}\n  = note: {}\n    {}", words(10), words(2))
         );
     }
 

@@ -52,7 +52,7 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
 fn answer(model: &[CheckResult], is_only_model: bool) -> String {
     let answer = Answer::new(&Vec::from_iter(model), is_only_model);
     let headline = escaped(&format!("{}: {}", model[0].plan().name, answer.headline));
-    let details = String::from_iter(answer.details.iter().map(|it| prose(it) + "\n\n"));
+    let details = String::from_iter(answer.details().map(|it| prose(it) + "\n\n"));
     format!("**{headline}**\n\n{details}")
 }
 

@@ -7,11 +7,12 @@ use fencepost_check::{
 use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
 
+use crate::answer::begins_with_fix;
 use crate::block::Block;
 use crate::command::InvocationExt;
 use crate::options::ReportOptions;
 use crate::property_table::brief_violation;
-use crate::{explanation, fix, harm, outcome, variant_table, verdict, warning};
+use crate::{explanation, fix, harm, outcome, variant_list, variant_table, verdict, warning};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -52,7 +53,7 @@ pub(crate) fn block(
     let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
     let has_no_table = checks.iter().all(|check| check.fault_table().is_none());
     let untried = crate::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
-    let violations = of_data(&variants, is_one_model);
+    let violations = of_data(&variants, is_one_model && verbose);
     let has_violations = !violations.is_empty();
     let sentences = of_configurations(&others)
         .into_iter()
@@ -79,18 +80,23 @@ pub(crate) fn block(
         .collect();
     block.warnings = warning::in_brief(checks);
     // With several models, only an HTML report has asked for fixes.
-    if is_one_model {
+    if is_one_model && (verbose || !begins_with_fix(&variants)) {
         block.fix = fixes(&variants);
     }
     if !verbose && !variants.is_empty() {
-        let has_faults = variants
-            .iter()
-            .any(|it| fencepost_check::faults::are_relevant(&it.plan().model.program));
-        block.scope.push(String::from(match has_faults {
-            _ if variants.len() == 1 => "--verbose lists all verdicts, assumptions and bounds.",
-            true => "Each variant has its own faults. --verbose describes them, with all verdicts and bounds.",
-            false => "--verbose describes each variant, with all verdicts and bounds.",
-        }));
+        if is_one_model {
+            block
+                .scope
+                .extend(variant_list::shared_assumptions(&variants));
+        }
+        if variants.len() > 1 {
+            block
+                .scope
+                .push("Each variant has its own assumptions and bounds.".to_owned());
+        }
+        block
+            .scope
+            .push("--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned());
     }
     let unrecorded = checks.iter().find(|it| lacks_expect(it));
     block

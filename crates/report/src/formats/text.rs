@@ -126,7 +126,7 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
 }
 
 /// What breaks the lock and what repairs it. The expectations come first only if they decide the exit code.
-fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint) -> String {
+fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose: bool) -> String {
     let paragraph = |text: &str| wrapped(&printable(text), "", "  ");
     let painted = |tone: Tone, text: &str| paint.by_result(tone, &paragraph(text));
     let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
@@ -143,7 +143,9 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint) -> Stri
             answer.tone,
             &format!("{}: {}{older}", plan.name, answer.headline),
         ));
-        lines.extend(answer.details.iter().map(|it| paragraph(it)));
+        // The list of variants has the other faults, but the table of `--verbose` does not.
+        let others = answer.other_triggers.iter().filter(|_| verbose);
+        lines.extend(others.chain(&answer.repair).map(|text| paragraph(text)));
         lines.push(String::new());
         lines.extend(summary);
         lines.push(painted(tone, &format!("The verdicts are {expectations}:")));
@@ -164,7 +166,7 @@ fn variants(
     options: &ReportOptions,
     verbose: bool,
 ) -> String {
-    let mut text = opening(variants, is_only_model, options.paint());
+    let mut text = opening(variants, is_only_model, options.paint(), verbose);
     let _ = writeln!(
         text,
         "\n{}",

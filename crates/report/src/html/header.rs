@@ -79,12 +79,7 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
             "<dt>Result</dt><dd><b>{}</b></dd>",
             prose(&answer.headline)
         );
-        html.extend(
-            answer
-                .details
-                .iter()
-                .map(|it| format!("<dd>{}</dd>", prose(it))),
-        );
+        html.extend(answer.details().map(|it| format!("<dd>{}</dd>", prose(it))));
     }
     // The answer names one fix.
     let fixes = if answer.is_some() {

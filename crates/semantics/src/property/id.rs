@@ -156,7 +156,7 @@ impl PropertyId {
                 "no running client asks for ever while only others get the lock".to_owned()
             }
             PropertyId::Assertions => "no `assert` ever fails".to_owned(),
-            _ if self.is_leak(program) => "only a healthy holder keeps a lock".to_owned(),
+            _ if self.is_leak(program) => "no unhealthy holder keeps a lock".to_owned(),
             PropertyId::Named(name) => self
                 .declaration(program)
                 .map_or(*name, |it| it.summary.as_ref().unwrap_or(&it.formula))
@@ -186,15 +186,15 @@ fn sentences(property: Property, program: &Program) -> (&'static str, &'static s
         .any(|it| program.sharing.is_shared(it));
     match property {
         Property::GrantOverlap if has_shared => (
-            "leases of one server overlap only as their locks allow",
+            "no more leases of one server overlap than their locks allow",
             "more leases of one server overlap than their locks allow",
         ),
         Property::DoubleGrant if has_shared => (
-            "clients hold live quorums together only as their locks allow",
+            "no more clients hold a live quorum at once than their locks allow",
             "more clients hold a live quorum at once than their locks allow",
         ),
         Property::BeliefOverlap if has_shared => (
-            "clients act as holders together only as their locks allow",
+            "no more clients act as holders at once than their locks allow",
             "more clients act as holders at once than their locks allow",
         ),
         Property::GrantOverlap if program.locks.len() > 1 => (

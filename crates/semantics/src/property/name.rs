@@ -176,12 +176,14 @@ impl Property {
             Property::FalseRejection => {
                 "the newest holder's write is never refused under a live lease"
             }
-            Property::UnlockedWrite => "every accepted write came from a client with a live quorum",
+            Property::UnlockedWrite => {
+                "no write is ever accepted from a client without a live quorum"
+            }
             Property::BeliefWithoutEnd => {
                 "no running client acts as holder for ever without a quorum"
             }
             Property::StuckLock => {
-                "whenever a client keeps asking, somebody gets the lock again or a healthy holder keeps it"
+                "no client asks for ever while nobody gets the lock and no healthy holder keeps it"
             }
             Property::WorkDone => {
                 "whenever a client keeps asking, a write is accepted again or another, healthy holder keeps the lock"
