@@ -47,24 +47,32 @@ pub fn predicate(id: PropertyId, program: &Program, word: &'static str) -> &'sta
 
 /// What a proof shows: "no update is lost", "stuck-lock cannot happen", "work-done holds".
 pub fn claim(id: PropertyId, program: &Program) -> String {
-    match id.built_in() {
-        Some(Property::StaleOverwrite) => "no write is stale".to_owned(),
-        Some(Property::LostUpdate) => "no update is lost".to_owned(),
-        Some(Property::StaleRead) => "no read is stale".to_owned(),
-        Some(Property::DuplicateEffect) => "no effect happens twice".to_owned(),
-        _ if names_failure(id, program) => format!("{id}{IMPOSSIBLE}"),
-        _ if id == PropertyId::Assertions => "all assertions hold".to_owned(),
-        _ => format!("{id} holds"),
+    match about_data(id) {
+        Some(claim) => claim.to_owned(),
+        None if names_failure(id, program) => format!("{id}{IMPOSSIBLE}"),
+        None if id == PropertyId::Assertions => "all assertions hold".to_owned(),
+        None => format!("{id} holds"),
+    }
+}
+
+fn about_data(id: PropertyId) -> Option<&'static str> {
+    match id.built_in()? {
+        Property::StaleOverwrite => Some("no write is stale"),
+        Property::LostUpdate => Some("no update is lost"),
+        Property::StaleRead => Some("no read is stale"),
+        Property::DuplicateEffect => Some("no effect happens twice"),
+        _ => None,
     }
 }
 
 /// The [`claim`] of several proofs: "grant-overlap and double-grant cannot happen, and work-done holds".
 pub fn claims(properties: &[PropertyId], program: &Program) -> String {
     let (mut impossible, mut others) = (Vec::new(), Vec::new());
-    for claim in properties.iter().map(|it| claim(*it, program)) {
-        match claim.strip_suffix(IMPOSSIBLE) {
-            Some(name) => impossible.push(name.to_owned()),
-            None => others.push(claim),
+    for &id in properties {
+        if names_failure(id, program) && about_data(id).is_none() {
+            impossible.push(id.to_string());
+        } else {
+            others.push(claim(id, program));
         }
     }
     let impossible = (!impossible.is_empty()).then(|| joined(impossible, "and") + IMPOSSIBLE);

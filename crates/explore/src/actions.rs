@@ -9,6 +9,7 @@ use fencepost_search::Counterexample;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
+use fencepost_trace::rounding::with_precision;
 
 use crate::content::Content;
 use crate::position::{Action, Position};
@@ -98,7 +99,8 @@ impl Content {
             .max_by_key(|it| it.0)?;
         let rest: Vec<_> = events().skip(length).cloned().collect();
         let trace = known.branch(length, &rest).ok()?;
-        let text = trace.describe_episode(rest.len() - last..rest.len());
+        let text =
+            with_precision(&trace, &self.precision).describe_episode(rest.len() - last..rest.len());
         Some((trace, text))
     }
 }

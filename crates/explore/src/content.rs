@@ -23,7 +23,7 @@ use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo,
 use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
-use fencepost_trace::rounding::Rounding;
+use fencepost_trace::rounding::{Precision, precision_for};
 use serde::Serialize;
 
 use crate::menu::Menu;
@@ -67,7 +67,7 @@ pub(super) struct Content {
     #[serde(skip)]
     pub replays: Vec<Arc<Trace>>,
     #[serde(skip)]
-    pub rounding: Rounding,
+    pub precision: Precision,
 }
 
 /// The verdict on one property.
@@ -128,7 +128,7 @@ impl Content {
             product: product.clone(),
             observers: Vec::new(),
             shortcuts: HashMap::new(),
-            rounding: Rounding::default(),
+            precision: Precision::default(),
             replays: vec![Arc::new(Trace::beginning(&product))],
         };
         content.add(&product, &items);
@@ -143,7 +143,7 @@ impl Content {
                 content.observers.push(product.clone());
             }
         }
-        content.rounding = Rounding::of_all(content.replays.iter().map(|it| &**it));
+        content.precision = precision_for(content.replays.iter().map(|it| &**it));
         content
     }
 

@@ -1,6 +1,7 @@
 //! Describes the actions of a state so that no two read the same.
 
 use fencepost_trace::details::StepDetails;
+use fencepost_trace::rounding::with_precision;
 use fencepost_trace::{Trace, time};
 
 use crate::content::Content;
@@ -16,8 +17,9 @@ pub(super) struct Tried {
 impl Tried {
     /// The label after the time at which the action ends.
     pub(super) fn with_time(&self, content: &Content) -> String {
-        let time = time::instant(self.trace.program(), self.trace.last_tick());
-        format!("[{}] {}", content.rounding.apply(&time), self.label)
+        let shown = with_precision(&self.trace, &content.precision);
+        let time = time::instant(shown.program(), shown.last_tick());
+        format!("[{time}] {}", self.label)
     }
 }
 
@@ -33,7 +35,6 @@ impl Content {
     pub(super) fn choices(&self, path: &[Action], actions: &[Action]) -> Vec<Option<Tried>> {
         let choice = |action: &Action| {
             let (trace, label) = self.ending(&[path, std::slice::from_ref(action)].concat())?;
-            let label = self.rounding.apply(&label);
             Some(Tried { trace, label })
         };
         let mut choices = Vec::from_iter(actions.iter().map(choice));

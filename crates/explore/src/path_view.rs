@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::details::SourceLine;
+use fencepost_trace::rounding::with_precision;
 use fencepost_trace::svg::Diagram;
 use fencepost_trace::{StateDescription, Trace, describe_node, time};
 use serde::Serialize;
@@ -57,14 +58,13 @@ impl PathView {
         trace: &Trace,
         diagram: &Diagram,
     ) -> PathView {
+        let shown = with_precision(trace, &content.precision);
         let state = |steps: Range<usize>, at: &Position| {
             let (before, now) = (trace.before(steps.start), trace.before(steps.end));
             let details = content.details(trace, steps.clone());
             StateView {
                 time: trace.time_before(steps.end),
-                when: content
-                    .rounding
-                    .apply(&time::short(trace.program(), trace.time_before(steps.end))),
+                when: time::short(shown.program(), trace.time_before(steps.end)),
                 steps: steps.end,
                 table: describe_node(trace, now),
                 description: StateDescription::new(trace, before, now).after(&details),
@@ -81,9 +81,7 @@ impl PathView {
         let mut steps = 0..0;
         for (action, target) in path.iter().zip(&positions[1..]) {
             steps = steps.end..steps.end + action.events.len();
-            let what = content
-                .rounding
-                .apply(&trace.describe_episode(steps.clone()));
+            let what = shown.describe_episode(steps.clone());
             view.steps.push(Step::new(
                 content,
                 what,

@@ -2,14 +2,24 @@
 
 use crate::program::Program;
 use crate::resolve::declaration::{LocatedDiagnostic, ModelDecl};
-use crate::syntax::ast::Code;
+use crate::syntax::ast::{Code, Span};
 use crate::syntax::diagnostic;
 
 /// An error in a code text.
 pub type Diagnostic = diagnostic::Diagnostic<String>;
 
 /// A diagnostic with the source or declaration that it refers to.
-pub type Located = LocatedDiagnostic<String>;
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Located {
+    /// The code text: a position in [`ModelDecl::sources`]. `None` if it is not about code.
+    pub source: Option<u16>,
+    /// The error, whose span refers to `source`.
+    pub diagnostic: Diagnostic,
+    /// A secondary span in the same source, with its label.
+    pub beside: Option<(Span, String)>,
+    /// The `place` of the declaration at fault.
+    pub parameter: Option<u32>,
+}
 
 /// As [`crate::parse`].
 pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {

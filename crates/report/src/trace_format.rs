@@ -1,6 +1,6 @@
 //! Counterexample formats: names, file extensions and dispatch to the renderers.
 
-use fencepost_trace::{itf, json, mermaid, svg, timeline};
+use fencepost_trace::{itf, json, mermaid, rounding, svg, timeline};
 
 use crate::case::metadata;
 use crate::command::InvocationExt;
@@ -89,7 +89,8 @@ pub fn draw(
         TraceFormat::Timeline => text(case, invocation),
         TraceFormat::Svg => {
             let notes = super::html::notes(case.check);
-            let drawing = svg::Drawing::new(trace, Some(case.row.check()), &notes);
+            let trace = rounding::rounded(trace);
+            let drawing = svg::Drawing::new(&trace, Some(case.row.check()), &notes);
             drawing.diagram("", svg::WIDTH).svg
         }
         TraceFormat::Html => {

@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 
 use fencepost_document::collections::OrderBy;
-use fencepost_semantics::interpreter::{Event, runs_action};
+use fencepost_language::program::clocks::Rate;
+use fencepost_semantics::interpreter::{Event, Observation, runs_action};
 use fencepost_trace::event_wordings;
 
 use crate::executor::Executor;
@@ -114,11 +115,14 @@ impl Executor<'_> {
 
     /// Prefers the initial state with accurate clocks and each variable's first value.
     pub(super) fn true_time(&self, enabled: &[Event]) -> Option<Event> {
+        let is_skew = |seen: &Observation| {
+            matches!(*seen, Observation::ClockSet { rate, ahead, .. }
+                if ahead != 0 || rate != Rate::TRUE)
+        };
         let is_true = |event: &&Event| {
-            let wordings = event_wordings(&self.product, &self.node, event);
-            wordings
-                .first()
-                .is_some_and(|description| description.ends_with("all clocks show true time"))
+            let mut seen = Vec::new();
+            let step = self.product.step_for_people(&self.node, event, &mut seen);
+            step.is_ok() && !seen.iter().any(is_skew)
         };
         let truth = enabled.iter().find(is_true);
         truth.or(enabled.first()).cloned()

@@ -8,7 +8,7 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{CheckId, carrier};
 
 use super::narrate::network::Delivery;
-use super::rounding::Rounding;
+use super::rounding::rounded;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
 use super::timeline::rows::{Line, unmarked};
@@ -18,6 +18,7 @@ use super::{Trace, clocks, phrase, time, timeline};
 #[must_use]
 pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
     let property = carrier::resolve(trace.program(), property);
+    let trace = &*rounded(trace);
     let mut diagram = Diagram {
         trace,
         text: "sequenceDiagram\n".to_string(),
@@ -37,7 +38,7 @@ pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
             }
         }
     }
-    Rounding::of(trace).apply(&diagram.text)
+    diagram.text
 }
 
 struct Diagram<'a> {

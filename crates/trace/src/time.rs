@@ -5,7 +5,7 @@ use fencepost_document::wording::counted;
 use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_language::program::{Program, Ticks};
 
-use crate::Frame;
+use crate::{Frame, rounding};
 
 /// The length of a time in the program or in an observation.
 pub(crate) fn length(program: &Program, time: Ticks) -> u64 {
@@ -40,7 +40,12 @@ pub fn unit(program: &Program) -> Option<&'static str> {
 
 /// An instant, clock reading or clock offset in a table: "10", "30.001 s".
 pub fn short(program: &Program, time: impl Into<i128>) -> String {
-    let time = time.into();
+    let mut time = time.into();
+    if let Some(precision) = rounding::precision(program)
+        && let Ok(size) = u64::try_from(time.abs())
+    {
+        time = time.signum() * i128::from(precision.round(size));
+    }
     match program.timing {
         Some(_) => Nanos::try_from(time).map_or_else(|_| format!("{time} ns"), format),
         None => time.to_string(),

@@ -15,6 +15,7 @@ pub mod network;
 pub mod operands;
 pub mod partition;
 pub mod pauses;
+pub mod precision;
 pub mod properties;
 pub mod sharing;
 pub mod site;

@@ -5,6 +5,7 @@
 pub use fencepost_document::duration::{MAX_DURATION, Nanos};
 use fencepost_document::wording::counted;
 
+use crate::program::precision::Precision;
 use crate::program::stamps::Stamps;
 use crate::program::{Program, Ticks, Type};
 
@@ -28,6 +29,8 @@ pub struct Timing {
     pub pause_gaps: Vec<Nanos>,
     /// What its instants are compared with.
     pub stamps: Stamps,
+    /// How the texts about a trace round its times. Without it they are exact. No search reads it.
+    pub precision: Option<Precision>,
 }
 
 /// The values of [`Timing::in_flight`] that a search tries, in order.
@@ -43,6 +46,7 @@ impl Timing {
             in_flight: IN_FLIGHT[0],
             pause_gaps: Vec::new(),
             stamps: Stamps::default(),
+            precision: None,
         }
     }
 

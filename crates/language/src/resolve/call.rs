@@ -3,6 +3,7 @@
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::{counted, listed, quoted};
 
+use super::declaration::Dependency;
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
@@ -500,7 +501,9 @@ impl Lower<'_, '_> {
                 n => format!("{n} values"),
             };
             let title = format!("{} returns {has}, not {targets}", quoted(&name));
-            self.report.error(span, title);
+            self.report
+                .error(span, title)
+                .depends_on(Dependency::Operation(name));
             return None;
         }
         if values.is_empty() || targets == 0 {
@@ -511,6 +514,7 @@ impl Lower<'_, '_> {
             let title = format!("{} returns {values}", quoted(&name));
             self.report
                 .error(span, title)
+                .depends_on(Dependency::Operation(name))
                 .help("take all of them: `a, b = …`");
             return None;
         }
@@ -553,10 +557,12 @@ impl Lower<'_, '_> {
                 } else {
                     "several values"
                 };
-                self.report.error(
-                    &gather.span,
-                    format!("{} returns {has}, not one", quoted(name)),
-                );
+                self.report
+                    .error(
+                        &gather.span,
+                        format!("{} returns {has}, not one", quoted(name)),
+                    )
+                    .depends_on(Dependency::Operation(name.to_owned()));
                 return None;
             }
         };
@@ -580,6 +586,7 @@ impl Lower<'_, '_> {
             );
             self.report
                 .error(&gather.span, title)
+                .depends_on(Dependency::Operation(name.to_owned()))
                 .help("`same of` is the value if all are the same");
             return None;
         }

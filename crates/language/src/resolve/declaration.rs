@@ -4,7 +4,6 @@
 //! strings; [`crate::resolve()`] checks them.
 
 use fencepost_document::fraction::Fraction;
-use fencepost_document::help::Help;
 
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
@@ -327,13 +326,24 @@ pub struct JumpDecl {
 
 /// A diagnostic with the source or declaration that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LocatedDiagnostic<H = Help> {
+pub struct LocatedDiagnostic {
     /// The code text: a position in [`ModelDecl::sources`]. `None` if it is not about code.
     pub source: Option<u16>,
     /// The error, whose span refers to `source`.
-    pub diagnostic: Diagnostic<H>,
+    pub diagnostic: Diagnostic,
     /// A secondary span in the same source, with its label.
     pub beside: Option<(ast::Span, String)>,
     /// The `place` of the declaration at fault, such as a [`Parameter`] or [`FaultDecl`].
     pub parameter: Option<u32>,
+    /// What decides whether it is an error, besides the underlined code.
+    pub depends_on: Option<Dependency>,
+}
+
+/// Code whose repair may remove an error elsewhere.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Dependency {
+    /// The operation of this name.
+    Operation(String),
+    /// Any code, which could use what is reported as unused.
+    AllCode,
 }

@@ -6,7 +6,7 @@ use fencepost_document::collections::OrderBy;
 use fencepost_document::help::Help;
 use fencepost_document::wording::{did_you_mean, listed};
 
-use crate::resolve::declaration::LocatedDiagnostic;
+use crate::resolve::declaration::{Dependency, LocatedDiagnostic};
 use crate::syntax::ast::{Name, Span};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::limits::Limit;
@@ -78,6 +78,7 @@ impl Diagnostics {
             source: self.source,
             diagnostic: limit.error(span),
             beside: None,
+            depends_on: None,
             parameter: None,
         });
     }
@@ -132,6 +133,7 @@ impl Diagnostics {
             source,
             diagnostic: Diagnostic::new(span, title, ""),
             beside: None,
+            depends_on: None,
             parameter,
         };
         DiagnosticBuilder {
@@ -211,6 +213,10 @@ impl DiagnosticBuilder<'_> {
     /// Also points to a declaration in the TOML, by location key.
     pub(super) fn declared_at(self, place: Option<u32>) -> Self {
         self.change(|located| located.parameter = place)
+    }
+
+    pub(super) fn depends_on(self, dependency: Dependency) -> Self {
+        self.change(|located| located.depends_on = Some(dependency))
     }
 
     /// Adds a secondary span.

@@ -56,7 +56,7 @@ use fencepost_document::wording::quoted;
 
 use crate::analysis::live_variables;
 use crate::program::{ClassId, CounterClass, Lock, Program, Type};
-use declaration::{LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
+use declaration::{Dependency, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
 use diagnostics::Diagnostics;
 use duration_table::DurationTable;
 pub use duration_table::{Remark, RemarkKind, resolve_timed};
@@ -250,6 +250,7 @@ fn unused(env: &Env<'_>, report: &mut Diagnostics) {
             let title = format!("nothing uses the parameter {}", quoted(&parameter.name));
             report
                 .in_declaration(parameter.place, title)
+                .depends_on(Dependency::AllCode)
                 .help("use it in code, or leave it out");
         }
     }
@@ -264,7 +265,9 @@ fn unused(env: &Env<'_>, report: &mut Diagnostics) {
             let key = (text.source, (*name).to_string());
             if !env.used_procedures.contains(&key) {
                 let title = format!("nothing uses the procedure {}", quoted(name));
-                report.error(&procedure.name.span, title);
+                report
+                    .error(&procedure.name.span, title)
+                    .depends_on(Dependency::AllCode);
             }
         }
     }

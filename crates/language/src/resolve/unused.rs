@@ -6,6 +6,7 @@
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::quoted;
 
+use super::declaration::Dependency;
 use super::diagnostics::Diagnostics;
 use super::env::{Assigned, Env, Variable, VariableEnv, declared, innermost};
 use super::lower::{Lower, ResolvedPlace};
@@ -54,6 +55,7 @@ pub(super) fn unread(env: &Env<'_>, report: &mut Diagnostics) {
             let title = format!("nothing reads {}", quoted(&declared.name));
             report
                 .error(&declared.span, title)
+                .depends_on(Dependency::AllCode)
                 .help("remove it or use it");
         }
     }
@@ -67,6 +69,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     let title = format!("{} is assigned but never read", quoted(name));
     let error = report
         .error(&assigned.span, title)
+        .depends_on(Dependency::AllCode)
         .label("an undeclared name");
     let is_elsewhere = env.assigned.iter().any(|(other, known)| {
         known.source == assigned.source

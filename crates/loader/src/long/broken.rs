@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use fencepost_document::node::Node;
 use fencepost_document::{Errors, SpecError};
-use fencepost_language::resolve::declaration::{LocatedDiagnostic, ModelDecl};
+use fencepost_language::resolve::declaration::{Dependency, LocatedDiagnostic, ModelDecl};
 use fencepost_language::syntax::ast::Span;
 use fencepost_language::syntax::diagnostic::Diagnostic;
 use fencepost_language::syntax::tokens::{self, Line};
@@ -115,13 +115,13 @@ impl Broken {
         let underlined = code.and_then(|it| it.text.get(span.clone()));
         let underlined = tokens::lines(underlined.unwrap_or_default());
         let mut mentioned = underlined.iter().flat_map(|it| &it.tokens);
-        // Skipped code may use a name, also by way of a procedure.
-        let title = &found.diagnostic.title;
-        let is_unused = title.starts_with("nothing ") || title.ends_with(" never read");
-        let subject = title.strip_prefix('`').and_then(|it| it.split('`').next());
+        let needs_skipped_code = match &found.depends_on {
+            Some(Dependency::AllCode) => true,
+            Some(Dependency::Operation(name)) => self.names.contains(name),
+            None => false,
+        };
         (is_service || !self.lacks_service)
-            && subject.is_none_or(|it| !self.names.contains(it))
-            && !is_unused
+            && !needs_skipped_code
             && !underlined.is_empty()
             && !self.spans.iter().any(is_skipped)
             && !mentioned.any(|it| self.names.contains(it.text))

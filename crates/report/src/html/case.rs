@@ -6,7 +6,7 @@ use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
-use fencepost_trace::rounding::Rounding;
+use fencepost_trace::rounding::rounded;
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
 
@@ -29,7 +29,10 @@ pub(super) fn section(
     is_in_block: bool,
     invocation: &Invocation,
 ) -> String {
-    let rounding = Rounding::of(&case.trace);
+    let case = &Replayed {
+        trace: rounded(&case.trace).into_owned(),
+        ..*case
+    };
     let [above, below] = match is_in_block {
         true => [
             String::new(),
@@ -41,10 +44,10 @@ pub(super) fn section(
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
         above,
-        execution(case, comparison, id, rounding.apply(&steps(case))),
+        execution(case, comparison, id, steps(case)),
         below,
-        rounding.apply(&writes(case)),
-        rounding.apply(&leases(case)),
+        writes(case),
+        leases(case),
         "</section>\n".to_string(),
     ]
     .concat()

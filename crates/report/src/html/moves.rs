@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
-use fencepost_trace::rounding::Rounding;
+use fencepost_trace::rounding::rounded;
 use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::{capital, time};
 use serde::Serialize;
@@ -38,13 +38,13 @@ impl<'a> Moves<'a> {
             .violation(case.row.check())
             .unwrap_or(trace.steps.len());
         let (end, name) = (trace.steps.len(), case.row.name());
-        let rounding = Rounding::of(trace);
+        let shown = rounded(trace);
         let steps = episodes.iter().map(|it| {
             let mut title = format!(
                 "{} of {end}, {}: {}{}",
                 capital(&numbered(it.clone())),
-                time::instant(trace.program(), trace.time_before(it.end)),
-                trace.describe_episode(it.clone()),
+                time::instant(shown.program(), trace.time_before(it.end)),
+                shown.describe_episode(it.clone()),
                 suffix(case, trace.steps[it.end - 1].violated),
             );
             if let Some(from) = trace.loop_from.filter(|_| it.end == end) {
@@ -52,10 +52,7 @@ impl<'a> Moves<'a> {
                 title += &format!("; repeating {cycle} for ever violates {name}");
             }
             let details = trace.details(it.end - 1, &case.row.model().sources).rows();
-            Move {
-                title: rounding.apply(&title),
-                details,
-            }
+            Move { title, details }
         });
         Moves {
             id,

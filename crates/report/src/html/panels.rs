@@ -10,6 +10,7 @@ use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 use fencepost_trace::escape::markup;
+use fencepost_trace::rounding::rounded;
 use fencepost_trace::svg::Drawing;
 
 use super::code;
@@ -85,7 +86,8 @@ impl Panels<'_> {
     }
 
     pub(super) fn own(&self, is_compared: bool) -> Figure<'_> {
-        let drawing = Drawing::new(self.trace, self.violated, self.notes);
+        let trace = rounded(self.trace);
+        let drawing = Drawing::new(&trace, self.violated, self.notes);
         let comparison = self.comparison.filter(|_| is_compared);
         let pointer = comparison.and_then(|it| Some((it.original_step?, pointer_label(it))));
         Figure::new(&drawing, self.id, self.width, Some(&self.steps), pointer)
@@ -98,9 +100,11 @@ impl Panels<'_> {
 
     fn compared(&self, comparison: &Comparison) -> Tab {
         let name = format!("{}.compared", self.id);
-        let drawing = Drawing::new(&comparison.trace, None, self.notes);
+        let trace = rounded(&comparison.trace);
+        let drawing = Drawing::new(&trace, None, self.notes);
         let pointer = comparison.step.map(|it| (it, pointer_label(comparison)));
-        let figure = Figure::new(&drawing, &name, self.width, None, pointer);
+        let figure = Figure::new(&drawing, &name, self.width, None, pointer)
+            .with_label("Timeline of the replay");
         let kind = if comparison.is_fix { "the fix, " } else { "" };
         Tab {
             name: "compared",

@@ -18,7 +18,7 @@ use fencepost_semantics::interpreter::{Event, EventKind};
 use fencepost_semantics::property::CheckId;
 
 use crate::narrate::grouped;
-use crate::rounding::Rounding;
+use crate::rounding::rounded;
 use crate::rule::Rule;
 use crate::slice::Slice;
 use crate::{Trace, phrase, timers};
@@ -81,6 +81,7 @@ impl CodeListing {
     /// step. `sources` are those of the model.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, sources: &[Source]) -> CodeListing {
+        let trace = &*rounded(trace);
         let slice = violated.and_then(|it| Slice::of(trace, it));
         let slice = slice.map(|it| with_timers(trace, it));
         let positions = match &slice {
@@ -101,7 +102,7 @@ impl CodeListing {
             None => steps.collect(),
         };
 
-        let (mut blocks, rounding) = (blocks::of(trace.program(), sources), Rounding::of(trace));
+        let mut blocks = blocks::of(trace.program(), sources);
         for step in &steps {
             let position = step.execution.position;
             for (index, line) in step.lines.iter().enumerate() {
@@ -114,7 +115,7 @@ impl CodeListing {
                     line.marks.push(Mark {
                         position,
                         who: who(trace, position),
-                        effects: effects.iter().map(|it| rounding.apply(it)).collect(),
+                        effects,
                     });
                 }
             }

@@ -28,7 +28,7 @@ use fencepost_oracle::Witness;
 use fencepost_semantics::property::{CheckId, Property, carrier};
 
 use crate::Trace;
-use crate::rounding::Rounding;
+use crate::rounding::rounded;
 use crate::slice::{Criteria, Slice};
 use crate::timeline::View;
 use crate::witness::witness;
@@ -56,6 +56,7 @@ impl Explanation {
     /// Quotes the model's code if the view has its sources.
     #[must_use]
     pub fn of(trace: &Trace, property: CheckId, view: View<'_>) -> Explanation {
+        let trace = &*rounded(trace);
         let name = trace.property_name(property);
         let without_cause = |cause| Explanation {
             cause,
@@ -100,11 +101,10 @@ impl Explanation {
         }
         let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
         let cause = facts::paragraph(&facts, room) + &harm;
-        let rounding = Rounding::of(trace);
         Explanation {
-            cause: rounding.apply(&cause),
             lines: context.lines_in(&cause),
-            notes: notes.iter().map(|it| rounding.apply(it)).collect(),
+            cause,
+            notes,
         }
     }
 

@@ -148,7 +148,7 @@ impl Narrator<'_> {
             EventKind::Time(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
             EventKind::Time(TimeEvent::Repeat(time)) => out.summary.push(format!(
                 "the last round repeats for {}",
-                fencepost_document::duration::format(time)
+                time::short(program, time)
             )),
             EventKind::Time(TimeEvent::Delay(time)) => {
                 out.summary.push(time::passes(program, time.unsigned_abs()));

@@ -11,6 +11,7 @@ use super::request::finds_timeout;
 use super::{Narration, Narrator};
 use crate::phrase::{self, plain, prefixed};
 use crate::timeline::cell::{TextStyle, assignment};
+use crate::timeline::row::ThreadPrefix;
 use crate::{changes, variables};
 
 impl Narrator<'_> {
@@ -35,7 +36,10 @@ impl Narrator<'_> {
         if let Some((name, (_, lane, _))) =
             phrase::thread_of_several(self.program, thread).zip(out.row.actions.first_mut())
         {
-            *lane = format!("{name}: {lane}");
+            let prefix = format!("{name}: ");
+            lane.insert_str(0, &prefix);
+            let len = prefix.len();
+            out.row.threads.insert(client, ThreadPrefix { thread, len });
         }
         self.leases(out);
     }

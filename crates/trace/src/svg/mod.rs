@@ -26,6 +26,7 @@ use std::ops::Range;
 use fencepost_semantics::property::{CheckId, PropertyId};
 
 use super::Trace;
+use crate::rounding::rounded;
 use figures::Figures;
 use lanes::{Lanes, Owners};
 use rows::Rows;
@@ -43,7 +44,8 @@ pub struct Drawing<'a> {
 
 impl<'a> Drawing<'a> {
     /// If the trace is a counterexample to `violated`, the steps on which that does not depend are grey. A violation
-    /// is red, unless its property is among the `notes`.
+    /// is red, unless its property is among the `notes`. Times are exact, unless the trace is
+    /// [`rounded`].
     #[must_use]
     pub fn new(
         trace: &'a Trace,
@@ -105,7 +107,7 @@ impl Diagram {
     /// The [`Drawing::diagram`] of the usual width, without notes.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, id: &str) -> Diagram {
-        Drawing::new(trace, violated, &[]).diagram(id, WIDTH)
+        Drawing::new(&rounded(trace), violated, &[]).diagram(id, WIDTH)
     }
 
     /// The y range of the rows of these steps; `None` if there are no steps. Folded steps share a
@@ -149,6 +151,7 @@ pub fn draw(trace: &Trace) -> String {
 /// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
 #[must_use]
 pub fn picture(trace: &Trace, id: &str) -> Picture {
+    let trace = &*rounded(trace);
     let drawing = Drawing::new(trace, None, &[]);
     let scene = drawing.scene(WIDTH);
     Picture {

@@ -8,9 +8,8 @@ use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo}
 
 use super::paint::{Canvas, Colour, LINE, MARGIN, lines_height};
 use crate::losses::LossRuns;
-use crate::rounding::Rounding;
 use crate::timeline::cell::{Cell, TextStyle};
-use crate::timeline::row::Row;
+use crate::timeline::row::{Row, ThreadPrefix};
 use crate::timeline::rows::Line;
 use crate::witness::witness;
 use crate::{Trace, clocks, phrase, time, timeline};
@@ -71,7 +70,6 @@ pub(super) struct Rows<'a> {
     /// The steps on which a counterexample's violation depends.
     pub slice: Option<BTreeSet<usize>>,
     pub losses: LossRuns,
-    pub rounding: Rounding,
 }
 
 impl<'a> Rows<'a> {
@@ -85,11 +83,10 @@ impl<'a> Rows<'a> {
             None => (timeline::lines(trace, trace.model.asked.checks()), None),
         };
         let (mut all, mut remarks) = (Vec::new(), Vec::new());
-        let rounding = Rounding::of(trace);
         for line in lines {
             match line {
                 Line::Row(row) => all.push(row),
-                Line::Remark(text) => remarks.push((all.len(), rounding.apply(&text))),
+                Line::Remark(text) => remarks.push((all.len(), text)),
             }
         }
         Rows {
@@ -100,7 +97,6 @@ impl<'a> Rows<'a> {
             remarks,
             slice,
             losses: LossRuns::of(trace),
-            rounding,
         }
     }
 
@@ -213,7 +209,7 @@ impl<'a> Rows<'a> {
         let tick = self.all[index].tick;
         let is_new = self.all[..index].last().is_none_or(|it| it.tick != tick);
         let time = time::short(self.trace.program(), tick);
-        is_new.then(|| format!("t={}", self.rounding.apply(&time)))
+        is_new.then(|| format!("t={time}"))
     }
 
     /// What the clients and services do in a row.
@@ -221,16 +217,13 @@ impl<'a> Rows<'a> {
         let (program, row) = (self.trace.program(), &self.all[index]);
         let mut texts = Vec::new();
         for (client, text, _) in &row.actions {
-            let mut threads = program.clients[usize::from(*client)].threads.clone();
-            let of_thread = threads.find_map(|it| {
-                let name =
-                    phrase::thread_of_several(program, it).filter(|_| !self.is_folded(index))?;
-                let text = text.strip_prefix(&name)?.strip_prefix(": ")?;
-                Some(Text::about(&phrase::thread(program, it), text))
+            let prefix = row.threads.get(client).filter(|_| !self.is_folded(index));
+            texts.push(match prefix {
+                Some(&ThreadPrefix { thread, len }) => {
+                    Text::about(&phrase::thread(program, thread), &text[len..])
+                }
+                None => Text::about(&phrase::name(program, *client), text),
             });
-            texts.push(
-                of_thread.unwrap_or_else(|| Text::about(&phrase::name(program, *client), text)),
-            );
         }
         for (service, Cell(cell)) in (0..).zip(&row.services) {
             let is_action = |style: TextStyle| !style.is_mark() && style != TextStyle::Idle;
@@ -253,10 +246,8 @@ impl<'a> Rows<'a> {
         let (program, row) = (self.trace.program(), &self.all[index]);
         let length = time::duration(program, row.folded?);
         let mut text = format!("⋮ {length} until {}", self.instant(row.tick + row.folded?));
-        let cells = row.services.iter().flat_map(|it| &it.0);
-        for (cell, _) in cells.filter(|it| it.1 == TextStyle::Idle) {
-            let holders = cell.strip_prefix(&length).unwrap_or(cell);
-            text += &phrase::prefixed(", ", holders.trim_start_matches(", "));
+        for holders in &row.holders {
+            text += &phrase::prefixed(", ", holders);
         }
         Some(Text::new(text, TextStyle::Plain))
     }
@@ -293,9 +284,6 @@ impl<'a> Rows<'a> {
             };
             let readings: Vec<_> = skewed.iter().map(reading).collect();
             texts.push(Text::new(readings.join(", "), TextStyle::Plain));
-        }
-        for text in &mut texts {
-            text.rest = self.rounding.apply(&text.rest);
         }
         texts
     }

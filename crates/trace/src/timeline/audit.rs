@@ -3,19 +3,17 @@
 
 use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
-use crate::rounding::Rounding;
 use crate::wrap::fill;
 use crate::{LeaseEnd, LeaseInterval, Trace, phrase, time};
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";
 
-pub(super) fn draw(trace: &Trace, rounding: &Rounding, columns: usize) -> String {
+pub(super) fn draw(trace: &Trace, columns: usize) -> String {
     if trace.leases.is_empty() {
         return format!("{}\n", verdict(trace));
     }
-    let rows = rows(trace).into_iter();
-    let rows: Vec<_> = rows.map(|row| row.map(|it| rounding.apply(&it))).collect();
+    let rows = rows(trace);
     let mut text = "Leases granted, as half-open intervals:\n".to_string();
     for line in lines(&rows, columns) {
         text.push_str(line.trim_end());

@@ -10,7 +10,6 @@ use fencepost_language::program::ClientId;
 use super::cell::{Cell, TextStyle, non_breaking, padded, width};
 use super::row::Row;
 use super::rows::Line;
-use crate::rounding::Rounding;
 use crate::{Trace, clocks, phrase, time};
 
 const MAX_TEXT_LANES: usize = 3;
@@ -64,8 +63,8 @@ impl Layout {
         }
     }
 
-    pub(super) fn draw(&self, trace: &Trace, rows: &[Line], rounding: &Rounding) -> String {
-        let table = self.table(trace, rows, rounding);
+    pub(super) fn draw(&self, trace: &Trace, rows: &[Line]) -> String {
+        let table = self.table(trace, rows);
         let height = table.lines().count();
         if height <= LONG_TABLE {
             return table;
@@ -78,7 +77,7 @@ impl Layout {
         if trace.program().timing.is_some() {
             list.clocks.clear();
         }
-        let list = list.table(trace, rows, rounding);
+        let list = list.table(trace, rows);
         if list.lines().count() * 4 <= height * 3 {
             list
         } else {
@@ -86,20 +85,12 @@ impl Layout {
         }
     }
 
-    fn table(&self, trace: &Trace, rows: &[Line], rounding: &Rounding) -> String {
-        let rounded = |Cell(texts)| {
-            Cell(
-                texts
-                    .iter()
-                    .map(|it| (rounding.apply(&it.0), it.1))
-                    .collect(),
-            )
-        };
+    fn table(&self, trace: &Trace, rows: &[Line]) -> String {
         let lines: Vec<Result<Vec<_>, _>> = rows
             .iter()
             .map(|line| match line {
-                Line::Row(row) => Ok(self.cells(trace, row).into_iter().map(rounded).collect()),
-                Line::Remark(text) => Err(rounding.apply(text)),
+                Line::Row(row) => Ok(self.cells(trace, row)),
+                Line::Remark(text) => Err(text.clone()),
             })
             .collect();
         let titles = self.titles(trace);
@@ -125,7 +116,7 @@ impl Layout {
         if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
             let mut narrower = self.clone();
             narrower.clocks.clear();
-            return narrower.table(trace, rows, rounding) + "No room for the clocks' readings.\n";
+            return narrower.table(trace, rows) + "No room for the clocks' readings.\n";
         }
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);

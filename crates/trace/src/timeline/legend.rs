@@ -3,7 +3,7 @@
 use super::cell::assignment;
 use super::row::Row;
 use super::rows::Line;
-use crate::rounding::Rounding;
+use crate::rounding::{Precision, precision};
 use crate::value::is_abridged;
 use crate::wrap::fill;
 use crate::{LeaseEnd, Trace, time, variables};
@@ -11,7 +11,6 @@ use crate::{LeaseEnd, Trace, time, variables};
 pub(super) fn draw(
     trace: &Trace,
     lines: &[Line],
-    rounding: &Rounding,
     has_source: bool,
     drawing: &str,
     width: usize,
@@ -19,11 +18,11 @@ pub(super) fn draw(
     let mut entries = entries(trace, lines, drawing);
     entries.extend(has_source.then(|| "line: in the model file".to_string()));
     entries.extend(
-        rounding
-            .changes_instants()
+        precision(trace.program())
+            .is_some_and(Precision::changes_instants)
             .then(|| "times are rounded (--verbose is exact)".to_string()),
     );
-    let text = rounding.apply(&entries.join("; "));
+    let text = entries.join("; ");
     let options = textwrap::Options::new(width)
         .initial_indent("Legend: ")
         .subsequent_indent("        ");

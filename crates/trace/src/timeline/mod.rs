@@ -11,13 +11,14 @@ pub(super) mod rows;
 mod selection;
 mod timed;
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
 use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 
-use super::rounding::Rounding;
+use super::rounding::rounded;
 use super::wrap::fill;
 use super::{Trace, time};
 use layout::Layout;
@@ -76,7 +77,7 @@ impl View<'_> {
     #[must_use]
     pub fn draw(&self, trace: &Trace, property: CheckId, style: Style) -> String {
         self.render(
-            &Selection::of_violation(trace, property, !self.verbose),
+            &Selection::of_violation(&self.shown(trace), property, !self.verbose),
             style,
         )
     }
@@ -84,7 +85,7 @@ impl View<'_> {
     /// [`draw_marked`] in this view.
     #[must_use]
     pub fn draw_marked(&self, trace: &Trace, marked: CheckSet, style: Style) -> String {
-        self.render(&Selection::all(trace, marked), style)
+        self.render(&Selection::all(&self.shown(trace), marked), style)
     }
 
     /// [`View::draw_marked`], with the violations in `others`: replays of the same events with other monitors.
@@ -95,19 +96,24 @@ impl View<'_> {
         others: &[(&Trace, CheckSet)],
         style: Style,
     ) -> String {
+        let (trace, _) = first;
         self.render(
-            &Selection::of_replays(first.0, [&[first], others].concat()),
+            &Selection::of_replays(&self.shown(trace), [&[first], others].concat()),
             style,
         )
+    }
+
+    fn shown<'t>(&self, trace: &'t Trace) -> Cow<'t, Trace> {
+        if self.verbose {
+            Cow::Borrowed(trace)
+        } else {
+            rounded(trace)
+        }
     }
 
     fn render(&self, selection: &Selection<'_>, style: Style) -> String {
         let (trace, width) = (selection.trace, style.width.max(NARROWEST));
         let lines = selected_lines(selection);
-        let rounding = match self.verbose {
-            true => Rounding::default(),
-            false => Rounding::of(trace),
-        };
         let layout = Layout::new(
             trace,
             &lines,
@@ -115,23 +121,22 @@ impl View<'_> {
             style.color,
             self.source_lines(trace, &lines),
         );
-        let mut text = layout.draw(trace, &lines, &rounding);
+        let mut text = layout.draw(trace, &lines);
         if let Some(folded) = selection.folded() {
             text += &(fill(
-                &rounding.apply(&folded),
+                &folded,
                 textwrap::Options::new(width).subsequent_indent("  "),
             ) + "\n");
         }
         if !trace.program().clients.is_empty() {
             text.push('\n');
-            text.push_str(&audit::draw(trace, &rounding, width));
+            text.push_str(&audit::draw(trace, width));
         }
         if style.legend {
             text.push('\n');
             text.push_str(&legend::draw(
                 trace,
                 &lines,
-                &rounding,
                 layout.has_source(),
                 &text,
                 width,

@@ -1,6 +1,8 @@
 //! The contents of one timeline row, independent of the output format.
 
-use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
+use std::collections::BTreeMap;
+
+use fencepost_language::program::{ClientId, Machine, Program, ServiceId, ThreadId};
 
 use super::cell::{Cell, TextStyle};
 use crate::narrate::network::Delivery;
@@ -28,12 +30,24 @@ pub(crate) struct Row {
     pub service: Option<ServiceId>,
     /// At most one text per client.
     pub actions: Vec<(ClientId, String, TextStyle)>,
+    /// For each of those texts that begins with the name of a thread.
+    pub threads: BTreeMap<ClientId, ThreadPrefix>,
+    /// Who holds the locks throughout an idle row.
+    pub holders: Vec<String>,
     pub paused: Vec<ClientId>,
     /// Clients that have crashed and not recovered.
     pub down: Vec<ClientId>,
     pub delivery: Option<Delivery>,
     /// One cell per service.
     pub services: Vec<Cell>,
+}
+
+/// The "renewal: " of "renewal: extends".
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ThreadPrefix {
+    pub thread: ThreadId,
+    /// In bytes.
+    pub len: usize,
 }
 
 impl Row {

@@ -11,6 +11,7 @@ use super::selection::Selection;
 use crate::{Trace, phrase, queries, time};
 
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "nearly every line is a row")]
 pub(crate) enum Line {
     Row(Row),
     /// Spans all columns; marks the start or end of the cycle.
@@ -54,17 +55,22 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
     let (start, now) = (trace.steps[position].tick, trace.before(position));
     let mut row = Row::new(program, position, start, now);
     let mut polls = BTreeMap::<_, usize>::new();
-    for (client, text, _) in idle
-        .iter()
-        .filter(|it| it.is_poll)
-        .flat_map(|it| &it.actions)
-    {
-        *polls.entry((*client, text)).or_default() += 1;
+    for poll in idle.iter().filter(|row| row.is_poll) {
+        for (client, text, _) in &poll.actions {
+            *polls
+                .entry((*client, text, poll.threads.get(client)))
+                .or_default() += 1;
+        }
     }
     let length = last.tick + u64::from(last.is_poll) - start;
     row.folded = (length > 1 || polls.is_empty()).then_some(length);
     row.is_step = row.folded.is_none();
-    for ((client, text), count) in polls {
+    for ((client, text, prefix), count) in polls {
+        if let Some(prefix) = prefix
+            && row.actions.iter().all(|(other, ..)| *other != client)
+        {
+            row.threads.insert(client, *prefix);
+        }
         let times = if count > 1 {
             format!(" ×{count}")
         } else {
@@ -96,6 +102,8 @@ pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
         let held = queries::locks_of(program, service)
             .filter(is_constant)
             .map(|lock| phrase::held(program, lock, &queries::holders(program, now, lock)));
+        let held = Vec::from_iter(held);
+        row.holders.extend_from_slice(&held);
         *cell = Cell::new(
             length
                 .into_iter()

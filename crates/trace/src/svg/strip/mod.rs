@@ -208,7 +208,7 @@ impl<'a> Strip<'a> {
             .filter(|it| it.time > bar.from.time && bar.kind != BarKind::Promise);
         let full = ends.map(|to| {
             let duration = time::duration(self.rows.trace.program(), to.time - bar.from.time);
-            format!("{name}, {}", self.rows.rounding.apply(&duration))
+            format!("{name}, {duration}")
         });
         full.into_iter().chain([name.clone()]).find_map(|text| {
             let width = text_width(&text) + 2.0 * PADDING;
@@ -396,7 +396,7 @@ impl<'a> Strip<'a> {
             let Some((first, last)) = extents.remove(&at.time) else {
                 continue;
             };
-            let text = self.rows.rounding.apply(&time::short(program, at.time));
+            let text = time::short(program, at.time);
             let width = text_width(&text);
             let left = (f64::midpoint(first, last) - width / 2.0).min(self.right + PADDING - width);
             if is_free((left - MARGIN, left + width + MARGIN), &taken) {

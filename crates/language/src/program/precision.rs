@@ -1,0 +1,81 @@
+//! Shortens times to the digits that tell the events of an execution apart.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+const MILLISECOND: u64 = 1_000_000;
+
+/// How times are rounded for people. Drifting clocks give times such as 15.016015016 s.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Precision {
+    /// Each instant at which something happens, with its rounded value.
+    instants: BTreeMap<u64, u64>,
+}
+
+impl Precision {
+    /// Rounds to milliseconds, and more finely where two instants would otherwise be equal.
+    pub fn of(all: BTreeSet<u64>) -> Precision {
+        let (all, mut instants) = (Vec::from_iter(all), BTreeMap::new());
+        for close in all.chunk_by(|one, next| next - one < MILLISECOND) {
+            let mut unit = coarsest_unit(close[close.len() - 1]);
+            while close
+                .windows(2)
+                .any(|pair| round(pair[0], unit) == round(pair[1], unit))
+            {
+                unit /= 10;
+            }
+            instants.extend(close.iter().map(|time| (*time, round(*time, unit))));
+        }
+        Precision { instants }
+    }
+
+    /// Whether one of its instants is not shown exactly.
+    pub fn changes_instants(&self) -> bool {
+        self.instants.iter().any(|(exact, shown)| exact != shown)
+    }
+
+    /// Rounds an instant or a duration, in nanoseconds.
+    pub fn round(&self, exact: u64) -> u64 {
+        if exact < MILLISECOND {
+            return exact;
+        }
+        let known = self.instants.get(&exact).copied();
+        known.unwrap_or_else(|| round(exact, coarsest_unit(exact)))
+    }
+}
+
+/// A millisecond, or less to keep three digits.
+fn coarsest_unit(time: u64) -> u64 {
+    MILLISECOND.min(10_u64.pow(time.max(100).ilog10() - 2))
+}
+
+fn round(time: u64, unit: u64) -> u64 {
+    (time + unit / 2) / unit * unit
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_close_events_keep_more_than_milliseconds() {
+        let instants = [
+            5_007_005_006,
+            15_016_015_016,
+            15_016_115_016,
+            20_000_000_000,
+            20_000_000_001,
+        ];
+        let precision = Precision::of(instants.into());
+        for (exact, shown) in [
+            (5_007_005_006, 5_007_000_000),
+            (15_016_015_016, 15_016_000_000),
+            (15_016_115_016, 15_016_100_000),
+            (20_000_000_001, 20_000_000_001),
+            (985_000_980, 985_000_000),
+            (1_010_101, 1_010_000),
+            (1, 1),
+        ] {
+            assert_eq!(precision.round(exact), shown);
+        }
+    }
+}
