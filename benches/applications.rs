@@ -1,7 +1,7 @@
 //! Measures `fencepost test` on `examples/applications`, in processor time of the whole process tree. The examples must be
 //! prepared as their README says.
 //!
-//! `cargo bench --bench applications -- [WORK...] [--against BINARY --its-examples DIR]` also compares with release 0.6.0.
+//! `cargo bench --bench applications -- --help` lists the options.
 
 #![allow(
     clippy::print_stdout,
@@ -50,6 +50,10 @@ const COMPARED: [(&str, &str, &str); 6] = [
 #[derive(clap::Parser)]
 struct Options {
     /// What to measure
+    ///
+    /// `answer` is billing's first failure, and `partition` its fix, whole and in eight parts.
+    /// `guard` and `module` run only the kinds of fault of release 0.6.0. `repeat` compares the
+    /// findings of several searches. The other names are those of examples.
     #[arg(default_values = ["answer", "guard", "partition", "repeat"])]
     #[arg(value_parser = Vec::from_iter(COMPARED.iter().map(|it| it.0).chain(["partition", "repeat", "celery", "rq", "bullmq"])))]
     work: Vec<String>,

@@ -1,8 +1,6 @@
 //! Measures `fencepost test` on redis-py, and prints Markdown tables. Needs `redis-server`, and a `python3` with `redis`.
 //!
-//! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints these.
-//! `servers` and `repeat-servers` need all servers, `psycopg2`, and the workers that `examples/libraries/generate.py` has built.
-//! `files` and `repeat-files` need the servers of the shipped server files, `pymysql` and `pymongo`.
+//! `cargo bench --bench clients -- --help` lists the tables and the options.
 
 #![allow(
     clippy::print_stdout,
@@ -73,6 +71,14 @@ const REPETITIONS: usize = 20;
 #[derive(clap::Parser)]
 struct Options {
     /// The tables to print
+    ///
+    /// template: the default test of the Python template
+    /// speed: redis-py's lock, by threads and `--fork`
+    /// repeat: compares the findings of twenty runs on Redis under load
+    /// servers: other libraries; needs their servers, psycopg2, and examples/libraries/generate.py
+    /// files: a replica and the shipped server files; needs their servers, pymysql and pymongo
+    /// repeat-servers, repeat-files: compare the findings of ten runs of those
+    #[arg(verbatim_doc_comment)]
     #[arg(value_parser = ["template", "speed", "repeat", "servers", "repeat-servers", "files", "repeat-files"], default_values = ["template", "speed", "repeat"])]
     tables: Vec<String>,
     #[command(flatten)]

@@ -1,7 +1,6 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
-//! `cargo bench --bench timed -- [question] [replicas] [largest] [two] [three] [scale]` selects tables; without arguments it prints all.
-//! `--against BINARY` adds another version to `replicas`. With `--models DIR`, it instead compares both on those model files.
+//! `cargo bench --bench timed -- --help` lists the tables and the options.
 
 #![allow(
     clippy::print_stdout,
@@ -55,12 +54,18 @@ const LIMITS: [&str; 4] = ["--timeout", "120", "--max-memory", "4096"];
 #[derive(clap::Parser)]
 struct Options {
     /// The tables to print
-    #[arg(value_parser = TABLES, default_values = TABLES)]
+    ///
+    /// question: `check` and `margin` of each `defaults` variant, with delays, a pause and drift
+    /// replicas: all properties with three clients, on one thread and on two
+    /// largest: the same for the largest models; takes several gigabytes, and ten minutes or more
+    /// two, three: safety with that many clients
+    /// scale: the effect of the size of the durations
+    #[arg(verbatim_doc_comment, value_parser = TABLES, default_values = TABLES)]
     tables: Vec<String>,
-    /// Compare with this executable
+    /// Add this executable to `replicas`
     #[arg(long, value_name = "PATH")]
     against: Option<PathBuf>,
-    /// The directory of model files that both get
+    /// Instead, compare both executables on the model files of this directory
     #[arg(long, value_name = "DIR", requires = "against")]
     models: Option<PathBuf>,
     #[command(flatten)]
