@@ -6,8 +6,6 @@
 //! `crates/oracle/src/tests/stamps.rs`, which also checks that half an offset or jump violates nothing that was
 //! proved.
 
-use std::sync::Arc;
-
 use super::proofs::Proofs;
 use crate::engine::{Abort, Pass};
 use crate::findings::{Findings, Undecided};
@@ -20,19 +18,17 @@ pub(super) fn cover(
 ) -> Result<Findings, Abort> {
     let unviolated = findings.unviolated.iter();
     let open = unviolated.filter(|it| !findings.undecided.contains_key(it));
-    let mut wider = pass
-        .asking(open.collect())
-        .because("a proof for all clock offsets and partial jumps");
+    let open = pass.asking(open.collect());
     let is_needed =
-        pass.program.timing.is_some() && !wider.asked.is_empty() && findings.limit().is_none();
+        pass.program.timing.is_some() && !open.asked.is_empty() && findings.limit().is_none();
     let Some(program) = is_needed
         .then(|| pass.program.with_clock_ranges())
         .flatten()
     else {
         return Ok(findings);
     };
-    wider.program = Arc::new(program);
-    (wider.hints.pauses, wider.hints.observer) = (None, None);
+    let mut wider = open.widened(program, "a proof for all clock offsets and partial jumps");
+    wider.hints.pauses = None;
     let covered = match search(&wider) {
         Err(restart @ Abort::Restart(_)) => return Err(restart),
         result => Proofs::of(result)?.unwrap_or_default(),

@@ -62,8 +62,8 @@ impl Proofs {
         }))
     }
 
-    /// Whether it proves nothing because of a limit, within
-    /// which the program itself may still have a counterexample.
+    /// Whether it proves nothing because of a limit, within which the program itself may still
+    /// have a counterexample.
     pub(super) fn is_too_large(&self) -> bool {
         self.finished.is_empty()
             && self

@@ -1,4 +1,4 @@
-//! A choice has the same number on every target. `.ci/platforms` compiles the checker with a 32-bit `usize`.
+//! A choice has the same number on every target. `.ci/parts/platforms` compiles the checker with a 32-bit `usize`.
 
 use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::{Event, Product, TimeEvent};

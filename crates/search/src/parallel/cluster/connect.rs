@@ -1,6 +1,5 @@
 //! Cluster start-up: connects each pair of processes twice, for heartbeats and for data.
-//! Each process dials those before
-//! it in the host list and accepts those after it.
+//! Each process dials those before it in the host list and accepts those after it.
 
 use std::net::TcpStream;
 use std::time::Duration;
