@@ -258,3 +258,24 @@ fn a_seeded_cycle_is_found_however_it_is_written() {
         assert_eq!(imports::in_cycles(source.path()).len(), length, "{code}");
     }
 }
+
+#[test]
+fn a_cycle_through_a_re_export_is_found() {
+    let source = tempfile::tempdir().unwrap();
+    fs::create_dir(source.path().join("fix")).unwrap();
+    let write = |name, code| fs::write(source.path().join(name), code).unwrap();
+    write("lib.rs", "mod fix; mod result; pub use fix::Advice;");
+    write(
+        "fix/mod.rs",
+        "pub mod advice; pub use advice::Advice; use crate::result::Row;",
+    );
+    write("fix/advice.rs", "pub struct Advice;");
+    for (code, length) in [
+        ("use crate::fix::Advice;", 2),
+        ("use crate::Advice;", 2),
+        ("use crate::fix::advice::Advice;", 0),
+    ] {
+        write("result.rs", code);
+        assert_eq!(imports::in_cycles(source.path()).len(), length, "{code}");
+    }
+}

@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use fencepost_catalogue as catalogue;
 use fencepost_check::{Backend, Mode, Options, Session};
-use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::{CLIENT_COUNT, ModelFile, Override};
 use fencepost_search::{Fast, Limits};
 
 use crate::{Clients, Error, PropertyId, Report};

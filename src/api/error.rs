@@ -3,7 +3,7 @@
 use std::fmt;
 
 use fencepost_check::{PlanError, RequestError};
-use fencepost_loader::SpecError;
+use fencepost_document::SpecError;
 use fencepost_pipeline::Error as PipelineError;
 use fencepost_report::formats::text;
 use fencepost_report::sanitise::Sanitised;

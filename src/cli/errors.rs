@@ -1,7 +1,8 @@
 //! Converts model, planning and search errors into rendered command errors.
 
 use fencepost_check::{PlanError, SearchError, rendered};
-use fencepost_loader::{Model, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::Model;
 use fencepost_pipeline::Error;
 use fencepost_report::formats::text;
 use fencepost_report::sanitise::Sanitised;

@@ -100,9 +100,10 @@ pub mod property {
 
 pub mod spec {
     pub use crate::resolve;
+    pub use fencepost_document::SpecError;
     pub use fencepost_loader::{
         Arrival, Change, DEFAULT_MODEL, Expected, ExpectedVerdict, Fencing, Model, ModelFile,
-        Override, Settings, Source, SpecError, Variant, first,
+        Override, Settings, Source, Variant, first,
     };
 
     pub mod catalogue {

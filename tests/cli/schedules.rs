@@ -6,7 +6,8 @@ use std::path::Path;
 
 use fencepost::check::rendered;
 use fencepost::schedule::{Execution, Plan, ScheduleFile, catalogue};
-use fencepost_loader::{Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::Override;
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;

@@ -6,7 +6,8 @@ use std::path::Path;
 use fencepost::catalogue;
 use fencepost_check::Options;
 use fencepost_check::prelude::*;
-use fencepost_loader::{Model, ModelFile, Override, SpecError, Variant};
+use fencepost_document::SpecError;
+use fencepost_loader::{Model, ModelFile, Override, Variant};
 use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::property::Property;
 

@@ -6,7 +6,8 @@ use std::fmt::Write;
 use std::fs;
 
 use fencepost::resolve;
-use fencepost_loader::{Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::{Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;

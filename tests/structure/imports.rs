@@ -1,7 +1,8 @@
 //! Finds the files of a crate that import each other, directly or through others.
 //!
-//! A file imports the file that defines an item which it names, whichever re-exports lead there. A module may use the
-//! items of the modules that contain it, as when files divide the methods of one type. Tests and method calls are left out.
+//! A file imports the file that defines an item which it names, and each file that re-exports the
+//! item on the way. A module may use the items of the modules that contain it, as when files divide
+//! the methods of one type. Tests and method calls are left out.
 
 use std::collections::{BTreeSet, HashMap};
 use std::fs;
@@ -32,10 +33,11 @@ pub(super) fn in_cycles(source: &Path) -> BTreeSet<String> {
     let mut imports = HashMap::<_, Vec<_>>::new();
     for (name, module) in &all.0 {
         for path in &module.paths {
-            let owner = all.owner(name, path);
-            let file = &all.0[&owner].file;
-            if *file != module.file && !name.starts_with(&owner) {
-                imports.entry(&module.file).or_default().push((file, path));
+            for visited in all.route(name, path) {
+                let file = &all.0[&visited].file;
+                if *file != module.file && !name.starts_with(&visited) {
+                    imports.entry(&module.file).or_default().push((file, path));
+                }
             }
         }
     }
@@ -121,19 +123,23 @@ impl Crate {
         }
     }
 
-    /// The module that `path` names in the module `from`, or that defines it. For an item of another crate, that is `from`.
-    fn owner(&self, from: &[String], path: &[String]) -> ItemPath {
+    /// The modules that re-export `path`, as it is written in `from`, and the one that defines it.
+    /// For an item of another crate, that is `from`.
+    fn route(&self, from: &[String], path: &[String]) -> Vec<ItemPath> {
+        let here = vec![from.to_vec()];
         let Some((first, rest)) = path.split_first() else {
-            return from.into();
+            return here;
         };
         let child = [from, &path[..1]].concat();
         match (first.as_str(), self.0[from].names.get(first)) {
-            ("crate", _) => self.owner(&[], rest),
-            ("self", _) => self.owner(from, rest),
-            ("super", _) => self.owner(&from[..from.len() - 1], rest),
-            _ if self.0.contains_key(&child) => self.owner(&child, rest),
-            (_, Some(used)) if used[0] != *first => self.owner(from, &[used, rest].concat()),
-            _ => from.into(),
+            ("crate", _) => self.route(&[], rest),
+            ("self", _) => self.route(from, rest),
+            ("super", _) => self.route(&from[..from.len() - 1], rest),
+            _ if self.0.contains_key(&child) => self.route(&child, rest),
+            (_, Some(used)) if used[0] != *first => {
+                [here, self.route(from, &[used, rest].concat())].concat()
+            }
+            _ => here,
         }
     }
 }

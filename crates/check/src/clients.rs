@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override};
 use fencepost_search::views::{self, ViewFindings};
 use fencepost_search::{Failure, Limit, Limits};
 use fencepost_semantics::property::CheckSet;

@@ -1,7 +1,8 @@
 //! Plans and runs the check of the variant that `--compare` names.
 
+use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
-use fencepost_loader::{ModelFile, SpecError};
+use fencepost_loader::ModelFile;
 
 use crate::fix::DESCRIPTIONS;
 use crate::plan::CheckPlanExt;

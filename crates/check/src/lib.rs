@@ -9,6 +9,7 @@
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
+mod advice;
 mod any_clients;
 pub mod arguments;
 mod budget;
@@ -43,11 +44,12 @@ mod try_faults;
 pub mod verdict_words;
 mod warnings;
 
+pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub use budget::Budget;
 pub use clients::{AbstractionFailure, ClientScope};
 pub use compared::check_compared;
 pub use fault_table::{FaultOutcome, FaultRow};
-pub use fix::{Assessment, Candidate, CheckedFix, advise};
+pub use fix::advise;
 pub use harmless::is_harmless;
 pub use notice::Notice;
 pub use options::{Mode, Options, Plans, WantedFixes};

@@ -1,7 +1,7 @@
 //! `--property` on several models: finds the named properties that apply to each.
 
+use fencepost_document::SpecError;
 use fencepost_document::wording::did_you_mean;
-use fencepost_loader::SpecError;
 use fencepost_semantics::property::PropertyId;
 
 use crate::plan::CheckPlan;

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_document::SpecError;
+use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 

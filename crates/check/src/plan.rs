@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use fencepost_document::SpecError;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, SpecError,
-    VariantKind, described,
+    Described, Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, VariantKind,
+    described,
 };
 use fencepost_search::Hints;
 use fencepost_semantics::property::blind_writes::has_blind_write;

@@ -11,10 +11,10 @@ use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
+use crate::advice::Advice;
 use crate::clients::ClientScope;
 use crate::evidence::Evidence;
 use crate::fault_table::FaultTable;
-use crate::fix::Advice;
 use crate::plan::CheckPlan;
 use crate::runtime_error::RuntimeError;
 use crate::search::{Query, Search, SearchExt};

@@ -7,6 +7,7 @@
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
 //! text is loaded.
 
+mod broken_limit;
 mod builder;
 mod client_count;
 mod code;
@@ -55,6 +56,9 @@ mod variant;
 mod variant_kind;
 mod warning;
 
+use fencepost_document::SpecError;
+
+pub use broken_limit::BrokenLimit;
 pub use code::Source;
 pub use code_files::code_files;
 pub use common_keys::{CLIENT_COUNT, FENCING};
@@ -62,7 +66,6 @@ pub use described::{Described, described, takes_storage};
 pub use fencing::Fencing;
 pub use file_format::FileFormat;
 pub use library::library_code;
-pub use long::BrokenLimit;
 pub use model::{Model, broken_limits, without_lockstep};
 pub use model_file::ModelFile;
 pub use origin::path_of;
@@ -76,7 +79,6 @@ pub use warning::Warning;
 
 pub use expectation::{Expectation, Expected};
 pub use expected_verdict::{ExpectedVerdict, vacuous_word};
-pub use fencepost_document::SpecError;
 pub use fencepost_language::settings::{DEFAULT_MODEL, Override};
 
 /// The first error, for callers that can report only one.

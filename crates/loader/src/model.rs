@@ -6,10 +6,10 @@ use fencepost_language::pace;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 
+use super::broken_limit::BrokenLimit;
 use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
-use super::long::BrokenLimit;
 use super::short::shape::{Arrival, Short};
 use super::storage::kinds::Storage;
 use super::warning::Warning;

@@ -1,7 +1,8 @@
 //! Model files as editors, word processors and web pages produce them, and overrides of every kind of value.
 
+use fencepost_document::SpecError;
 use fencepost_loader::formatted::Formatted;
-use fencepost_loader::{Model, ModelFile, Override, Settings, SpecError};
+use fencepost_loader::{Model, ModelFile, Override, Settings};
 
 const MODEL: &str = r#"name = "first"
 summary = "A lock’s lease"

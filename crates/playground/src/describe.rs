@@ -1,9 +1,10 @@
 //! What the page shows of a model while it is edited: its errors, its variants and its settings.
 
+use fencepost_document::SpecError;
 use fencepost_document::harmless;
 use fencepost_loader::{
-    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, SpecError, Storage, described,
-    draft, takes_storage,
+    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, Storage, described, draft,
+    takes_storage,
 };
 use serde_json::{Value, json};
 

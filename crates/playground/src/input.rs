@@ -2,9 +2,10 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Options, WantedFixes};
+use fencepost_document::SpecError;
 use fencepost_document::wording::for_a_shell;
 use fencepost_document::{SourceText, toml};
-use fencepost_loader::{ModelFile, Override, STORAGE, SpecError};
+use fencepost_loader::{ModelFile, Override, STORAGE};
 use fencepost_report::Invocation;
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! The reasons for which a replay stops early.
 
-use fencepost_loader::SpecError;
+use fencepost_document::SpecError;
 
 pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
 

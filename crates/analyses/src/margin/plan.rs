@@ -2,10 +2,11 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Request, RequestError, is_progress};
+use fencepost_document::SpecError;
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
-use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
+use fencepost_loader::{ModelFile, Override, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;

@@ -12,9 +12,9 @@ use fencepost_loader::{
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
-use super::advice::{Assessment, Candidate};
 use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
+use crate::advice::{Assessment, Candidate};
 use crate::arguments::fencing_rules;
 use crate::plan::CheckPlanExt;
 use crate::{CheckResult, Request, faults};

@@ -6,8 +6,8 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
-use super::advice::{Assessment, Effect};
 use super::is_harm;
+use crate::advice::{Assessment, Effect};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
 use crate::{CheckResult, PropertyResult, Status, is_harmless};

@@ -5,7 +5,6 @@
 //! `effect` compares the verdicts, and `selection` chooses.
 //! `margin` adds durations as candidates. The catalogue's pages run no search, and use `expected` alone.
 
-mod advice;
 mod assessor;
 mod candidates;
 mod effect;
@@ -20,6 +19,7 @@ use fencepost_loader::{Model, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::advice::Advice;
 use crate::options::WantedFixes;
 use crate::plan::CheckPlanExt;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
@@ -29,7 +29,6 @@ use assessor::{Assessor, weight};
 use candidates::{Configuration, VariantSettings};
 use selection::Selection;
 
-pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub(crate) use candidates::DESCRIPTIONS;
 pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};

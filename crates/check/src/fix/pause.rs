@@ -3,9 +3,9 @@
 use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
 
-use super::advice::{Assessment, CheckedFix};
 use super::assessor::Assessor;
 use super::is_harm;
+use crate::advice::{Assessment, CheckedFix};
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::request::Request;
 

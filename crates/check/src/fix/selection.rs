@@ -2,10 +2,10 @@
 
 use fencepost_loader::Change;
 
-use super::advice::{Candidate, CheckedFix};
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
 use super::{pause, switches};
+use crate::advice::{Candidate, CheckedFix};
 use crate::plan::CheckPlanExt;
 
 enum Trial {

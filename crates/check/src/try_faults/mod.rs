@@ -10,8 +10,8 @@ use fencepost_search::{Limit, Limits, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
+use crate::advice::Assessment;
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
-use crate::fix::Assessment;
 use crate::harmless;
 use crate::notice::Notice;
 use crate::plan::{CheckPlan, CheckPlanExt};
@@ -259,7 +259,7 @@ fn with_settings(
     file: &ModelFile,
     settings: &[String],
 ) -> Result<CheckPlan, String> {
-    let title = |error: fencepost_loader::SpecError| error.title().to_owned();
+    let title = |error: fencepost_document::SpecError| error.title().to_owned();
     let mut overrides = match &base.any_clients {
         Some(family) => {
             family

@@ -12,8 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_semantics::cancel;
 
 use super::domain::Values;
-use super::{BinOp, Derived, Event, Expr, Procedure, Query, Stmt, System, Var};
-use crate::layout::to_i32;
+use super::{BinOp, Derived, Event, Expr, Procedure, Query, Stmt, System, Var, to_i32};
 
 /// Calls nested deeper than this are analysed without their context, as recursive calls are.
 const MAX_CONTEXT: usize = 8;

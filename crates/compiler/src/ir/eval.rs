@@ -15,9 +15,10 @@ use fencepost_semantics::property::{CheckSet, note_cutoffs};
 
 use super::code::{Address, Alternatives, Code, Instruction};
 use super::term::{Term, Variables};
-use super::{Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, System, TOO_MANY_CHOICES};
+use super::{
+    Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, System, TOO_MANY_CHOICES, to_i32,
+};
 use crate::coverage::Coverage;
-use crate::layout::to_i32;
 
 /// What evaluation records besides successor states. It only grows, and all search threads share it.
 #[derive(Debug)]

@@ -14,6 +14,7 @@ mod code;
 mod domain;
 mod eval;
 mod fold;
+mod sort;
 mod term;
 
 use std::ops::Range;
@@ -32,8 +33,11 @@ pub(crate) use self::analysis::{Analysis, Exit, Footprint, Restriction, unite};
 use self::code::Code;
 pub(crate) use self::eval::{Evaluator, Findings};
 pub(crate) use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
-pub use crate::layout::{MAX_RAISES, Sort};
+pub use self::sort::Sort;
+pub(crate) use self::sort::to_i32;
 
+/// How often one transition can raise a counter.
+pub const MAX_RAISES: u16 = 8;
 /// A transition fails when it executes more [`Stmt::Line`]s than this. Every cycle of gotos contains one.
 pub const MAX_LINES: u32 = 10_000;
 /// A [`Stmt::Choose`] among more alternatives than this fails.

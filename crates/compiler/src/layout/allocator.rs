@@ -9,10 +9,10 @@ use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
 use fencepost_semantics::next_state::{Owner, Slot, SlotType};
 use fencepost_semantics::property::Monitors;
 
-use super::shape::{Scalar, Shape, Sort};
+use super::shape::{Scalar, Shape};
 use super::slots::{Layout, Storage};
-use super::types::{MAX_RAISES, Shapes};
-use crate::ir::{Timer, TimerDecl, TimerKind};
+use super::types::Shapes;
+use crate::ir::{MAX_RAISES, Sort, Timer, TimerDecl, TimerKind};
 
 pub(super) fn member_name(program: &Program, domain: &Domain, index: u16) -> String {
     match domain {

@@ -21,12 +21,11 @@ use fencepost_semantics::property::Monitors;
 use self::allocator::Allocator;
 pub(crate) use self::clients::location_at;
 pub(crate) use self::services::{instances, server_name};
-pub use self::shape::Sort;
 pub(crate) use self::shape::{Constant, Scalar, Shape};
 pub(crate) use self::slots::*;
-pub use self::types::MAX_RAISES;
 use self::types::{Limits, Shapes};
-pub(crate) use self::types::{MAX_FRESH_IDS, lowest, to_i32};
+pub(crate) use self::types::{MAX_FRESH_IDS, lowest};
+use crate::ir::to_i32;
 
 impl Layout {
     /// `safety` is the number of properties that a transition can violate.

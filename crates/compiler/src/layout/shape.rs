@@ -7,6 +7,8 @@ use std::sync::Arc;
 use fencepost_semantics::interpreter::observation::ObservedValue;
 use fencepost_semantics::next_state::SlotType;
 
+use crate::ir::Sort;
+
 /// A value that is known at compile time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Constant {
@@ -14,33 +16,6 @@ pub(crate) enum Constant {
     Int(i32),
     /// A record, a table or an empty collection.
     Aggregate(Vec<Constant>),
-}
-
-/// The type of a scalar.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sort {
-    /// A boolean.
-    YesNo,
-    /// An integer.
-    Number,
-    /// A member of an enumeration.
-    Choice,
-    /// A client.
-    Client,
-    /// A server of this service.
-    Server(u8),
-    /// A unique id.
-    Id,
-    /// A counter of this class.
-    Counter(u8),
-    /// The remaining ticks of a timer.
-    Timer,
-    /// A clock reading, relative to true time.
-    Instant,
-    /// Whether a snapshot of this protected value is current.
-    Copy(u8),
-    /// Whether a version of this protected value is current.
-    Version(u8),
 }
 
 impl Sort {

@@ -9,12 +9,11 @@ use std::sync::Arc;
 use fencepost_language::program::{ClassId, Domain, Literal, Program, Type};
 use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
 
-use super::shape::{Constant, Scalar, Shape, Sort};
+use super::shape::{Constant, Scalar, Shape};
+use crate::ir::{MAX_RAISES, Sort, to_i32};
 
 /// The number of ids that one transition can create.
 pub(crate) const MAX_FRESH_IDS: u16 = 8;
-/// How often one transition can raise a counter.
-pub const MAX_RAISES: u16 = 8;
 
 /// The bounds that types do not state.
 #[derive(Default)]
@@ -219,8 +218,4 @@ pub(crate) fn lowest(domain: &Domain) -> i32 {
     } else {
         0
     }
-}
-
-pub(crate) fn to_i32(count: usize) -> i32 {
-    i32::try_from(count).expect("counts fit in 32 bits")
 }

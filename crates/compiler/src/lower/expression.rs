@@ -10,8 +10,8 @@ use fencepost_semantics::next_state::IDS_PER_POOL;
 use super::builder::{Builder, Scratch};
 use super::scope::{Actor, Cells, Scope};
 use super::value::{Item, Number, Value};
-use crate::ir::{Expr, MAX_CHOICES, Stmt, TOO_MANY_CHOICES, TRUE, any, sum};
-use crate::layout::{MAX_FRESH_IDS, Shape, Sort, to_i32};
+use crate::ir::{Expr, MAX_CHOICES, Sort, Stmt, TOO_MANY_CHOICES, TRUE, any, sum, to_i32};
+use crate::layout::{MAX_FRESH_IDS, Shape};
 
 /// A larger expression is saved in a local. Operands are duplicated, so nesting could otherwise cost exponential time.
 const MAX_NODES: usize = 100;

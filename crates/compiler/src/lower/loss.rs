@@ -94,7 +94,7 @@ mod tests {
     #[test]
     fn subsets_are_all_listed_or_exceed_the_choice_limit() {
         for count in 2..=64 {
-            let listed = crate::layout::to_i32(spared_subsets(count).len());
+            let listed = crate::ir::to_i32(spared_subsets(count).len());
             assert!(
                 listed > MAX_CHOICES || listed == (1 << count) - 1,
                 "{count}"

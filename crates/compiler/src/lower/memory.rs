@@ -11,8 +11,8 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use super::builder::Builder;
 use super::scope::{Actor, Address, Cells, Index, Scope};
 use super::value::{Item, Number, Value};
-use crate::ir::{BinOp, Expr, Stmt, Var, ZERO, sum};
-use crate::layout::{Scalar, Shape, Sort, Storage, lowest};
+use crate::ir::{BinOp, Expr, Sort, Stmt, Var, ZERO, sum};
+use crate::layout::{Scalar, Shape, Storage, lowest};
 
 impl<'a> Builder<'a> {
     /// Allocates the locals of some code that do not persist in slots. `args` has the encoding of each

@@ -15,8 +15,8 @@ use super::rpc::{Reply, Request};
 use super::scope::{Actor, Address, Scope};
 use super::statement::Point;
 use super::value::Value;
-use crate::ir::{Expr, FALSE, MAX_LINES, Var, any};
-use crate::layout::{Constant, Continuation, Shape, Sort, location_at, status};
+use crate::ir::{Expr, FALSE, MAX_LINES, Sort, Var, any};
+use crate::layout::{Constant, Continuation, Shape, location_at, status};
 
 const MAX_SEND_DEPTH: i32 = 64;
 

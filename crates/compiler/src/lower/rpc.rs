@@ -14,8 +14,8 @@ use super::builder::{Builder, Scratch};
 use super::command::Priority;
 use super::scope::{Actor, Address, Scope};
 use super::value::Value;
-use crate::ir::{Expr, all, sum};
-use crate::layout::{Continuation, status, to_i32};
+use crate::ir::{Expr, all, sum, to_i32};
+use crate::layout::{Continuation, status};
 
 /// A call with its operands evaluated.
 pub(super) struct Request<'a> {

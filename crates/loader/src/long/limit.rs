@@ -1,35 +1,14 @@
 //! Reads `[[limit]]`: the values that the real system accepts for the model's parameters.
 
-use std::fmt;
-
 use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::wording::did_you_mean;
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::Reader;
+use crate::broken_limit::BrokenLimit;
 use crate::evaluate::{EvalError, Relation};
 use crate::{Warning, keys};
-
-/// A limit that a configuration does not meet. It changes no verdict and no exit code.
-#[derive(Clone, Debug)]
-pub struct BrokenLimit {
-    /// The comparison, as written.
-    pub rule: String,
-    /// What the real system does instead, if the file says.
-    pub reason: Option<String>,
-    /// The parameters that the limit depends on.
-    pub parameters: Vec<String>,
-    /// Its entry in [`Model::warnings`](crate::Model::warnings).
-    pub warning: Warning,
-}
-
-impl fmt::Display for BrokenLimit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the limit `{}`", self.rule)?;
-        self.reason.iter().try_for_each(|it| write!(f, ": {it}"))
-    }
-}
 
 /// Validates all limits, and returns the broken ones.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<BrokenLimit> {

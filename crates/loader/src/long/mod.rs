@@ -27,13 +27,13 @@ use fencepost_document::node::Node;
 use fencepost_document::{Errors, Location};
 use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
 
+use super::broken_limit::BrokenLimit;
 use super::code::{ParseCache, Source};
 use super::keys;
 use crate::directory::Directory;
 use crate::fencing::Fencing;
 use crate::times::Times;
 use broken::Broken;
-pub use limit::BrokenLimit;
 use reader::Reader;
 
 /// The resolver's input, with locations and descriptions for reports.

@@ -2,7 +2,8 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use fencepost_loader::{SpecError, path_of};
+use fencepost_document::SpecError;
+use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 
 /// The runner truncates a message to this many UTF-16 code units.

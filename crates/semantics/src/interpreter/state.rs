@@ -43,7 +43,7 @@ pub struct State {
     /// Whether the initial choices have been made. Until then only `Begin` is enabled.
     pub has_begun: bool,
     /// The running timers of a timed program.
-    pub timers: Vec<super::timed::Timer>,
+    pub timers: Vec<super::timed::timer::Timer>,
 }
 
 /// The state of a service.
@@ -399,7 +399,9 @@ pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> 
 /// The countdown of a thread at its entry point.
 pub(super) fn first_countdown(program: &Program, code: &Code) -> Ticks {
     match code.first_wait() {
-        Some(wait) if program.timing.is_some() => super::timed::interval(wait.least, wait.most),
+        Some(wait) if program.timing.is_some() => {
+            super::timed::timer::interval(wait.least, wait.most)
+        }
         _ => code.waits_first(),
     }
 }

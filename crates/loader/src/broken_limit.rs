@@ -1,0 +1,25 @@
+//! [`BrokenLimit`]: a `[[limit]]` that the values of a configuration break.
+
+use std::fmt;
+
+use crate::warning::Warning;
+
+/// A limit that a configuration does not meet. It changes no verdict and no exit code.
+#[derive(Clone, Debug)]
+pub struct BrokenLimit {
+    /// The comparison, as written.
+    pub rule: String,
+    /// What the real system does instead, if the file says.
+    pub reason: Option<String>,
+    /// The parameters that the limit depends on.
+    pub parameters: Vec<String>,
+    /// Its entry in [`Model::warnings`](crate::Model::warnings).
+    pub warning: Warning,
+}
+
+impl fmt::Display for BrokenLimit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "the limit `{}`", self.rule)?;
+        self.reason.iter().try_for_each(|it| write!(f, ": {it}"))
+    }
+}
