@@ -285,3 +285,40 @@ fn known_forms_and_numbers_in_a_message_get_no_remark() {
         assert_remark(layout, "none");
     }
 }
+
+#[test]
+fn other_signs_of_different_zones_get_a_warning() {
+    let profile = Profile::parse("election", PROFILE).unwrap();
+    let warns = |logs: [String; 2]| {
+        let [first, second] = logs.map(|log| log.replace("TEXT", "became leader"));
+        let report = report(&files_with(
+            Some(&profile),
+            &[("a", &first), ("b", &second)],
+        ));
+        report.warnings.concat().contains("misplaced")
+    };
+    for layout in [
+        "Mar  4 10:00:00 host app[81]: 2026-03-04 HOUR:00:00,123 TEXT",
+        "Mar  4 10:00:00 host app[81]: I0304 HOUR:00:00.123456 TEXT",
+        "2026-03-04 10:00:00 2026-03-04 HOUR:00:00 TEXT",
+    ] {
+        for (hours, expected) in [
+            (["10", "11"], true),
+            (["05", "10"], true),
+            (["11", "11"], false),
+        ] {
+            let logs = hours.map(|hour| layout.replace("HOUR", hour));
+            assert_eq!(warns(logs), expected, "{layout} {hours:?}");
+        }
+    }
+    for (line, expected) in [
+        (
+            r#"{"time":"2026-03-04 11:00:00","timezone":"+0100","msg":"TEXT"}"#,
+            true,
+        ),
+        (r#"time="2026-03-04 11:00:00" tz=CET msg="TEXT""#, true),
+        (r#"time=2026-03-04T11:00:00Z tz=CET msg="TEXT""#, false),
+    ] {
+        assert_eq!(warns([line, line].map(String::from)), expected, "{line}");
+    }
+}

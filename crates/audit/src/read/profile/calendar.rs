@@ -2,7 +2,7 @@
 
 use jiff::Span;
 
-use super::log::{Log, Mark};
+use super::log::{Log, Mark, Stamps};
 use crate::date::{Calendar, Missing};
 use crate::history::History;
 use crate::stamp::Stamp;
@@ -165,6 +165,8 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         (record.start, record.end) = (start, start.saturating_add(record.end - record.start));
     }
 
+    let without_zone = stamps().filter(|event| known_zone(*event).is_none());
+    warn_of_unequal_offsets(history, without_zone.map(|(mark, _)| mark), logs);
     let shown_zone = stamps().find_map(known_zone);
     match (stamps().find(|it| known_zone(*it).is_none()), shown_zone) {
         (Some((mark, _)), Some(_)) => history.warnings.push(format!(
@@ -186,6 +188,29 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         zone: shown_zone,
         missing,
     });
+}
+
+/// A collector without a zone, such as syslog, can still show that two loggers differ.
+fn warn_of_unequal_offsets<'a>(
+    history: &mut History,
+    marks: impl Iterator<Item = &'a Mark>,
+    logs: &[Log],
+) {
+    let from_collector = |log: &Log| {
+        let Stamps { first, inner } = log.wrapped_event?;
+        inner?.zone_by(first.after(first.periods_to(inner?.local)))
+    };
+    let offsets = Vec::from_iter(
+        logs.iter()
+            .map(|log| from_collector(log).unwrap_or(Offset::UTC)),
+    );
+    let mut usual = None;
+    let others = marks.filter(|mark| *usual.get_or_insert(offsets[mark.log]) != offsets[mark.log]);
+    history.warn(
+        "events that their collector shows in another zone than the first log",
+        &Vec::from_iter(others.map(|mark| mark.record)),
+        "They may be misplaced; pass `--time-zone=FILE=ZONE` for each file",
+    );
 }
 
 pub(super) fn zone_of(mark: &Mark, log: &Log) -> Option<Zone> {

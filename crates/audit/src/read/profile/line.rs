@@ -29,6 +29,9 @@ const UNITS: [&str; 5] = [
     "syslog_identifier",
 ];
 
+/// The fields that may hold the zone of the line's time.
+const ZONES: [&str; 4] = ["tz", "timezone", "time_zone", "utc_offset"];
+
 const LOG4J_SECONDS: &str = "instant.epochSecond";
 
 pub(in crate::read) struct Line<'a> {
@@ -98,6 +101,11 @@ impl<'a> Line<'a> {
             Some(format!("{seconds}.{:0>9}", self.field("instant.nanoOfSecond")?).into())
         });
         log4j.into_iter().chain(fields.map(|it| it.1.text()))
+    }
+
+    pub(super) fn has_zone_field(&self) -> bool {
+        let Entries(fields) = self.entries;
+        fields.iter().any(|(path, _)| is_named(path, &ZONES))
     }
 
     /// From the innermost.

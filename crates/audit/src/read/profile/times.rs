@@ -89,7 +89,11 @@ impl LineTimes {
         if matches!(message, Message::Unknown { .. }) && outer.is_empty() && fields.is_empty() {
             outer = header(line.text, line.text.len());
         }
+        let lacks_zone =
+            || zone.is_none() && matches!(fields.first(), Some(Ok(own)) if own.zone.is_none());
         let unread = match message {
+            // The field may as well be about the line's subject, so it is not applied.
+            Message::At(_) if lacks_zone() && line.has_zone_field() => Some(Doubt::Time),
             Message::At(found) => {
                 let own = if is_bare { &outer } else { &inner };
                 let in_wrappers = own.is_empty().then(|| doubt_in_wrappers(line, zone));
