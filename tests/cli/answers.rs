@@ -34,6 +34,17 @@ fn a_report_on_variants_has_one_line_for_each_and_one_fix() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_broken_variant_says_what_it_spares() {
+    let lines = [
+        "select-for-update violates stuck-lock with 1 pause; data safe within bounds",
+        "version STALE WRITES with 1 pause and 1 fault (end session); no lost update",
+        "host-fails violates stuck-lock with 1 crash server-restarts",
+    ];
+    shows(&run("check postgres-locks"), 0, &lines);
+}
+
+#[test]
 fn a_row_that_says_never_has_a_negative_sentence() {
     for options in ["", "--verbose"] {
         let text = stdout(&run(&format!(
@@ -147,10 +158,11 @@ fn a_changed_verdict_has_a_cause_and_no_outdated_summary() {
         .nth(1)
         .unwrap();
     let summary = summary.split('"').nth(1).unwrap();
-    shows(&check_text(&text, &[]), 0, &[summary]);
+    shows(&check_text(&text, &["--verbose"]), 0, &[summary]);
     let broken = text.replace("token < bar", "token > bar");
     let cause = "fenced: work-done is violated, but \"proved\" is expected. A";
-    let report = shows(&check_text(&broken, &[]), 1, &["t: NOT AS EXPECTED", cause]);
+    shows(&check_text(&broken, &[]), 1, &["t: NOT AS EXPECTED", cause]);
+    let report = shows(&check_text(&broken, &["--verbose"]), 1, &[]);
     assert!(!words(&report).join(" ").contains(summary), "{report}");
 }
 

@@ -57,16 +57,13 @@ fn data_is_safe_only_if_all_of_its_properties_are_proved() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn all_variants_of_redlock_fit_80_rows() {
+fn all_variants_of_redlock_fit_40_rows() {
     let text = shows(
         &run("check redlock"),
         0,
-        &[
-            "Lost updates can happen in 7 variants",
-            "at most 1 restart of redis",
-        ],
+        &["Lost updates can happen in 7 variants", "within bounds"],
     );
-    assert!(text.lines().count() <= 80, "{text}");
+    assert!(text.lines().count() <= 40, "{text}");
 }
 
 #[test]
@@ -151,7 +148,7 @@ fn the_block_names_a_limit_and_an_expected_violation() {
     assert!(
         field(&text, "AS EXPECTED")
             .unwrap()
-            .contains("Violations are expected in two-commands")
+            .contains("Violations are expected in 2 variants")
     );
 }
 

@@ -292,7 +292,7 @@ fn ci_reports_have_only_the_checked_fix() {
 
 #[test]
 fn the_summary_of_all_variants_has_checked_fixes() {
-    let text = check(&template::text("t"), "");
+    let text = check(&template::text("t"), "--verbose");
     let fix = field(&text, "Fix").unwrap();
     assert!(fix.starts_with("unfenced: `--set fenced=true` (checked)"));
 }

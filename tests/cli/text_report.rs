@@ -51,12 +51,21 @@ fn bounds_and_assumptions_stay_with_their_variants() {
     let (model, _) = model.rsplit_once("[variant.expect]").unwrap();
     let model = format!("{model}expect.grant-overlap = \"violated\"");
     let printed = stdout(&check_text(&model, &["--property", "grant-overlap"]));
-    insta::assert_snapshot!(
-        printed
-            .split_once("  unfenced: NOT AS EXPECTED")
-            .expect(&printed)
-            .0
+    let (list, _) = printed
+        .split_once("  unfenced: NOT AS EXPECTED")
+        .expect(&printed);
+    insta::assert_snapshot!(list);
+    assert!(
+        printed.contains("The proofs assume: 2 clients; no message delay.\n"),
+        "{printed}"
     );
+    let verbose = stdout(&check_text(
+        &model,
+        &["--property", "grant-overlap", "--verbose"],
+    ));
+    let (shared, own) = verbose.split_once("\n  unfenced\n").expect(&verbose);
+    let bound = "at most 1 crash";
+    assert!(!shared.contains(bound) && own.contains(bound), "{verbose}");
 }
 
 #[test]

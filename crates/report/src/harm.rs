@@ -38,6 +38,15 @@ pub(super) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
     proved.map(claim).collect()
 }
 
+/// Whether `lost-update` has a proof that is not vacuous, and no write is blind.
+pub(super) fn loses_no_update(check: &CheckResult) -> bool {
+    let row = check
+        .properties()
+        .get(&PropertyId::from(Property::LostUpdate));
+    row.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none())
+        && !has_blind_write(&check.plan().model.program)
+}
+
 /// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
 pub(super) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
     if ruled_out(check).is_empty() || !has_blind_write(&check.plan().model.program) {

@@ -87,19 +87,29 @@ impl VariantOutcome<'_> {
     }
 }
 
-/// What a single line must add to [`VariantOutcome::text`]: all that qualifies a pass, and whether
-/// a defect spares the data.
+/// What a single line must add to [`VariantOutcome::text`]: every verdict but a proof or a further
+/// violation, and what a defect spares even with pauses.
 pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
-    match Severity::of(check) {
-        Severity::Sound | Severity::Undecided => other_verdicts(check, None),
-        Severity::Defect if harm::is_ruled_out(check) => {
-            let mut text = "data safe".to_owned();
-            text.extend(check.plan().lacks_pauses().then_some(" without pauses"));
-            text.extend((!check.bounds().is_empty()).then_some(" within bounds"));
-            vec![text]
-        }
-        Severity::Defect | Severity::Harm => Vec::new(),
+    let Some(worst) = worst_row(check) else {
+        return other_verdicts(check, None);
+    };
+    let mut all = names_by(check, |row| {
+        lack_of_proof(row).filter(|_| row.id != worst.id)
+    });
+    if check.plan().lacks_pauses() {
+        return all;
     }
+    if harm::is_ruled_out(check) {
+        let bounds = if check.bounds().is_empty() {
+            ""
+        } else {
+            " within bounds"
+        };
+        all.push(format!("data safe{bounds}"));
+    } else if harm::loses_no_update(check) {
+        all.push("no lost update".to_owned());
+    }
+    all
 }
 
 fn is_unknown(row: &PropertyResult) -> bool {
@@ -174,8 +184,14 @@ fn other_verdicts(check: &CheckResult, worst: Option<&PropertyResult>) -> Vec<St
         _ if worst.is_some_and(|it| it.id == row.id) => None,
         Verdict::Violated(_) if worst.is_some() => Some("also violated"),
         Verdict::Violated(_) => Some("tolerated"),
-        Verdict::Unknown(_) => Some(row.word()),
-        _ if row.verdict.is_proof() && row.info().is_goal() => Some(row.word()),
-        _ => row.vacuity().map(|_| "vacuous"),
+        _ => lack_of_proof(row),
     })
+}
+
+/// "unknown", "unreachable" or "vacuous".
+fn lack_of_proof(row: &PropertyResult) -> Option<&'static str> {
+    if is_unknown(row) || row.verdict.is_proof() && row.info().is_goal() {
+        return Some(row.word());
+    }
+    row.vacuity().map(|_| "vacuous")
 }
