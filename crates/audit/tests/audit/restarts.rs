@@ -108,6 +108,23 @@ fn the_lines_of_an_older_patroni_before_its_first_role_are_its_start() {
 }
 
 #[test]
+fn a_date_stays_quoted_after_an_event_behind_the_output_of_a_child() {
+    for (output, label) in [
+        (
+            "performing post-bootstrap initialization ...",
+            "Time of latest checkpoint",
+        ),
+        ("syncing data to disk ...", "Time of the last backup"),
+        ("selecting default time zone ...", "database was shut down"),
+    ] {
+        let (leads, starts) = (python(0, LEADS), python(30, STARTS));
+        let log = format!("{output} {leads}\n{starts}\n  {label}: Wed Mar  4 10:00:29 2026");
+        let history = files(&[("a", &log), ("b", &python(20, LEADS))]);
+        assert_eq!(verdict(&history), NotSeen, "{log}");
+    }
+}
+
+#[test]
 fn a_time_that_a_restarted_process_quotes_does_not_lengthen_the_hold() {
     for (line, expected) in [
         (

@@ -15,7 +15,7 @@ use crate::zone::{Offset, Zone};
 
 /// A date that a message quotes, as in `pg_control last modified: Wed Mar 4 10:00:00 2026`. A shorter label may be a prefix.
 static LABELLED_DATE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"^[A-Za-z_]+ [a-z]+ [a-z]+:\s+(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ")
+    Regex::new(r"^[A-Za-z_]+(?: [a-z]+){2,}:\s+(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ")
         .expect("a valid pattern")
 });
 
