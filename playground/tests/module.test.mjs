@@ -9,7 +9,7 @@ import { decode } from "../src/link.mjs";
 import { builtIn, directory, instance, models, ofText, run } from "./support.mjs";
 
 /** A variant is small if all its searches together need no more states or zones. */
-const SMALL = 3000;
+const SMALL = 3500;
 
 // Lets the reporter print between tests, which are synchronous.
 afterEach(() => setTimeout(1));

@@ -222,6 +222,7 @@ pageTest("menus and fields choose the configuration", async (page) => {
   assert.match(await report(page), /^FAILED/m);
   await page.click("#fix");
   assert.match(await report(page), /^PASSED/m);
+  await page.frameLocator("iframe").locator(".closing:visible", { hasText: "PASSED" }).waitFor();
   await shows(page, "#changed", /adversary.pauses=any.*sql-fence=true/);
   await shows(page, ".tok-keyword", "state");
 });
