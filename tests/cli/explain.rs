@@ -132,10 +132,10 @@ fn the_other_terms_name_a_page_of_the_manual() {
 
 /// The words of the first report that have no technical meaning.
 const PLAIN_WORDS: &str = "\
-    act all and any are before browse builds cannot carry demand ended ever every explain \
-    fencepost for from gets gives happen has higher http its keeps later length lists lost means \
-    newer not nothing off older once one only open replaced replaces seen stalls that the then \
-    this two under verbose was with without work worse";
+    act all and any are before browse builds cannot carry demand ended endless ever every \
+    explain fencepost for from gets gives happen has higher http its keeps later length lists \
+    lost means newer not nothing off older once one only open replaced replaces seen stalls that \
+    the then this two under unhealthy verbose was with without work worse";
 
 #[test]
 #[ignore = "slow"]

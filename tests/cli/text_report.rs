@@ -127,10 +127,7 @@ fn lost_data_comes_before_overlapping_beliefs() {
 
 #[test]
 fn each_variant_says_what_it_means() {
-    let printed = stdout(&check_text(
-        &template::text("t"),
-        &["--property", "double-grant", "--verbose"],
-    ));
+    let printed = stdout(&check_text(&template::text("t"), &["--verbose"]));
     let line = "\n  unfenced  A pause that outlasts the lease corrupts the value\n";
     assert!(printed.contains(line), "{printed}");
 }
