@@ -7,11 +7,10 @@ use std::collections::BTreeSet;
 
 use super::Workers;
 use super::added_round::{failed_reuse, is_failure, is_new_failure};
-use super::after_fault_plan::obstacle;
 use super::judge::{Judge, Settings, breaks_connection, keep_first};
 use super::setup::Setup;
 use crate::error::{Error, Result};
-use crate::findings::{Findings, Observations, Violation};
+use crate::findings::{Observations, Violation};
 use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
 use crate::runner::record::{ErrorKind, Moment, Record};
@@ -71,36 +70,6 @@ impl Workers {
             let start = start_of_round(record, schedule, worker, rounds, lease)?;
             (start.time >= earliest? && !schedule.has_threads).then_some(start)
         })
-    }
-
-    /// Lists a schedule whose faults end, until a later round of each worker has been judged.
-    pub(super) fn note_missing_round(&self, outcome: &Outcome, findings: &mut Findings) {
-        let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
-        if schedule.fault_count() == 0 || schedule.has(Kind::is_permanent) {
-            return;
-        }
-        let once = Schedule {
-            added_round: None,
-            ..schedule.clone()
-        };
-        let starts = self.last_rounds(schedule, record, self.options.rounds_in(schedule));
-        if starts[..schedule.workload.0.len()]
-            .iter()
-            .all(Option::is_some)
-        {
-            findings.missing_rounds.remove(&once);
-            return;
-        }
-        let reason = match obstacle(outcome, &self.options) {
-            Some(obstacle) if !schedule.adds_round() => obstacle,
-            _ if !self.after_fault.can_hold_twice() => "workers that do not hold twice",
-            _ if record.has_lost_unlogged_state => "lost data",
-            _ if record.workers.iter().any(|conduct| conduct.has_given_up) => {
-                "a worker that gives up"
-            }
-            _ => "a fault that outlasts a worker's rest",
-        };
-        findings.missing_rounds.insert(once, reason);
     }
 
     fn failures_of_last_round(

@@ -2,7 +2,9 @@
 //!
 //! No schedule stands for another: equal requests and errors can leave a lock in different states.
 
+use super::Workers;
 use super::after_fault::{end_of_faults, start_of_round};
+use crate::findings::Findings;
 use crate::options::Options;
 use crate::property::Property;
 use crate::runner::record::Moment;
@@ -18,10 +20,6 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    pub(super) fn can_hold_twice(&self) -> bool {
-        self.can_hold_twice
-    }
-
     pub(super) fn trials_after(&mut self, outcome: &Outcome, options: &Options) -> Vec<Trial> {
         let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
         if schedule.adds_round() {
@@ -81,8 +79,40 @@ impl Plan {
     }
 }
 
+impl Workers {
+    /// Lists a schedule whose faults end, until a later round of each worker has been judged.
+    pub(super) fn note_missing_round(&self, outcome: &Outcome, findings: &mut Findings) {
+        let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
+        if schedule.fault_count() == 0 || schedule.has(Kind::is_permanent) {
+            return;
+        }
+        let once = Schedule {
+            added_round: None,
+            ..schedule.clone()
+        };
+        let starts = self.last_rounds(schedule, record, self.options.rounds_in(schedule));
+        if starts[..schedule.workload.0.len()]
+            .iter()
+            .all(Option::is_some)
+        {
+            findings.missing_rounds.remove(&once);
+            return;
+        }
+        let reason = match obstacle(outcome, &self.options) {
+            Some(obstacle) if !schedule.adds_round() => obstacle,
+            _ if !self.after_fault.can_hold_twice => "workers that do not hold twice",
+            _ if record.has_lost_unlogged_state => "lost data",
+            _ if record.workers.iter().any(|conduct| conduct.has_given_up) => {
+                "a worker that gives up"
+            }
+            _ => "a fault that outlasts a worker's rest",
+        };
+        findings.missing_rounds.insert(once, reason);
+    }
+}
+
 /// What keeps a run from being repeated with one more round.
-pub(super) fn obstacle(outcome: &Outcome, options: &Options) -> Option<&'static str> {
+fn obstacle(outcome: &Outcome, options: &Options) -> Option<&'static str> {
     let schedule = &outcome.trial.schedule;
     let mut workers = outcome.record.workers.iter();
     let has_exit = workers.any(|conduct| conduct.exit.is_some());
