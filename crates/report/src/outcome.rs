@@ -55,7 +55,7 @@ pub struct VariantOutcome<'a> {
 
 impl VariantOutcome<'_> {
     pub fn of(check: &CheckResult) -> VariantOutcome<'_> {
-        let (plan, severity) = (check.plan(), Severity::of(check));
+        let severity = Severity::of(check);
         let worst = worst_row(check);
         let text = match (harm::found(check).next(), worst) {
             (Some((_, harm)), Some(row)) => harm.to_uppercase() + &trigger(row),
@@ -70,10 +70,6 @@ impl VariantOutcome<'_> {
         if severity != Severity::Sound && harm::is_ruled_out(check) {
             others.push(format!("the data is safe{}", survived(check)));
         }
-        let is_confirmed = plan.checks_expectations()
-            && plan.overrides.is_empty()
-            && !plan.asked_by_name
-            && check.conclusion() == fencepost_check::Conclusion::Holds;
         VariantOutcome {
             tone: match severity {
                 Severity::Sound => Tone::Good,
@@ -82,9 +78,19 @@ impl VariantOutcome<'_> {
             },
             text,
             others: others.join("; "),
-            summary: plan.variant_summary().filter(|_| is_confirmed),
+            summary: confirmed_summary(check),
         }
     }
+}
+
+/// [`VariantOutcome::summary`], without the replay that the other fields need.
+pub(crate) fn confirmed_summary(check: &CheckResult) -> Option<&str> {
+    let plan = check.plan();
+    let is_confirmed = plan.checks_expectations()
+        && plan.overrides.is_empty()
+        && !plan.asked_by_name
+        && check.conclusion() == fencepost_check::Conclusion::Holds;
+    plan.variant_summary().filter(|_| is_confirmed)
 }
 
 /// What a single line must add to [`VariantOutcome::text`]: every verdict but a proof or a further

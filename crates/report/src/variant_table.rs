@@ -10,7 +10,7 @@ use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
 use crate::assumptions::Assumptions;
-use crate::outcome::VariantOutcome;
+use crate::outcome::confirmed_summary;
 use crate::symbol_table::{self, legend, margin, row_heading, symbol};
 use crate::verdict::{names_by, qualified};
 use crate::{Paint, clients, wrapped};
@@ -30,7 +30,7 @@ fn summaries(variants: &[&CheckResult]) -> String {
     let indent = " ".repeat(margin(&names(variants)));
     let mut text = String::new();
     for variant in variants {
-        if let Some(summary) = VariantOutcome::of(variant).summary {
+        if let Some(summary) = confirmed_summary(variant) {
             let summary = wrapped(&printable(summary), &indent, &indent);
             let _ = writeln!(
                 text,

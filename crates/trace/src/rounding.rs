@@ -35,9 +35,12 @@ pub fn with_precision<'a>(trace: &'a Trace, precision: &Precision) -> Cow<'a, Tr
     trace
 }
 
-/// The trace [`with_precision`] of its own events.
+/// The trace [`with_precision`] of its own events, unless it has a precision already.
 #[must_use]
 pub fn rounded(trace: &Trace) -> Cow<'_, Trace> {
+    if trace.program().timing.is_none() || precision(trace.program()).is_some() {
+        return Cow::Borrowed(trace);
+    }
     with_precision(trace, &precision_for([trace]))
 }
 
