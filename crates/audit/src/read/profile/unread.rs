@@ -1,6 +1,6 @@
-//! Judges the text that is closer to an event's message than any time that was recognised.
+//! Detects timestamps of an unknown format between a line's known timestamps and its message.
 //!
-//! That time may be a collector's, and the text the event's own time in an unknown form.
+//! The known one may then be the log collector's, which is later than the event.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::LazyLock;
