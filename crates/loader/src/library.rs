@@ -50,9 +50,10 @@ pub(super) const EXPIRY: ComponentParameter = ComponentParameter {
     default: Some("clock"),
 };
 
-const fn fencing(one_of: &'static [&'static str]) -> ComponentParameter {
+/// An editor inserts `example` if the key is missing, so it is never `"off"`.
+const fn fencing(example: &'static str, one_of: &'static [&'static str]) -> ComponentParameter {
     ComponentParameter {
-        key: key("fencing", r#""off""#)
+        key: key("fencing", example)
             .about("The rule by which it refuses writes.")
             .takes(words),
         one_of,
@@ -72,8 +73,11 @@ macro_rules! component {
 }
 
 pub(super) const LOCK: &Component = &component!("lock", &[TTL, EXPIRY], None);
-pub(super) const STORE: &Component =
-    &component!("store", &[fencing(&["off", "on", "reads", "strict"])], None);
+pub(super) const STORE: &Component = &component!(
+    "store",
+    &[fencing(r#""on""#, &["off", "on", "reads", "strict"])],
+    None
+);
 pub(super) const VERSIONED_STORE: &Component =
     &component!("versioned-store", &[], Some(Fencing::Cas));
 pub(super) const LOCK_AND_STORE: &Component =
@@ -82,16 +86,25 @@ pub(super) const ASKING_STORE: &Component = &component!("asking-store", &[], Som
 
 pub(super) const SQL: &Component = &component!(
     "sql",
-    &[fencing(&["off", "cas", "reads", "issued", "on"])],
+    &[fencing(
+        r#""cas""#,
+        &["off", "cas", "reads", "issued", "on"]
+    )],
     None
 );
 pub(super) const S3: &Component = &component!(
     "s3",
-    &[fencing(&["off", "if-match-nonce", "if-match"])],
+    &[fencing(
+        r#""if-match-nonce""#,
+        &["off", "if-match-nonce", "if-match"]
+    )],
     None
 );
-pub(super) const API: &Component =
-    &component!("api", &[fencing(&["off", "idempotency-key"])], None);
+pub(super) const API: &Component = &component!(
+    "api",
+    &[fencing(r#""idempotency-key""#, &["off", "idempotency-key"])],
+    None
+);
 
 pub(super) const COMPONENTS: [&Component; 8] = [
     LOCK,
