@@ -129,7 +129,9 @@ fn is_wrong(edit: &Edit, after: &Analysis) -> bool {
 fn syntax_errors(analysis: &Analysis) -> (bool, usize) {
     let blocks = analysis.outline.blocks.iter();
     let in_code = blocks.map(|block| match (block.role, block.source.code()) {
-        (Role::Program | Role::Node, code) => fencepost_language::parse(code).1.len(),
+        (Role::Program | Role::Storage | Role::Node, code) => {
+            fencepost_language::parse(code).1.len()
+        }
         (Role::Condition, code) => fencepost_language::parse_condition(code).is_err().into(),
         (Role::Binder, code) => fencepost_language::parse_binder(code).is_err().into(),
     });

@@ -1,6 +1,7 @@
 //! What a word means where it stands, and which names could stand there.
 
 use fencepost_language::syntax::tokens::{self, Line, Token};
+use fencepost_loader::Storage;
 
 use super::code::{is_head, top_level};
 use super::{Block, Kind, Outline, Role, Symbol};
@@ -270,6 +271,9 @@ impl<'a> Cursor<'a> {
         if let Some(declared) = symbols.find(|it| it.name == token.text && it.place == place) {
             return Meaning::Symbol(declared);
         }
+        if self.is_in_static_condition() {
+            return Meaning::Keyword;
+        }
         let is_keyword = self.keywords().any(|it| it == token.text);
         if !(is_keyword && self.excludes_name(token))
             && let Some(symbol) = self.symbol(token.text)
@@ -283,6 +287,19 @@ impl<'a> Cursor<'a> {
             word if tokens::is_type(word) && token.can_be_name() => Meaning::Type,
             _ => Meaning::Keyword,
         }
+    }
+
+    /// Whether it is in `if storage is …` or `if work is unbounded`, which the loader decides.
+    fn is_in_static_condition(&self) -> bool {
+        let words = Vec::from_iter(self.line.tokens.iter().map(|token| token.text));
+        let Some(start) = words[..self.index].iter().position(|word| *word == "if") else {
+            return false;
+        };
+        let ([name, "is", word] | [name, "is", "not", word]) = words[start + 1..] else {
+            return false;
+        };
+        let is_storage = word == "own" || Storage::ALL.map(Storage::name).contains(&word);
+        name == "storage" && is_storage || [name, word] == ["work", "unbounded"]
     }
 
     /// Whether the parser takes this keyword as such even if something has its name.
@@ -306,10 +323,12 @@ impl<'a> Cursor<'a> {
                 Kind::Variable => !self.takes_variable(),
                 kind => is_qualifier && kind > Kind::Local && !kind.is_table(),
             };
+            let role = symbol.block.map(|block| self.outline.blocks[block].role);
             let is_elsewhere = symbol.block != Some(self.block);
             let is_later = start > here.span().start;
             (
                 is_unlikely,
+                role == Some(Role::Storage),
                 symbol.kind,
                 is_elsewhere,
                 is_later,

@@ -30,13 +30,15 @@ pub(crate) struct Block {
     pub(crate) role: Role,
     /// The name of its table; empty for a code file that no model uses.
     pub(crate) owner: String,
-    /// The value of the `file` or `use` key that includes it.
+    /// The value of the `file` or `use` key that includes it, or the table `[storage]`.
     pub(crate) included_at: Option<Location>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     Program,
+    /// A service that may replace the model's own store.
+    Storage,
     Node,
     Condition,
     /// The `for-each` of a property.

@@ -2,8 +2,8 @@
 
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::{Location, SourceText};
-use fencepost_loader::Source;
 use fencepost_loader::draft::{self, Directory};
+use fencepost_loader::{Source, Storage};
 
 use super::{Block, Kind, Outline, Role, Symbol};
 
@@ -35,6 +35,9 @@ impl Outline {
                 outline.declare_key(entry, kind, block);
                 outline.declare_copies(&entry.node, block);
             }
+        }
+        if let Some(table) = root.entry("storage") {
+            outline.add_storages(&table.key_place);
         }
         for entry in below(root, "property") {
             outline.declare_key(entry, Kind::Property, None);
@@ -79,6 +82,24 @@ impl Outline {
             included_at: (key != "code").then(|| node.place.clone()),
         });
         Some(self.blocks.len() - 1)
+    }
+
+    /// The library components that `--storage` can put in the place of the service `store`.
+    fn add_storages(&mut self, table: &Location) {
+        let names = Storage::ALL.map(|storage| format!("library/{}", storage.name()));
+        for (name, source) in names
+            .iter()
+            .filter_map(|name| Some((name, draft::library(name)?)))
+        {
+            let block = Some(self.blocks.len());
+            self.declare_in_toml("store", &source.place(&(0..0)), Kind::Service, block);
+            self.blocks.push(Block {
+                source,
+                role: Role::Storage,
+                owner: name.clone(),
+                included_at: Some(table.clone()),
+            });
+        }
     }
 
     /// The named copies of a client, and their parameters.

@@ -62,6 +62,19 @@ fn a_word_can_be_a_keyword_and_a_name() {
     );
 }
 
+#[test]
+fn a_branch_for_a_storage_has_its_operations() {
+    let code = "thread main\\n  if storage is not api\\n    store.call(1)\\n    store.cal(1)";
+    let found = line(&format!("[storage]\n[client.c]\ncode = \"{code}\""));
+    for expected in [
+        "storage/keyword is/keyword not/keyword api/keyword",
+        "store/namespace ./operator call/method",
+        "cal/variable",
+    ] {
+        assert!(found.contains(expected), "{expected}\n{found}");
+    }
+}
+
 /// A name that the outline does not find would be a `variable` that nothing assigns.
 #[test]
 #[ignore = "exhaustive"]
