@@ -160,6 +160,9 @@ fn is_late(context: &Context<'_>, reply: &Tracked) -> bool {
 }
 
 fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
+    /// Further kinds of lost messages would leave no room for what follows from the losses.
+    const MAX_CAUSES: usize = 2;
+    let mut causes = 0;
     let fact = |all: Vec<&Tracked>| {
         let (first, last) = (all[0], all[all.len() - 1]);
         let mut subject = context.request(&first.call) + &context.on_servers(&all);
@@ -183,12 +186,17 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
         let is_fault = all
             .iter()
             .any(|it| context.trace.steps[it.position].faults > 0);
-        let (rank, kind) = match first.call.stage {
-            _ if !is_fault => (Rank::Background, None),
-            Stage::ReplyLost => (Rank::Cause, Some(Subject::LostAnswer)),
-            _ => (Rank::Cause, Some(Subject::LostRequest)),
+        causes += usize::from(is_fault);
+        let rank = if is_fault && causes <= MAX_CAUSES {
+            Rank::Cause
+        } else {
+            Rank::Background
         };
-        Fact::new(rank, first.position, text).about(kind)
+        let kind = match first.call.stage {
+            Stage::ReplyLost => Subject::LostAnswer,
+            _ => Subject::LostRequest,
+        };
+        Fact::new(rank, first.position, text).about(is_fault.then_some(kind))
     };
     losses(context).map(fact).collect()
 }
