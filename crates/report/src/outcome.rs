@@ -105,15 +105,15 @@ pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
     if check.plan().lacks_pauses() {
         return all;
     }
+    let bounds = if check.bounds().is_empty() {
+        ""
+    } else {
+        " within bounds"
+    };
     if harm::is_ruled_out(check) {
-        let bounds = if check.bounds().is_empty() {
-            ""
-        } else {
-            " within bounds"
-        };
         all.push(format!("data safe{bounds}"));
     } else if harm::loses_no_update(check) {
-        all.push("no lost update".to_owned());
+        all.push(format!("no lost update{bounds}"));
     }
     all
 }
