@@ -249,6 +249,8 @@ fn a_collectors_time_in_place_of_an_unknown_form_gets_a_warning() {
         "INFO [%Y%m%d%H%M%S] TEXT",
         "%F-%H.%M.%S%.6f main TEXT",
         "%Hh%Mm%Ss TEXT",
+        "%A_%B_%d_%Hh%Mm%Ss TEXT",
+        "%A-%B-%-I:%M%p TEXT",
         "%H時%M分%S秒 TEXT",
         "%-I:%M%p INF TEXT",
         "%G-W%V-%uT%H%M%SZ TEXT",
@@ -258,6 +260,36 @@ fn a_collectors_time_in_place_of_an_unknown_form_gets_a_warning() {
         r#"{"msg":QUOTED,"when":"ISO"}"#,
     ] {
         assert_remark(layout, "warning");
+    }
+}
+
+#[test]
+fn a_loggers_time_after_the_message_gets_a_warning() {
+    for layout in [
+        "TEXT at ISO",
+        "TEXT (%F %T)",
+        "TEXT [2026-03-04 15:30:10]",
+        "TEXT when=ISO",
+    ] {
+        assert_remark(layout, "warning");
+    }
+    for layout in [
+        "TEXT until 2026-03-04T10:00:40Z",
+        "TEXT until 2026-03-04 11:00:40",
+    ] {
+        assert_remark(layout, "none");
+    }
+}
+
+#[test]
+fn an_earlier_time_gets_a_warning_only_if_every_event_has_one() {
+    let profile = Profile::parse("election", PROFILE).unwrap();
+    let first = r#"{"time":"2026-03-04T10:00:30Z","msg":"became leader","emitted":1772618410}"#;
+    for (field, warns) in [(r#","emitted":1772618440"#, true), ("", false)] {
+        let last = format!(r#"{{"time":"2026-03-04T10:00:40Z","msg":"lost leadership"{field}}}"#);
+        let log = format!("{first}\n{last}");
+        let warnings = report(&files_with(Some(&profile), &[("a", &log)])).warnings;
+        assert_eq!(warnings.concat().contains("misplaced"), warns, "{log}");
     }
 }
 

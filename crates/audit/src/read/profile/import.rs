@@ -7,8 +7,8 @@ use super::source::{Source, header_pid};
 use super::times::{LineTimes, Message, clear_part};
 use super::unread::Doubt;
 use super::{
-    EXPIRY, Kind, Line, Match, Meaning, Profile, activity, builtin, calendar, grants, holds,
-    milliseconds, processes, restart, times,
+    EXPIRY, Kind, Line, Match, Meaning, Profile, activity, builtin, calendar, earlier, grants,
+    holds, milliseconds, processes, restart, times,
 };
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
@@ -263,6 +263,7 @@ impl Import {
         let first = times.leading().find_map(clear_part);
         self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
         let doubt = times.doubt().filter(|_| !start.is_present());
+        let may_be_collectors = !start.is_present() && !times.has_loggers_time();
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
             false => {
@@ -320,12 +321,19 @@ impl Import {
                 .absolute()
         });
         let sign = (meaning == Meaning::Skip).then(|| self.sign(found.line));
+        // One event without an earlier time settles the question for its log.
+        let last = self.marks.last();
+        let is_settled = last.is_some_and(|last| last.log == log && last.lead.is_none());
+        let lead = stamp
+            .filter(|_| may_be_collectors && !is_settled)
+            .and_then(|used| earlier::lead(found, used, dialect.zone));
         self.marks.push(Mark {
             record: history.len() - 1,
             log,
             meaning,
             has_client,
             doubt,
+            lead,
             stamp,
             zone: self.logs[log].zone,
             pid,
@@ -464,6 +472,7 @@ impl Import {
             &Vec::from_iter(doubtful.map(|mark| mark.record)),
             "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`",
         );
+        earlier::report(history, &self.marks);
         calendar::complete(history, &self.marks, &self.logs);
         let has_holds = profile
             .rules

@@ -18,6 +18,8 @@ pub(super) struct Mark {
     pub(super) meaning: Meaning,
     pub(super) has_client: bool,
     pub(super) doubt: Option<Doubt>,
+    /// See [`super::earlier::lead`].
+    pub(super) lead: Option<Nanos>,
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.

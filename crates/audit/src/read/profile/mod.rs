@@ -3,6 +3,7 @@
 mod activity;
 mod builtin;
 mod calendar;
+mod earlier;
 mod file;
 mod grants;
 mod holds;

@@ -119,6 +119,11 @@ impl LineTimes {
         self.outer.iter().chain(&self.fields).chain(&self.inner)
     }
 
+    /// Whether a time stands between that of a collector and the message.
+    pub(super) fn has_loggers_time(&self) -> bool {
+        !self.inner.is_empty() || self.is_bare && self.outer.len() > 1
+    }
+
     /// Why the closest time that can be read may not be that of the event.
     pub(super) fn doubt(&self) -> Option<Doubt> {
         self.is_overruled().then_some(Doubt::Time).or(self.unread)

@@ -24,6 +24,12 @@ static LIKE_A_TIME: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&format!("^[A-Z]?(?:{})(?:$|{joint})", forms.join("|"))).expect("a valid pattern")
 });
 
+/// A time of day within a word, as in `Wednesday_10h00m10s`.
+static TIME_OF_DAY: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new("[0-9](?:h[0-5][0-9]m|:[0-5][0-9]:[0-5][0-9]|:[0-5][0-9](?i:[ap]m))")
+        .expect("a valid pattern")
+});
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Doubt {
     /// Numbers that may be ids. The report assumes that they are.
@@ -40,7 +46,13 @@ pub(super) fn doubt_in(text: &str) -> Option<Doubt> {
         let letters = word.bytes().filter(u8::is_ascii_alphabetic).count();
         let is_process = || word.starts_with(char::is_alphabetic) && word.contains('[');
         let is_address = || word.parse::<IpAddr>().is_ok() || word.parse::<SocketAddr>().is_ok();
-        if count <= letters || is_process() || is_address() {
+        if count == 0 || is_process() || is_address() {
+            continue;
+        }
+        if count <= letters {
+            if TIME_OF_DAY.is_match(word) {
+                return Some(Doubt::Time);
+            }
             continue;
         }
         if LIKE_A_TIME.is_match(word) {

@@ -1,0 +1,65 @@
+//! Detects a logger that writes its time after the message, or in a field of an unknown name.
+//!
+//! One line cannot show that, since a message may quote any time. But a logger's time is in every
+//! event of its log, and is never later than the collector's.
+
+use std::collections::BTreeSet;
+
+use super::Match;
+use super::log::Mark;
+use super::times::{clear_part, of_field};
+use crate::history::History;
+use crate::stamp::{self, Stamp};
+use crate::time::{Nanos, SECOND};
+use crate::zone::Zone;
+
+/// Zones differ by multiples of this.
+const QUARTER_HOUR: Nanos = 15 * 60 * SECOND;
+const DAY: Nanos = 24 * 60 * 60 * SECOND;
+
+/// By how much a time in the rest of the line precedes `used`.
+pub(super) fn lead(found: &Match<'_>, used: Stamp, zone: Option<Zone>) -> Option<Nanos> {
+    let groups = found
+        .captures
+        .iter()
+        .flat_map(|all| all.iter().skip(1).flatten());
+    let rest = groups
+        .map(|group| group.end())
+        .fold(found.prefix.len(), Ord::max);
+    let in_message = stamp::in_text(found.message, zone)
+        .filter_map(|(place, reading)| (place.start >= rest).then_some(reading));
+    let fields = found.line.wrappers().flat_map(|wrapper| wrapper.others);
+    let in_fields = fields.filter_map(|value| of_field(&value.text(), zone));
+    let leads = in_message.chain(in_fields).filter_map(|reading| {
+        let other = clear_part(&reading)?;
+        let (lead, limit) = match used.absolute().zip(other.absolute()) {
+            Some((used, other)) => (used.checked_sub(other)?, DAY),
+            None => (
+                used.local
+                    .checked_sub(other.local)?
+                    .rem_euclid(QUARTER_HOUR),
+                QUARTER_HOUR / 2,
+            ),
+        };
+        (0..limit).contains(&lead).then_some(lead)
+    });
+    leads.max()
+}
+
+pub(super) fn report(history: &mut History, marks: &[Mark]) {
+    let without = marks.iter().filter(|mark| mark.lead.is_none());
+    let mut clear_logs = BTreeSet::new();
+    clear_logs.extend(without.map(|mark| mark.log));
+    let doubtful = marks.iter().filter(|mark| !clear_logs.contains(&mark.log));
+    // Within a second, one time may be a rounded copy of the other.
+    let (late, close): (Vec<_>, Vec<_>) = doubtful.partition(|mark| mark.lead >= Some(SECOND));
+    if close.iter().any(|mark| mark.lead > Some(0)) {
+        history.assume("no time after a line's message, or in another field, is the event's time");
+    }
+    history.warn(
+        "events with an earlier time after their message, or in another field",
+        &Vec::from_iter(late.iter().map(|mark| mark.record)),
+        "They may be misplaced; name the event's time with `--map start=NAME`, or with a group \
+         `start` in the profile",
+    );
+}
