@@ -270,6 +270,9 @@ fn a_loggers_time_after_the_message_gets_a_warning() {
         "TEXT (%F %T)",
         "TEXT [2026-03-04 15:30:10]",
         "TEXT when=ISO",
+        "TEXT at %s%3f",
+        "TEXT event_ms=%s%3f",
+        "TEXT (%s%.3f).",
     ] {
         assert_remark(layout, "warning");
     }
@@ -285,11 +288,24 @@ fn a_loggers_time_after_the_message_gets_a_warning() {
 fn an_earlier_time_gets_a_warning_only_if_every_event_has_one() {
     let profile = Profile::parse("election", PROFILE).unwrap();
     let first = r#"{"time":"2026-03-04T10:00:30Z","msg":"became leader","emitted":1772618410}"#;
-    for (field, warns) in [(r#","emitted":1772618440"#, true), ("", false)] {
+    for (field, warns) in [
+        (r#","emitted":1772618440"#, true),
+        (r#","emitted":1772618410"#, false),
+        ("", false),
+    ] {
         let last = format!(r#"{{"time":"2026-03-04T10:00:40Z","msg":"lost leadership"{field}}}"#);
         let log = format!("{first}\n{last}");
-        let warnings = report(&files_with(Some(&profile), &[("a", &log)])).warnings;
-        assert_eq!(warnings.concat().contains("misplaced"), warns, "{log}");
+        let report = report(&files_with(Some(&profile), &[("a", &log)]));
+        assert_eq!(
+            report.warnings.concat().contains("misplaced"),
+            warns,
+            "{log}"
+        );
+        assert_eq!(
+            report.assumptions.concat().contains("no time after"),
+            !warns,
+            "{log}"
+        );
     }
 }
 

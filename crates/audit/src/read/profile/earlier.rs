@@ -3,11 +3,11 @@
 //! One line cannot show that, since a message may quote any time. But a logger's time is in every
 //! event of its log, and is never later than the collector's.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use super::Match;
 use super::log::Mark;
-use super::times::{clear_part, of_field};
+use super::times::{clear_part, of_field, since_1970};
 use crate::history::History;
 use crate::stamp::{self, Stamp};
 use crate::time::{Nanos, SECOND};
@@ -28,38 +28,53 @@ pub(super) fn lead(found: &Match<'_>, used: Stamp, zone: Option<Zone>) -> Option
         .fold(found.prefix.len(), Ord::max);
     let in_message = stamp::in_text(found.message, zone)
         .filter_map(|(place, reading)| (place.start >= rest).then_some(reading));
+    let numbers =
+        found.message[rest..].split(|letter: char| !letter.is_alphanumeric() && letter != '.');
+    let numbers = numbers.filter_map(|word| since_1970(word.trim_end_matches('.')).map(Ok));
     let fields = found.line.wrappers().flat_map(|wrapper| wrapper.others);
     let in_fields = fields.filter_map(|value| of_field(&value.text(), zone));
-    let leads = in_message.chain(in_fields).filter_map(|reading| {
-        let other = clear_part(&reading)?;
-        let (lead, limit) = match used.absolute().zip(other.absolute()) {
-            Some((used, other)) => (used.checked_sub(other)?, DAY),
-            None => (
-                used.local
-                    .checked_sub(other.local)?
-                    .rem_euclid(QUARTER_HOUR),
-                QUARTER_HOUR / 2,
-            ),
-        };
-        (0..limit).contains(&lead).then_some(lead)
-    });
+    let leads = in_message
+        .chain(numbers)
+        .chain(in_fields)
+        .filter_map(|reading| {
+            let other = clear_part(&reading)?;
+            let (lead, limit) = match used.absolute().zip(other.absolute()) {
+                Some((used, other)) => (used.checked_sub(other)?, DAY),
+                None => (
+                    used.local
+                        .checked_sub(other.local)?
+                        .rem_euclid(QUARTER_HOUR),
+                    QUARTER_HOUR / 2,
+                ),
+            };
+            (0..limit).contains(&lead).then_some(lead)
+        });
     leads.max()
 }
 
 pub(super) fn report(history: &mut History, marks: &[Mark]) {
-    let without = marks.iter().filter(|mark| mark.lead.is_none());
-    let mut clear_logs = BTreeSet::new();
-    clear_logs.extend(without.map(|mark| mark.log));
-    let doubtful = marks.iter().filter(|mark| !clear_logs.contains(&mark.log));
+    let mut logs: BTreeMap<usize, Vec<&Mark>> = BTreeMap::new();
+    for mark in marks {
+        logs.entry(mark.log).or_default().push(mark);
+    }
+    let doubtful = logs.values().filter(|events| has_own_times(events));
     // Within a second, one time may be a rounded copy of the other.
-    let (late, close): (Vec<_>, Vec<_>) = doubtful.partition(|mark| mark.lead >= Some(SECOND));
-    if close.iter().any(|mark| mark.lead > Some(0)) {
+    let late = doubtful.flatten().filter(|mark| mark.lead >= Some(SECOND));
+    let late = Vec::from_iter(late.map(|mark| mark.record));
+    if late.is_empty() && marks.iter().any(|mark| mark.lead > Some(0)) {
         history.assume("no time after a line's message, or in another field, is the event's time");
     }
     history.warn(
         "events with an earlier time after their message, or in another field",
-        &Vec::from_iter(late.iter().map(|mark| mark.record)),
+        &late,
         "They may be misplaced; name the event's time with `--map start=NAME`, or with a group \
          `start` in the profile",
     );
+}
+
+/// Whether every event has an earlier time, and that is no constant, such as the process's start.
+fn has_own_times(events: &[&Mark]) -> bool {
+    let time = |mark: &Mark| mark.stamp?.local.checked_sub(mark.lead?);
+    let varies = || events.iter().any(|mark| time(mark) != time(events[0]));
+    events.iter().all(|mark| mark.lead.is_some()) && (events.len() == 1 || varies())
 }

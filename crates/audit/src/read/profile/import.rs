@@ -321,11 +321,8 @@ impl Import {
                 .absolute()
         });
         let sign = (meaning == Meaning::Skip).then(|| self.sign(found.line));
-        // One event without an earlier time settles the question for its log.
-        let last = self.marks.last();
-        let is_settled = last.is_some_and(|last| last.log == log && last.lead.is_none());
         let lead = stamp
-            .filter(|_| may_be_collectors && !is_settled)
+            .filter(|_| may_be_collectors)
             .and_then(|used| earlier::lead(found, used, dialect.zone));
         self.marks.push(Mark {
             record: history.len() - 1,
@@ -470,7 +467,8 @@ impl Import {
         history.warn(
             "events whose own time cannot be read, or has a zone that their collector contradicts",
             &Vec::from_iter(doubtful.map(|mark| mark.record)),
-            "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`",
+            "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`, or name \
+             their field with `--map start=NAME`",
         );
         earlier::report(history, &self.marks);
         calendar::complete(history, &self.marks, &self.logs);

@@ -256,7 +256,7 @@ pub(super) fn of_value(value: &str, found: &Match<'_>, zone: Option<Zone>) -> Op
 }
 
 /// Reads a first word that counts from 1970. Only one unit puts it in the years 2001 to 2096.
-fn since_1970(text: &str) -> Option<Stamp> {
+pub(super) fn since_1970(text: &str) -> Option<Stamp> {
     let word = text.split_whitespace().next()?;
     let number: f64 = word.parse().ok()?;
     let decimal = if word.contains(['e', 'E']) {
