@@ -358,6 +358,17 @@ fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
 }
 
 #[test]
+fn clients_that_only_may_loop_within_a_tick_let_time_pass_for_any_number() {
+    let model = fencepost::catalogue::text("postgres-locks").unwrap();
+    let options = [
+        "--variant=session-lock",
+        "--clients=any",
+        "--property=lost-update",
+    ];
+    assert_check(model, &options, 0, "any number");
+}
+
+#[test]
 fn a_rule_that_empties_a_queue_lets_time_pass_for_any_number() {
     let model = model("cli/models/any-emptied-queue");
     let options = ["--clients", "any", "--property", "grant-overlap"];

@@ -7,6 +7,9 @@
 //!
 //! A step that depends on hidden members of the queue rules out no view, since it may be spurious. One that shortens
 //! the queue is on a cycle only if some remaining step lengthens it.
+//!
+//! Every state of a trap has an urgent step, so these alone form a cycle too. If views remain, the
+//! search goes on without the other steps. Clients that only may loop within a tick stop no time.
 
 use std::cmp::Ordering;
 
@@ -20,6 +23,16 @@ pub(super) struct Candidate {
     /// Whether it keeps time from passing.
     pub(super) is_busy: bool,
     pub(super) steps: Vec<InstantStep>,
+}
+
+impl Candidate {
+    /// Keeps the steps that may be urgent. None is certainly so, and thus none counts as an exit.
+    fn keep_urgent_steps(&mut self) {
+        self.steps.retain(|step| self.is_busy || !step.is_certain);
+        for step in &mut self.steps {
+            step.is_certain = false;
+        }
+    }
 }
 
 /// A step without a fault or a tick.
@@ -47,9 +60,13 @@ pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported>
                 && edges.all(|it| component[it.0 as usize] == component[it.1 as usize])
         };
         if steps().all(recurs) {
-            return Err(Unsupported::new(
-                "rules or handlers that may repeat for ever within one tick",
-            ));
+            if steps().all(|step| !step.is_certain) {
+                return Err(Unsupported::new(
+                    "rules or handlers that may repeat for ever within one tick",
+                ));
+            }
+            candidates.iter_mut().for_each(Candidate::keep_urgent_steps);
+            continue;
         }
         candidates.retain_mut(|Candidate { steps, .. }| {
             let has_exit = steps.iter().any(|it| it.is_certain && !recurs(it));
