@@ -163,6 +163,11 @@ pub(super) fn report(progress: crate::Progress, checks_memory: bool) {
     }
 }
 
+/// Enforces the limit on states for work that stores few, but costs as much as `states` would.
+pub(super) fn charge(states: usize) {
+    cancel_if(|deadline| deadline.limits.too_many(states));
+}
+
 /// Cancels the current work unless there is room for `bytes` more.
 pub(super) fn reserve(bytes: usize) {
     cancel_if(|it| it.lacks(bytes));

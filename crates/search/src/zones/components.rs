@@ -208,6 +208,10 @@ impl Acceptance<'_> {
     }
 }
 
+/// A refinement can compare few zones for hours, so this many comparisons count as one zone against
+/// the limit on states. The search for a fix has no other limit.
+const COMPARISONS_PER_ZONE: u64 = 2_000;
+
 impl Component {
     pub(super) fn has_edge(&self, edge: EdgeId) -> bool {
         self.edges.binary_search(&edge).is_ok()
@@ -315,7 +319,11 @@ impl Component {
                 }
             }
         }
-        while after.next(automaton, &|it, _| self.has_edge(it)).is_some() {}
+        while after.next(automaton, &|it, _| self.has_edge(it)).is_some() {
+            automaton.refinement_cost += std::mem::take(&mut after.comparisons);
+            let zones = automaton.refinement_cost / COMPARISONS_PER_ZONE;
+            crate::cancel::charge(zones.try_into().unwrap_or(usize::MAX));
+        }
         after
     }
 }

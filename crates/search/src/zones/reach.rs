@@ -54,6 +54,8 @@ pub(super) struct Reach {
     /// Each edge that was taken in the time of a clock, with the number of that clock in its source.
     pub(super) references: BTreeSet<(EdgeId, u8)>,
     pub(super) zones: usize,
+    /// At most so many pairs of zones were tested for subsumption.
+    pub(super) comparisons: u64,
 }
 
 impl Reach {
@@ -70,6 +72,7 @@ impl Reach {
             taken: Vec::new(),
             references: BTreeSet::new(),
             zones: 0,
+            comparisons: 0,
         }
     }
 
@@ -171,6 +174,7 @@ impl Reach {
             self.zones += earlier.map_or(0, SmallVec::len);
             earlier.cloned().unwrap_or_default()
         });
+        self.comparisons += stored.len() as u64;
         if stored.iter().rev().any(|it| subsumes(&it.0, &part)) {
             return;
         }

@@ -62,6 +62,8 @@ pub(super) struct Automaton {
     /// Whether [`Options::merges_wakeups`] has changed any edge.
     has_merged: bool,
 
+    /// The comparisons of zones in all refinements of its components.
+    pub(super) refinement_cost: u64,
     role: Role,
     cache: Cache,
     memory: MemoryGuard,
@@ -148,6 +150,7 @@ impl Automaton {
             product,
             symmetry,
             options: Options::default(),
+            refinement_cost: 0,
             store,
             state_ids: Table::default(),
             locations: Vec::new(),
