@@ -10,9 +10,9 @@ use crate::process::{fencepost, stdout};
 const PAUSE: &str = "adversary.pauses.length";
 
 /// The faults that lose an update. Each has its reason in `docs/results/real-systems.md`.
-const HARMFUL: [(&str, &str); 11] = [
+const HARMFUL: [(&str, &str); 12] = [
     ("consul", "partition restart crash"),
-    ("dynamodb-lock-client", "crash lost-answer"),
+    ("dynamodb-lock-client", "partition crash loss lost-answer"),
     ("etcd-election", "crash"),
     ("etcd-mutex", "crash"),
     ("hazelcast-fenced-lock", "crash"),
@@ -21,7 +21,8 @@ const HARMFUL: [(&str, &str); 11] = [
         "partition restart crash loss lost-answer duplicate",
     ),
     ("redis-failover", "partition"),
-    ("redisson", "crash"),
+    ("redis-single", "restart crash"),
+    ("redisson", "restart crash"),
     ("redlock", "restart crash"),
     ("shedlock", "duplicate"),
     ("zookeeper", "delay duplicate reorder"),
