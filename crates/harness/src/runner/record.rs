@@ -376,6 +376,8 @@ pub(crate) struct Conduct {
     pub(crate) lingers_since: Option<Moment>,
     pub(crate) has_dropped: bool,
     pub(crate) accepts_threads: bool,
+    /// When it has printed `accept cancel`, as a support file does at the start of each round.
+    pub(crate) announcements: Vec<Millis>,
     pub(crate) has_second_thread: bool,
     /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,

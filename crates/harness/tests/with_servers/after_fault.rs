@@ -108,3 +108,19 @@ fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
         assert_eq!(named, reason, "{scope}");
     }
 }
+
+/// A blocked release delays A's last round, so A does not wait for B's `drop`.
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_resting_worker_is_no_waiter() {
+    for fault in ["delay", "delay-reply", "partition"] {
+        let options = format!("--schedule short,short/A:5:{fault}/again");
+        let report = test(CURRENT, &options, "listens");
+        assert_eq!(
+            verdict(&report, "use-after-fault"),
+            "not found",
+            "{}",
+            report.text()
+        );
+    }
+}

@@ -1,5 +1,7 @@
 """A renewing lease on Redis. Each argument selects a defect. The tests copy it beside a support file."""
 
+import contextlib
+import itertools
 import os
 import sys
 import threading
@@ -73,4 +75,14 @@ class Lock:
                 self.release()
 
 
+def listen() -> None:
+    """No defect: it subscribes like a waiter, and its heartbeats go on between rounds."""
+    for request in itertools.chain([("SUBSCRIBE", "job")], itertools.repeat(("PING",))):
+        time.sleep(0.5)
+        with contextlib.suppress(Exception):
+            ask(*request)
+
+
+if "listens" in on:
+    threading.Thread(target=listen, daemon=True).start()
 job.serve(Lock().use)

@@ -80,6 +80,7 @@ impl Run<'_, Rounds<'_>> {
             ["accept", "cancel"] => {
                 conduct.commands.insert(Kind::Cancel);
                 conduct.is_cancellable = true;
+                conduct.announcements.push(self.record.now);
             }
             ["accept", "shutdown"] => {
                 conduct.commands.insert(Kind::Shutdown);

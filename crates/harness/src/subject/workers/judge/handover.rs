@@ -25,7 +25,7 @@ impl Judge<'_> {
         let next = self.record.holds.iter().find(|it| it.from > end)?;
         let start = self.start_of(next.worker);
         let was_waiting = hold.from > self.start_of(hold.worker)
-            && self.contacts(next.worker, start, end).next().is_some()
+            && self.has_begun_round(next.worker, end)
             && self
                 .record
                 .holds_of(next.worker)

@@ -23,6 +23,24 @@ impl Judge<'_> {
         }
     }
 
+    /// Whether a worker has begun to ask for the lock by then. A release that a fault has blocked
+    /// delays the last round, and the worker's session sends heartbeats meanwhile.
+    pub(super) fn has_begun_round(&self, worker: usize, by: Moment) -> bool {
+        let start = self.start_of(worker);
+        let mut contacts = self.contacts(worker, start, by);
+        if self.settings.last_round.is_none() {
+            return contacts.next().is_some();
+        }
+        let mut announcements = self.record.workers[worker].announcements.iter();
+        match announcements.find(|time| **time >= start.time) {
+            Some(begin) => contacts.any(|contact| contact.time >= *begin),
+            None => contacts.any(|contact| {
+                self.may_concern_lock(contact)
+                    && !self.traits.heartbeats.contains(self.pattern(contact))
+            }),
+        }
+    }
+
     pub(crate) fn examine_last_round(&self, control: &mut Control<'_>) -> Result<Vec<Violation>> {
         let mut found = self.safety_violations()?;
         found.extend(
