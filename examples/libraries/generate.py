@@ -182,7 +182,13 @@ def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) 
         handover = run_test(*command, *options, *short, *worker)["measured"]["handover_ms"]
     command += [*options, "--lease", library.repeat_lease or library.default_lease or USUAL_LEASE]
     may_search = not (is_bounded and library.bounds)
-    repeated = {name: repeat(name, it, command, worker, may_search) for name, it in defects.items()}
+    # A recorded schedule that still shows the defect saves a search.
+    last = read_results().get(library.name)
+    known = {name: [it] for name, it in last.defects_at_default_lease.items()} if last else {}
+    repeated = {
+        name: repeat(name, schedules + known.get(name, []), command, worker, may_search)
+        for name, schedules in defects.items()
+    }
     return Result(
         version=library.version(),
         server=report["server"],
