@@ -9,7 +9,7 @@ use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, civil, now, since_1970};
 use crate::zone::{Offset, Zone};
 
-const DAY: Nanos = 24 * 60 * MINUTE;
+pub(super) const DAY: Nanos = 24 * 60 * MINUTE;
 const YEAR: Nanos = 365 * DAY + DAY / 4;
 
 impl Stamp {

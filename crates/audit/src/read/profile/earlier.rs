@@ -6,16 +6,16 @@
 use std::collections::BTreeMap;
 
 use super::Match;
+use super::calendar::DAY;
 use super::log::Mark;
 use super::times::{clear_part, of_field, since_1970};
 use crate::history::History;
 use crate::stamp::{self, Stamp};
-use crate::time::{Nanos, SECOND};
+use crate::time::{MINUTE, Nanos, SECOND};
 use crate::zone::Zone;
 
 /// Zones differ by multiples of this.
-const QUARTER_HOUR: Nanos = 15 * 60 * SECOND;
-const DAY: Nanos = 24 * 60 * 60 * SECOND;
+const QUARTER_HOUR: Nanos = 15 * MINUTE;
 
 /// By how much a time in the rest of the line precedes `used`.
 pub(super) fn lead(found: &Match<'_>, used: Stamp, zone: Option<Zone>) -> Option<Nanos> {
