@@ -302,10 +302,33 @@ fn an_earlier_time_gets_a_warning_only_if_every_event_has_one() {
             "{log}"
         );
         assert_eq!(
-            report.assumptions.concat().contains("no time after"),
+            report.assumptions.concat().contains("no number in"),
             !warns,
             "{log}"
         );
+    }
+}
+
+#[test]
+fn any_unread_number_in_a_message_or_a_field_becomes_an_assumption() {
+    let profile = Profile::parse("election", PROFILE).unwrap();
+    for (layout, is_assumed) in [
+        ("TIME TEXT (2026-03-04 09:50:00)", true),
+        ("TIME TEXT at 2026-03-01T10:00:00Z", true),
+        ("TIME TEXT at 20260304T095950", true),
+        ("TIME TEXT on Wednesday at 9:59", true),
+        ("TIME TIME TEXT at 09h59", true),
+        (r#"{"time":"TIME","msg":"TEXT","emitted":"09h59"}"#, true),
+        (r#"{"time":"TIME","msg":"TEXT","at":{"clock":959}}"#, true),
+        (r#"time=TIME msg="TEXT" emitted=09h59"#, true),
+        (r#"{"time":"TIME","msg":"TEXT","level":30}"#, false),
+        ("TIME TEXT after 2 attempts", false),
+    ] {
+        let log = layout.replace("TIME", "2026-03-04T10:00:00Z");
+        let log = log.replace("TEXT", "became leader");
+        let assumptions = report(&files_with(Some(&profile), &[("a", &log)])).assumptions;
+        let is_stated = assumptions.concat().contains("no number in");
+        assert_eq!(is_stated, is_assumed, "{log}");
     }
 }
 

@@ -17,13 +17,28 @@ use crate::zone::Zone;
 /// Zones differ by multiples of this.
 const QUARTER_HOUR: Nanos = 15 * MINUTE;
 
+/// As in `9:05`.
+const FEWEST_DIGITS: usize = 3;
+
+/// Whether a time of any form could be in what the profile does not read of a message or a field.
+pub(super) fn has_unread_number(found: &Match<'_>) -> bool {
+    let is_unread = |at: usize| {
+        at >= found.prefix.len() && !groups(found).any(|group| group.range().contains(&at))
+    };
+    let digits = found.message.match_indices(char::is_numeric);
+    let mut fields = found.line.wrappers().flat_map(|wrapper| wrapper.others);
+    digits.filter(|(at, _)| is_unread(*at)).count() >= FEWEST_DIGITS
+        || fields.any(|value| value.text().matches(char::is_numeric).count() >= FEWEST_DIGITS)
+}
+
+fn groups<'a>(found: &'a Match<'_>) -> impl Iterator<Item = regex::Match<'a>> {
+    let captures = found.captures.iter();
+    captures.flat_map(|all| all.iter().skip(1).flatten())
+}
+
 /// By how much a time in the rest of the line precedes `used`.
 pub(super) fn lead(found: &Match<'_>, used: Stamp, zone: Option<Zone>) -> Option<Nanos> {
-    let groups = found
-        .captures
-        .iter()
-        .flat_map(|all| all.iter().skip(1).flatten());
-    let rest = groups
+    let rest = groups(found)
         .map(|group| group.end())
         .fold(found.prefix.len(), Ord::max);
     let in_message = stamp::in_text(found.message, zone)
@@ -61,8 +76,8 @@ pub(super) fn report(history: &mut History, marks: &[Mark]) {
     // Within a second, one time may be a rounded copy of the other.
     let late = doubtful.flatten().filter(|mark| mark.lead >= Some(SECOND));
     let late = Vec::from_iter(late.map(|mark| mark.record));
-    if late.is_empty() && marks.iter().any(|mark| mark.lead > Some(0)) {
-        history.assume("no time after a line's message, or in another field, is the event's time");
+    if late.is_empty() && marks.iter().any(|mark| mark.has_unread_number) {
+        history.assume("no number in a line's message, or in another field, is the event's time");
     }
     history.warn(
         "events with an earlier time after their message, or in another field",

@@ -263,6 +263,7 @@ impl Import {
         let first = times.leading().find_map(clear_part);
         self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
         let doubt = times.doubt().filter(|_| !start.is_present());
+        let has_unread_number = !start.is_present() && earlier::has_unread_number(found);
         let may_be_collectors = !start.is_present() && !times.has_loggers_time();
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
@@ -331,6 +332,7 @@ impl Import {
             has_client,
             doubt,
             lead,
+            has_unread_number,
             stamp,
             zone: self.logs[log].zone,
             pid,

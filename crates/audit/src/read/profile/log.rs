@@ -20,6 +20,7 @@ pub(super) struct Mark {
     pub(super) doubt: Option<Doubt>,
     /// See [`super::earlier::lead`].
     pub(super) lead: Option<Nanos>,
+    pub(super) has_unread_number: bool,
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.
