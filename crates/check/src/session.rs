@@ -202,6 +202,7 @@ impl Session {
             let limits = limited(limits, max_states(query, limits, spent));
             let mut query = query.clone();
             query.hints.finishes_levels = true;
+            query.hints.counts_comparisons = true;
             let answer = match &self.backend {
                 cluster @ Backend::Cluster(..) => {
                     cluster.answer(&query, &limits, self.show_progress)?

@@ -42,6 +42,8 @@ pub(super) struct Deadline {
     begin: Instant,
     /// If there is a grace period: its length, and when the limit was first noticed.
     grace: Option<(Duration, Arc<OnceLock<Instant>>)>,
+    /// Whether [`charge`] applies.
+    pub(super) counts_work: bool,
 }
 
 /// Restores the enclosing deadline when dropped.
@@ -59,6 +61,7 @@ impl Deadline {
             limits: limits.clone(),
             begin,
             grace: None,
+            counts_work: false,
         }
     }
 
@@ -165,7 +168,12 @@ pub(super) fn report(progress: crate::Progress, checks_memory: bool) {
 
 /// Enforces the limit on states for work that stores few, but costs as much as `states` would.
 pub(super) fn charge(states: usize) {
-    cancel_if(|deadline| deadline.limits.too_many(states));
+    cancel_if(|deadline| {
+        deadline
+            .limits
+            .too_many(states)
+            .filter(|_| deadline.counts_work)
+    });
 }
 
 /// Cancels the current work unless there is room for `bytes` more.
@@ -195,6 +203,18 @@ mod tests {
 
     use super::*;
     use crate::{sequential, threads};
+
+    #[test]
+    fn work_counts_as_states_only_on_request() {
+        let limits = Limits {
+            states: Some(10),
+            ..Limits::default()
+        };
+        let mut deadline = Deadline::new(&limits, Instant::now());
+        assert_eq!(deadline.run(|| charge(11)), Ok(()));
+        deadline.counts_work = true;
+        assert_eq!(deadline.run(|| charge(11)), Err(Limit::States(10)));
+    }
 
     #[test]
     fn cancellation_crosses_threads_and_panic_guards_and_ends_with_its_scope() {

@@ -27,6 +27,8 @@ pub struct Hints {
     /// Whether the limit on states waits for the end of a level, so that any number of processes
     /// stop at the same point.
     pub finishes_levels: bool,
+    /// Whether comparisons of zones count against the limit on states, for work that has no other.
+    pub counts_comparisons: bool,
     /// Is told of violations of safety while the search goes on.
     pub observer: Option<Observer>,
 }

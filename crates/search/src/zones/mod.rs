@@ -105,7 +105,8 @@ impl Engine for Zones {
             let message = "slow clocks and backward jumps can stretch a duration beyond 10 years; use shorter durations";
             return Err(Failure::new(Cause::Model, message).into());
         }
-        let deadline = Deadline::new(limits, Instant::now());
+        let mut deadline = Deadline::new(limits, Instant::now());
+        deadline.counts_work = pass.hints.counts_comparisons;
         let incidental = match pass.builds_lassos || pass.safety().is_empty() {
             true => CheckSet::EMPTY,
             false => pass.liveness(),
