@@ -99,7 +99,7 @@ fn the_views_of_the_study_guide_cover_three_and_four_clients() {
 #[test]
 #[ignore = "exhaustive"]
 fn the_views_of_the_catalogue_cover_three_and_four_clients() {
-    let views = std::env::var("FENCEPOST_VIEWS").map_or(700, |it| it.parse().unwrap());
+    let views = std::env::var("FENCEPOST_VIEWS").map_or(1_500, |text| text.parse().unwrap());
     let mut comparisons = Vec::new();
     for (name, _) in COVERED {
         let mut subject = subject(name, None);
