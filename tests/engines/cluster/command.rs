@@ -65,7 +65,11 @@ fn without_times(report: &str) -> String {
             let depth = depth_and_time.split(',').next();
             format!("{counts}, depth {}, SECONDS", depth.unwrap_or_default())
         }
-        None => line.to_string(),
+        // A search of zones has no depth.
+        None => match line.split_once(" transitions, ") {
+            Some((counts, _)) => format!("{counts} transitions, SECONDS"),
+            None => line.to_string(),
+        },
     };
     let mut is_search = false;
     let lines = report.lines().filter(|it| {
