@@ -2,7 +2,7 @@
 //!
 //! They set `copies` instead of `--clients`, so that older versions accept them.
 
-/// One to five million states when searched for safety.
+/// Millions of states when searched for safety.
 pub(crate) const SAFETY: [&str; 8] = [
     "redis-single --variant as-documented --set ttl=120",
     "redis-single --variant as-documented --set ttl=10 --set client.worker.copies=3",
