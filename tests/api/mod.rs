@@ -4,7 +4,7 @@
 //!
 //! ```sh
 //! RUSTDOC=$PWD/tests/api/rustdoc-json cargo doc --lib --no-deps
-//! python3 tests/api/generate.py target/doc tests/api/v0_{1,2,3,4,5,6,7,8}.rs > tests/api/v0_9.rs
+//! python3 tests/api/generate.py target/doc tests/api/v0_{1..9}.rs > tests/api/v0_10.rs
 //! python3 tests/api/hidden.py target/doc --list > tests/api/hidden-released.txt
 //! ```
 //!
@@ -58,3 +58,5 @@ mod v0_6;
 mod v0_7;
 #[rustfmt::skip]
 mod v0_8;
+#[rustfmt::skip]
+mod v0_9;

@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 7, and of 0.5.0 and 0.7.0.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 8, and of 0.5.0 and 0.7.0.
 //! Never edit them.
 
 use std::process::Output;
@@ -15,7 +15,7 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 8] = [
+const RELEASED_MODELS: [(&str, usize); 9] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
@@ -24,6 +24,7 @@ const RELEASED_MODELS: [(&str, usize); 8] = [
     ("format-6/models", 4),
     ("0.7.0/models", 5),
     ("format-7/models", 7),
+    ("format-8/models", 8),
 ];
 
 fn released(path: &str) -> String {
@@ -83,6 +84,9 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
         (6, "redisson"),
         (7, "redisson"),
         (7, "redis-single"),
+        (8, "redisson"),
+        (8, "s3-conditional-writes"),
+        (8, "study-guide"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
@@ -127,6 +131,7 @@ fn small_released_models_pass_without_warnings() {
         (5, "my-lock"),
         (6, "my-lock"),
         (7, "my-lock"),
+        (8, "my-lock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
@@ -239,6 +244,12 @@ fn released_profiles_find_the_overlap_in_their_logs() {
         ),
         (
             "0.7.0/profiles/client-go",
+            "0.5.0/pod-a.log 0.5.0/pod-b.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-8/profiles/client-go",
             "0.5.0/pod-a.log 0.5.0/pod-b.log",
             "belief-overlap",
             2,
@@ -459,7 +470,7 @@ fn json_matches_the_released_schemas() {
         let output = json(&check_text(first_variant(FORMAT_1), options));
         for release in [
             "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
-            "format-7",
+            "format-7", "format-8",
         ] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
@@ -471,7 +482,7 @@ fn json_matches_the_released_schemas() {
 
 #[test]
 fn released_flags_still_exist() {
-    let model = "fencing clients set variant";
+    let model = "fencing clients set variant storage";
     let search = "engine threads no-reductions max-states max-memory timeout";
     let commands: [(&str, &[&str]); 17] = [
         (

@@ -27,7 +27,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     let spent_before = budget.spent_states();
     let mut results = at_each_pace(budget, plans, round)?;
     for (plan, result) in plans.iter().zip(&mut results) {
-        if plan.has_older_format() {
+        if plan.predates_format_8() {
             changed_rules::waive(plan, result, |older| {
                 let plans = [Arc::new(older)];
                 let again = |budget: &mut Budget| at_each_pace(budget, &plans, round);

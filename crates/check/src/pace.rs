@@ -48,7 +48,7 @@ pub(super) fn may_settle(plan: &CheckPlan, query: &Query) -> bool {
     let is_built_in = query.model.program.properties.selected.is_none();
     plan.needs_second_search()
         && plan.any_clients.is_none()
-        && (is_built_in || !plan.has_older_format())
+        && (is_built_in || !plan.predates_format_8())
 }
 
 /// Records the pace of the proofs, if the first check has left nothing for a second.
@@ -77,7 +77,7 @@ fn is_open(row: &PropertyResult) -> bool {
 
 /// Replaces each verdict that the second check changes.
 pub(super) fn merge(first: &mut CheckResult, second: CheckResult) {
-    let is_older = first.plan.has_older_format();
+    let is_older = first.plan.predates_format_8();
     let open = || first.rows().filter(|row| is_open(row));
     if second.error.is_some() && !(is_older && open().all(lockstep::was_enough)) {
         *first = second;

@@ -105,7 +105,7 @@ impl<'a> Evidence<'a> {
             .then_some(Waiver::UnclearWork)
             .or_else(|| {
                 self.plan
-                    .has_older_format()
+                    .predates_format_8()
                     .then(|| waivers::waiver(self))?
             })
             .or_else(|| self.is_undecided_note().then_some(Waiver::UndecidedNote));

@@ -7,8 +7,7 @@ use fencepost_document::SpecError;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, FileFormat, Model, ModelFile, Settings, VariantKind,
-    described,
+    Described, Expected, ExpectedVerdict, Model, ModelFile, Settings, VariantKind, described,
 };
 use fencepost_search::Hints;
 use fencepost_semantics::property::blind_writes::has_blind_write;
@@ -95,8 +94,8 @@ impl CheckPlan {
         could_be_faster(&self.model.program)
     }
 
-    pub(super) fn has_older_format(&self) -> bool {
-        self.model.format.number < FileFormat::CURRENT
+    pub(super) fn predates_format_8(&self) -> bool {
+        self.model.format.number < 8
     }
 
     /// A further check of these properties, in a model that is derived from this one.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use fencepost_loader::{FileFormat, Model};
+use fencepost_loader::Model;
 use fencepost_oracle::Witness;
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
@@ -74,7 +74,7 @@ impl Query {
             Method::Local => &Local(engine),
             Method::Views(family) => return self.search_views(family, engine, limits),
         };
-        if self.model.format.number < FileFormat::CURRENT {
+        if self.model.format.number < 8 {
             return self.search_with_guesses(engine, limits);
         }
         self.search_as_written(engine, limits)

@@ -3,7 +3,6 @@
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Waiver};
 use fencepost_language::failed_calls::timeout_in_handler;
-use fencepost_loader::FileFormat;
 use indexmap::{IndexMap, IndexSet};
 
 pub(super) const LOST_CALLS: &str = "if a lost call can fail early or late";
@@ -45,5 +44,5 @@ pub(super) fn summary(checks: &[&CheckResult]) -> Option<String> {
         .into_iter()
         .map(|(label, names)| format!("{label}: {}; ", Vec::from_iter(names).join(", ")));
     let rules = String::from_iter(rules);
-    (!rules.is_empty()).then(|| format!("{rules}`format = {}` enforces this", FileFormat::CURRENT))
+    (!rules.is_empty()).then(|| format!("{rules}`format = 8` enforces this"))
 }

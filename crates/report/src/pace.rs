@@ -83,12 +83,11 @@ pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String 
         _ => String::new(),
     };
     format!(
-        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = {}` \
+        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = 8` \
          at the top to enforce it, or give the clients `pace = \"lockstep\"` if each step really takes a whole tick",
         row.name(),
         row.predicate(),
         row.plan.model.format.number,
-        fencepost_loader::FileFormat::CURRENT
     )
 }
 

@@ -117,8 +117,7 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
     let changed = |rule| {
         format!(
             "{name} is {word} {rule}. That does not fail a file of format {format}: put \
-             `format = {}` at the top to enforce it",
-            FileFormat::CURRENT
+             `format = 8` at the top to enforce it"
         )
     };
     Some(match row.waiver? {

@@ -76,7 +76,7 @@ impl Run {
             (job.model.program, found) = both;
         }
         let plan = Arc::clone(&result.plan);
-        if plan.has_older_format() {
+        if plan.predates_format_8() {
             changed_rules::waive(&plan, &mut result, |older| {
                 Budget::new(limits)
                     .run_one(older, |query, limits| query.search(engine, limits).map(Ok))

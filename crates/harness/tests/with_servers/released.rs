@@ -2,7 +2,8 @@
 //! template of 0.4.0, and the expectations that 0.4.0 saved for it. `format-3` has the same of 0.5.0, with its other
 //! templates, its support files and its server file. `designs.py` uses that support file, and 0.5.0 saved `leaks.toml`
 //! for it. `format-4` has the templates and server files of 0.6.0, and the expectations that it saved for `worker.py`.
-//! `format-5` has the templates and those expectations of 0.7.0. Never edit them.
+//! `format-5` has the templates and those expectations of 0.7.0, and `format-6` those of 0.9.0.
+//! Never edit them.
 
 use fencepost_harness::Status;
 use serde_json::Value;
@@ -45,7 +46,7 @@ fn a_released_worker_meets_its_released_expectations() {
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_released_support_file_meets_its_released_expectations() {
-    for format in ["format-3", "format-4", "format-5"] {
+    for format in ["format-3", "format-4", "format-5", "format-6"] {
         let options = format!("--workload short --expect {RELEASED}/{format}/expectations.toml");
         let report = python(
             &options,

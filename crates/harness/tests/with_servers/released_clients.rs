@@ -36,6 +36,7 @@ fn released_node_workers_run_with_their_own_and_the_current_support_file() {
         "../released/format-3",
         "../released/format-4",
         "../released/format-5",
+        "../released/format-6",
     ] {
         for support in [release, "../../templates"] {
             // Node looks for packages in the directories above the script.
