@@ -1,4 +1,4 @@
-//! Divan benchmarks of the engines on sub-second models: `cargo bench --all-features --bench engines`.
+//! Benchmarks of sub-second models: `cargo bench --features benchmarks --bench engines`.
 //!
 //! The `search` benchmark measures the command on large models.
 

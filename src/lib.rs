@@ -13,59 +13,21 @@
 //! # Ok::<(), fencepost::Error>(())
 //! ```
 //!
-//! A [`Checker`] holds the model and options, and returns a [`Report`] with a [`Verdict`] for each property.
-//! `fencepost new NAME` writes a model file to start from. To check stateright actors instead, see [`actors`].
-//!
-//! # Inspecting a counterexample
-//!
-//! ```
-//! use fencepost::{Checker, Property, TraceFormat};
-//!
-//! let checker = Checker::from_catalogue("study-guide")?;
-//! let report = checker.set("resource.fencing", "off").run()?;
-//! let counterexample = report.assert_violated(Property::LostUpdate);
-//! assert_eq!(counterexample.faults(), "1 pause");
-//! assert!(counterexample.render(TraceFormat::Svg)?.contains("<svg"));
-//! println!("{counterexample}");
-//! # Ok::<(), fencepost::Error>(())
-//! ```
-//!
-//! # Checking the expected verdicts of every variant
-//!
-//! ```
-//! for report in fencepost::Checker::from_catalogue("no-expiry")?.run_variants()? {
-//!     report.assert_passed();
-//! }
-//! # Ok::<(), fencepost::Error>(())
-//! ```
-//!
-//! # Speed
-//!
-//! Cargo builds tests without optimisation. For larger models, add this to your `Cargo.toml`:
-//!
-//! ```toml
-//! [profile.dev.package."*"]
-//! opt-level = 2
-//! ```
+//! [`Checker`] and its types come from [`fencepost_checker`], and [`actors`] is `fencepost-actors`.
+//! A test that depends on one of those two crates compiles sooner.
 //!
 //! # Stability
 //!
 //! The items documented here are the supported API. The module paths of version 0.1.0 still compile, but are
-//! hidden. `fencepost-actors` is supported too. The other `fencepost-*` crates are internal; do not depend on them.
+//! hidden. `fencepost-checker` and `fencepost-actors` are supported too. The other `fencepost-*`
+//! crates are internal; do not depend on them.
 
-mod api;
 mod atomic_file;
 mod cli;
 mod compat;
 mod explain;
 mod resolve;
 
-pub use api::checker::Checker;
-pub use api::clients::Clients;
-pub use api::counterexample::Counterexample;
-pub use api::error::{Error, ErrorKind};
-pub use api::report::Report;
-pub use api::verdict::Verdict;
 #[doc(hidden)]
 pub use cli::run_command_line;
 #[doc(hidden)]
@@ -75,9 +37,10 @@ pub use fencepost_actors as actors;
 #[doc(hidden)]
 pub use fencepost_check::LoadError;
 #[doc(inline)]
-pub use fencepost_report::TraceFormat;
-#[doc(inline)]
-pub use fencepost_semantics::property::{Level, Property, PropertyId};
+pub use fencepost_checker::{
+    Checker, Clients, Counterexample, Error, ErrorKind, Level, Property, PropertyId, Report,
+    TraceFormat, Verdict,
+};
 #[doc(hidden)]
 pub use resolve::{model_paths, resolve, resolve_each};
 

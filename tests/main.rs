@@ -9,6 +9,8 @@ mod process;
 mod runs;
 #[path = "common/saves.rs"]
 mod saves;
+#[path = "common/schema.rs"]
+mod schema;
 #[path = "common/server.rs"]
 mod server;
 
@@ -18,3 +20,6 @@ mod engines;
 mod language;
 mod output;
 mod structure;
+
+const BINARY: &str = env!("CARGO_BIN_EXE_fencepost");
+const REPOSITORY: &str = env!("CARGO_MANIFEST_DIR");

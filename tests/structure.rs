@@ -99,6 +99,7 @@ fn only_adapters_use_the_released_result_types() {
         "check",
         "report",
         "pipeline",
+        "checker",
         "explore",
         "analyses",
         "audit-report",
@@ -134,6 +135,7 @@ fn core_crates_name_no_protocol_step() {
         "document",
         "language",
         "semantics",
+        "ir",
         "compiler",
         "search",
         "promela",
@@ -205,10 +207,10 @@ fn no_unit_test_is_in_a_target_that_runs_none() {
     }
 }
 
-/// A browser has none of these.
+/// A user's test should not compile these, and the pipeline below it also runs in a browser.
 #[test]
-fn the_pipeline_needs_no_command_line_server_allocator_or_harness() {
-    let arguments = "tree --frozen --edges normal --prefix none --package fencepost-pipeline";
+fn the_checker_needs_no_command_line_server_allocator_or_harness() {
+    let arguments = "tree --frozen --edges normal --prefix none --package fencepost-checker";
     let output = std::process::Command::new(env!("CARGO"))
         .args(arguments.split(' '))
         .output()
@@ -216,8 +218,15 @@ fn the_pipeline_needs_no_command_line_server_allocator_or_harness() {
     let tree = String::from_utf8_lossy(&output.stdout);
     let uses = |name| tree.lines().any(|it| it.split(' ').next() == Some(name));
     assert!(uses("fencepost-search"), "{output:?}");
-    for name in ["clap", "tokio", "mimalloc", "fencepost-harness"] {
-        assert!(!uses(name), "the pipeline depends on {name}");
+    for name in [
+        "clap",
+        "tokio",
+        "mimalloc",
+        "fencepost-harness",
+        "fencepost-audit",
+        "fencepost-lsp",
+    ] {
+        assert!(!uses(name), "the checker depends on {name}");
     }
 }
 

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [quick, lints, models, editors, action, site, playground, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, platforms, install]
+        part: [lints, models, editors, action, site, playground, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, platforms, install]
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
     timeout-minutes: 360
@@ -35,6 +35,18 @@ jobs:
         with:
           name: timings-${{ matrix.part }}
           path: /var/cache/fencepost-ci/timings
+
+  advisories:
+    name: Security advisories of the dependencies
+    runs-on: ubuntu-latest
+    container: rust:1.95-bookworm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/setup
+        with:
+          part: lints
+      - run: .ci/extra/shell lints cargo deny --locked --workspace check advisories
 
   other-seeds:
     name: ${{ matrix.part }} with other seeds

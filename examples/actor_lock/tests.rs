@@ -75,14 +75,14 @@ fn the_study_guide_has_the_verdicts_of_its_model_file() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_second_attempt_changes_no_verdict() {
     assert_fencing("");
     assert_fencing("--servers 5 --lease 10 --lockstep");
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn lockstep_agrees_with_the_full_search_of_three_servers_and_one_attempt() {
     assert_fencing("--servers 3 --lease 10 --attempts 1 --lockstep");
     assert_fencing("--servers 3 --lease 10 --attempts 1 --no-server-pauses");
@@ -90,7 +90,7 @@ fn lockstep_agrees_with_the_full_search_of_three_servers_and_one_attempt() {
 
 /// A failed attempt raises the counter of one server, so two majorities can have the same highest count.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn tokens_do_not_fence_after_a_split_vote() {
     let others = [
         "grant-overlap",
@@ -138,7 +138,7 @@ fn a_server_that_grants_while_held_is_found_although_the_fence_holds() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_stopped_process_overwrites_unless_it_is_fenced() {
     use std::io::{BufRead, BufReader, pipe};
     use std::{env, process, sync::mpsc::channel, thread};

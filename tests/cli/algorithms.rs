@@ -23,14 +23,14 @@ fn three_processes_have_the_states_and_levels_of_beem() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn four_processes_have_the_states_of_beem() {
     assert_eq!(size("filter-lock", 4, "").0, 1_119_560);
     assert_eq!(size("mcs-lock", 4, "").0, 571_459);
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_broken_filter_lock_has_the_states_and_the_path_of_beem() {
     let unchecked =
         "--set wait-for-equals=false --set property.mutex.always=filter.goal[1]>=filter.level[1]";
@@ -40,7 +40,7 @@ fn the_broken_filter_lock_has_the_states_and_the_path_of_beem() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn lamports_mutex_has_the_states_and_depth_of_tlc() {
     assert_eq!(size("lamport-mutex", 3, ""), (724_274, 61));
 }

@@ -41,7 +41,7 @@ fn a_missing_annotation_names_its_line_and_fails_only_format_4() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
     let leader = include_str!("../../models/cases/released-while-the-work-runs.toml");
     // Only format 6 has this violation.
@@ -128,7 +128,7 @@ fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
     let current = include_str!("../../models/consul.toml");
     let older = current

@@ -197,7 +197,7 @@ fn the_legend_of_a_bounded_proof_claims_no_more() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_row_names_clock_drift_only_if_its_counterexample_has_some() {
     let rows = [
         "fast-clocks LOST UPDATES with clock drift",

@@ -59,7 +59,7 @@ fn bad_numbers_and_unlike_clients_are_errors() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_study_guide_has_the_same_verdicts_for_any_number() {
     for (fencing, expected) in [
         ("off", [false, false]),

@@ -252,7 +252,7 @@ fn the_profile_of_the_manual_reads_its_log() {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn endless_input_is_refused_under_a_memory_limit() {
     for input in [
         "cat /dev/zero",

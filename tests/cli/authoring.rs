@@ -69,7 +69,7 @@ fn a_new_model_passes_its_own_check() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_commands_suggested_in_a_new_model_run() {
     let here = tempfile::tempdir().unwrap();
     run_in(here.path(), &["new", "my-lock"]);
@@ -127,7 +127,7 @@ fn new_rejects_invalid_model_names() {
 /// States, verdicts and counterexamples are equal, with and without reductions, and the same
 /// properties fail the check.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_expanded_form_has_the_results_of_the_short_form() {
     let here = tempfile::tempdir().unwrap();
     let mut compared = 0;
@@ -408,7 +408,7 @@ fn an_invalid_parameter_override_is_an_error() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn each_cell_of_a_parameter_sweep_matches_a_check() {
     let here = tempfile::tempdir().unwrap();
     run_in(here.path(), &["new", "my-lock"]);

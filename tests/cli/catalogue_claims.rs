@@ -124,7 +124,7 @@ fn every_system_is_compared_and_has_real_durations_unless_time_does_not_matter()
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn no_variant_has_a_warning() {
     for file in catalogue::models() {
         for variant in &file.variants {
@@ -136,7 +136,7 @@ fn no_variant_has_a_warning() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
     for row in rows() {
         let file = file(text(&row, "model"));
@@ -160,7 +160,7 @@ fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_tolerated_pause_or_delay_is_proved_and_a_longer_one_loses_an_update() {
     for row in rows() {
         for (claim, is_proof) in claims(&row) {
@@ -176,7 +176,7 @@ fn every_tolerated_pause_or_delay_is_proved_and_a_longer_one_loses_an_update() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn unbounded_pauses_and_delays_change_no_claim_of_an_untimed_system() {
     for row in rows().iter().filter(|it| !it["untimed"].is_null()) {
         for (claim, is_proof) in claims(row) {
@@ -208,7 +208,7 @@ fn three_clients(model: &str, claim: &Value) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
     for row in rows() {
         let model = text(&row, "model");
@@ -235,7 +235,7 @@ fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_note_on_delay_and_drift_names_a_violation() {
     let mut checked = 0;
     for row in rows() {
@@ -249,7 +249,7 @@ fn every_note_on_delay_and_drift_names_a_violation() {
 
 /// Without a timeout, a lost message blocks its caller for ever as soon as the user adds a delay.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_call_that_can_be_lost_has_a_timeout() {
     // etcd's client repeats a keep-alive on the same stream, so it stays unanswered.
     let exempt = ("etcd-mutex", "keep-alive");
@@ -292,7 +292,7 @@ fn no_defaults_variant_fixes_the_rate_of_a_clock() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_message_delay_breaks_nothing_that_the_real_client_handles() {
     let (delay, drift) = (r#"network.delay=["1ms", "50ms"]"#, "clock.drift=1%");
     let pause = r#"adversary.pauses={ count = 1, length = "2.5s" }"#;
@@ -337,7 +337,7 @@ fn a_message_delay_breaks_nothing_that_the_real_client_handles() {
 
 /// One pause postpones the start of the deadline, and the other its end: 2 + 2 + 10 + 2 s outlast the lease of 15 s.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn two_pauses_of_a_kubernetes_leader_add_up() {
     for (length, is_safe) in [("1.4s", true), ("2s", false)] {
         let pauses =
@@ -350,7 +350,7 @@ fn two_pauses_of_a_kubernetes_leader_add_up() {
 /// These models take one tick between the read and the write. The others have a parameter for the work, any pace,
 /// or `wait any`.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn work_of_any_length_changes_no_summary() {
     let directory = tempfile::tempdir().unwrap();
     for (model, write) in [

@@ -73,7 +73,7 @@ fn summary(name: &str) -> String {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
     // `recheck-before-the-revoke` and `lock-delay-forgotten` have a stale overwrite only with faster steps.
     let election = summary("etcd-election");

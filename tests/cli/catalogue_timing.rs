@@ -35,13 +35,13 @@ macro_rules! timed_models {
 
         $(mod $model {
             #[test]
-            #[ignore = "exhaustive"]
+            #[ignore = "slow"]
             fn a_small_fault_loses_an_update_only_for_a_known_reason() {
                 super::check_small_faults(&super::row(stringify!($model)));
             }
 
             #[test]
-            #[ignore = "exhaustive"]
+            #[ignore = "slow"]
             fn an_update_is_lost_wherever_the_inequality_of_its_page_says_so() {
                 super::check_inequality(&super::row(stringify!($model)));
             }
@@ -184,7 +184,7 @@ fn check_inequality(row: &Value) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_real_option_maps_to_a_key_of_its_model() {
     for row in rows() {
         let file = file(text(&row, "model"));
@@ -200,7 +200,7 @@ fn every_real_option_maps_to_a_key_of_its_model() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn late_pings_and_truncated_leases_count() {
     let pause = one_pause("3s");
     for (model, set, is_proved) in [

@@ -90,7 +90,7 @@ fn with_fenced_reads_every_property_is_proved() {
 
 // Study guide, 6.4: the number of servers changes nothing.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn fifty_one_servers_give_the_same_verdicts_and_the_same_number_of_states() {
     let few = json(&["check", "--fencing", "off"]);
     let many = json(&["check", "--fencing", "off", "--set", "lock.servers=51"]);
@@ -160,7 +160,7 @@ fn a_state_limit_of_zero_is_rejected() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_violation_found_before_the_limit_is_reported() {
     let output = fencepost(&[
         "check",
@@ -212,7 +212,7 @@ fn output_is_deterministic_apart_from_timings() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn only_commands_and_urls_exceed_the_width() {
     let configurations: [&[&str]; 5] = [
         &["--fencing", "off"],
@@ -304,7 +304,7 @@ fn a_directory_without_models_and_a_file_without_clients_are_errors() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_help_examples_run() {
     // Some of them write files, and some read the catalogue.
     let here = tempfile::tempdir().expect("a temporary directory");
@@ -384,7 +384,7 @@ fn reports_do_not_overwrite_models_or_one_another() {
 
 /// The states of the first search are reported although later searches have no time left.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_timed_out_check_keeps_its_state_count() {
     let report = json(&[
         "check",
@@ -403,7 +403,7 @@ fn a_timed_out_check_keeps_its_state_count() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_stuck_lock_counterexample_is_independent_of_other_properties() {
     let variant = ["check", "seeded-faults", "--variant", "never-expires"];
     let among_others = json(&variant);
@@ -414,7 +414,7 @@ fn the_stuck_lock_counterexample_is_independent_of_other_properties() {
 
 /// Without reductions, the engines also count the same states and transitions.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_engines_agree_on_verdicts_and_counts() {
     let plain = json(&["check", "--fencing", "on", "--engine", "plain"]);
     for engine in ["fast", "stateright"] {
@@ -447,7 +447,7 @@ fn the_engines_agree_on_verdicts_and_counts() {
 
 /// Output, counterexamples and counts do not depend on the number of threads.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn output_is_independent_of_the_thread_count() {
     let report_with = |threads: &str| {
         without_times(&stdout(&fencepost(&[
@@ -480,7 +480,7 @@ fn a_broken_pipe_does_not_change_the_exit_code() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn colour_follows_no_color_and_clicolor_force() {
     let plain = fencepost(&["check", "--fencing", "off"]);
     assert!(!stdout(&plain).contains('\u{1b}'));
@@ -506,7 +506,7 @@ fn without_times(text: &str) -> String {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_explicit_search_continues_after_a_failed_symbolic_attempt() {
     let line = "check redis-failover --variant wait-for-all --clients 3 --property lost-update -v";
     let output = fencepost(&Vec::from_iter(line.split(' ')));

@@ -118,7 +118,7 @@ fn models_with_one_name_have_distinct_cases() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_timeout_takes_seconds_or_a_unit() {
     let directory = directory_with(&[("a.toml", MODEL)]);
     let with = |limit| run_in(&directory, &format!("check a.toml --timeout={limit}"));

@@ -56,7 +56,7 @@ fn data_is_safe_only_if_all_of_its_properties_are_proved() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn all_variants_of_redlock_fit_40_rows() {
     let text = shows(
         &run("check redlock"),

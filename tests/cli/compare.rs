@@ -100,7 +100,7 @@ fn the_manual_quotes_the_real_sentences() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_sentence_names_the_outcome_that_a_fix_changes() {
     for (configuration, clause) in [
         (

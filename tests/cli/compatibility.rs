@@ -73,7 +73,7 @@ fn released_models_load() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn built_in_models_keep_their_released_parameters_and_variants() {
     for (format, name) in [
         (2, "redis-single"),
@@ -101,7 +101,7 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn released_models_get_their_verdicts_except_a_corrected_one() {
     let mut changed = Vec::new();
     for (directory, _) in RELEASED_MODELS {
@@ -119,7 +119,7 @@ fn released_models_get_their_verdicts_except_a_corrected_one() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn small_released_models_pass_without_warnings() {
     for (format, name) in [
         (3, "my-lock"),
@@ -140,7 +140,7 @@ fn small_released_models_pass_without_warnings() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn released_schedules_show_their_violation_and_its_fix() {
     for (schedule, fix) in [
         ("format-1/schedules/study-guide.toml", "resource.fencing=on"),
@@ -172,7 +172,7 @@ fn released_schedules_show_their_violation_and_its_fix() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn small_released_models_pass_with_deny_warnings() {
     for name in ["my-lock", "sealed"] {
         let path = released(&format!("0.7.0/models/{name}.toml"));
@@ -289,7 +289,7 @@ fn released_profiles_find_the_overlap_in_their_logs() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_newer_property_is_a_warning_in_every_report() {
     for (format, marker) in [
         ("human", "warning: "),
@@ -340,7 +340,7 @@ fn work_done_beside_an_expected_stuck_lock_only_warns_in_format_2() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_omission_in_the_format_of_the_file_fails() {
     for model in [
         without_line(FORMAT_1, "stuck-lock"),
@@ -403,7 +403,7 @@ fn a_seeded_fault_can_be_set_on_the_command_line() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_expanded_model_equals_the_short_form_under_every_fencing_rule() {
     for program in [
         r#"["acquire","read","write","release"]"#,
@@ -433,7 +433,7 @@ fn an_expanded_model_equals_the_short_form_under_every_fencing_rule() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn alternative_spellings_mean_the_same() {
     let short = [("= 10", "= \"10\""), ("\"proved\"", "\"Proved\"")];
     let long = [
@@ -459,7 +459,7 @@ fn alternative_spellings_mean_the_same() {
 }
 
 #[test]
-#[cfg(feature = "all-tests")]
+#[ignore = "needs python3-jsonschema"]
 fn json_matches_the_released_schemas() {
     let trace = [
         "--variant=unfenced",
@@ -472,10 +472,8 @@ fn json_matches_the_released_schemas() {
             "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
             "format-7", "format-8",
         ] {
-            let schema =
-                std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
-            let schema: Value = serde_json::from_slice(&schema).unwrap();
-            jsonschema::validate(&schema, &output).unwrap();
+            let schema = released(&format!("{release}/{schema}.schema.json"));
+            crate::schema::assert_valid(&schema, &output.to_string());
         }
     }
 }

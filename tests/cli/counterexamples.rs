@@ -247,7 +247,7 @@ fn a_wait_that_is_too_long_and_a_timer_that_is_too_short_are_named() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_report_on_etcd_states_its_cause_within_80_lines() {
     let output = fencepost(&[
         "check",
@@ -314,7 +314,7 @@ fn an_instant_is_shown_relative_to_now() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_counter_that_is_never_raised_is_no_token() {
     let (text, _) = counterexample(&[
         "redlock",
@@ -389,7 +389,7 @@ fn a_table_entry_is_named_by_the_word_of_its_choice() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_cause_and_the_drawings_have_the_assignments() {
     assert_shown("slow-holder", &["sets slow = yes"], &["sets `slow` to yes"]);
     for (format, end) in [("svg", "until t="), ("mermaid", " to ")] {
@@ -436,7 +436,7 @@ fn run_shows_assignments_and_marks_user_properties() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn run_requires_the_named_property() {
     let check = ["--fencing", "on", "--property", "belief-overlap"];
     for (options, code) in [

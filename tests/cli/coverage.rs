@@ -164,7 +164,7 @@ fn uncovered_code_is_listed_in_the_text_report() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn uncovered_code_is_listed_in_the_json_report() {
     let found = run(SHUT, &[]);
     assert_eq!(found["never_taken"], serde_json::json!(expected()));
@@ -277,7 +277,7 @@ fn a_cut_off_search_reports_no_coverage() {
 
 /// The study guide executes every line of the library's lock, store and client.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_study_guide_has_full_coverage() {
     for rule in ["off", "on", "reads"] {
         let output = fencepost(&["check", "--fencing", rule, "--format", "json"]);

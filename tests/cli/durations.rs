@@ -67,7 +67,7 @@ fn invalid_drifts_name_the_cause() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_short_form_takes_a_drift() {
     // The server's clock ends the lease before the promised time, and the other client gets it.
     let check = "check --set time.step=10ms --set lock.ttl=30s --set lock.servers=1 --property grant-overlap";
@@ -80,7 +80,7 @@ fn the_short_form_takes_a_drift() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn margin_and_sweep_vary_the_drift() {
     let summary = "safe up to 1.26%; violated from 1.27%; configured 1%";
     shows(
@@ -100,7 +100,7 @@ fn margin_and_sweep_vary_the_drift() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn margin_varies_the_offset() {
     // The holder stops within 5.12 s of reading its clock, and its successor needs 2 ms: 30 s - 5.118 s.
     let model = "tests/timed/stamps.toml --set clock-of=client --property belief-overlap";
@@ -156,7 +156,7 @@ fn rounding_is_reported() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_form_of_backoff_waits_equally_long() {
     let timed = "--set time.step=10ms --set least=1s --set cap=16s --set slack=100ms";
     for style in ["statement", "minimum", "test"] {
@@ -179,7 +179,7 @@ fn every_form_of_backoff_waits_equally_long() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_gap_keeps_pauses_apart() {
     shows(
         &format!("check {GAP}"),

@@ -74,7 +74,7 @@ fn results(encode: Encode) -> [String; 2] {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn results_do_not_depend_on_the_encoding() {
     let expected = results(|it| it.into());
     let no_break: Encode = |it| it.replace(' ', "\u{a0}").into();

@@ -83,7 +83,7 @@ fn head_is_supported_and_post_is_not() {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn idle_connections_use_no_threads_and_block_no_request() {
     let server = Server::start("study-guide");
     let threads = || {
@@ -126,7 +126,7 @@ fn a_port_in_use_is_an_error() {
 /// Ctrl-C, and what a service manager sends.
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_signal_stops_the_server_and_leaves_no_temporary_files() {
     for signal in ["-INT", "-TERM"] {
         let mut server = Server::start("study-guide");

@@ -386,7 +386,7 @@ fn an_accepted_price_needs_no_fix_and_stays_accepted_in_the_explorer() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_fence_repairs_a_pause_in_redis_redlock_and_kubernetes() {
     for (configuration, options) in [
         ("redis-single --variant as-documented", SQL_FENCE),

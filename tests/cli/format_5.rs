@@ -52,7 +52,7 @@ fn a_finding_that_may_be_intended_only_warns_in_format_4() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_broken_lock_fails_both_formats() {
     for (name, phrase) in [
         ("drop-ends-anothers-hold", "foreign-release violated"),
@@ -112,7 +112,7 @@ fn a_mark_names_its_locks_and_a_proof_lists_it() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_older_leader_needs_no_mark() {
     assert_check(&model("cli/older/leader-with-a-retry"), &[], 0, "warning: ");
 }

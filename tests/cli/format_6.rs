@@ -101,7 +101,7 @@ fn a_warning_is_at_the_line_of_its_thread() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn work_counts_for_any_number_of_clients() {
     let options = ["--clients=any", "--property=belief-overlap"];
     let broken = model("soundness/work-plain-job").replace("copies = 2", "copies = 1");

@@ -34,7 +34,7 @@ const SUBCOMMANDS: [&str; 17] = [
 ];
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn models_lists_the_catalogue_as_text() {
     let text = stdout(&["models"]);
     let lines = text.lines().filter(|line| line.starts_with(' '));
@@ -49,7 +49,7 @@ fn models_lists_the_catalogue_as_text() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn models_lists_the_catalogue_as_json() {
     let catalogue: Value = serde_json::from_str(&stdout(&["models", "--format", "json"])).unwrap();
     let models = catalogue["models"].as_array().unwrap();

@@ -64,7 +64,7 @@ fn start(mut command: Command) -> Child {
 
 /// No variant can finish. With a timeout each, they would outlast the watchdog.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn variants_share_the_timeout() {
     let (count, timeout) = (50, 4);
     assert!(Duration::from_secs(timeout) * count > WATCHDOG);
@@ -85,7 +85,7 @@ fn variants_share_the_timeout() {
 
 /// The three variants of the study guide have a few hundred states each.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn variants_share_the_state_limit() {
     let report = |options: &[&str]| {
         let output = crate::process::fencepost(&[&["check", "--format", "json"], options].concat());
@@ -103,7 +103,7 @@ fn variants_share_the_state_limit() {
 
 /// The limit is spent in cell order, for any number of threads.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn sweep_cells_share_the_state_limit() {
     let sweep_with = |options: &[&str]| {
         let sweep = ["sweep", "ttl=3..12", "--csv", "-"];
@@ -125,7 +125,7 @@ fn sweep_cells_share_the_state_limit() {
 
 /// The signal arrives in the middle of a search.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_signal_stops_every_subcommand_with_partial_results() {
     let large = Large::new(Fencing::Off);
     let subcommands: [(&[&str], &str); 5] = [
@@ -179,7 +179,7 @@ fn limited(kib: u32, arguments: &[&str]) -> Output {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn running_out_of_memory_cuts_off_the_search() {
     let large = Large::new(Fencing::Reads);
     let searches: [&[&str]; 2] = [
@@ -225,7 +225,7 @@ fn peak(arguments: &[&str]) -> (usize, String) {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_zone_engine_keeps_the_memory_limit() {
     let check = [
         "check",
@@ -245,7 +245,7 @@ fn the_zone_engine_keeps_the_memory_limit() {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn peak_memory_stays_near_the_limit() {
     let large = Large::new(Fencing::Reads);
     for (threads, max) in [("1", 20), ("3", 30)] {
@@ -318,7 +318,7 @@ always = 'meter.n[A] is 0'
 ";
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_endless_search_leaves_time_for_the_next_property() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("meter.toml");

@@ -99,7 +99,7 @@ fn pauses_and_delays_are_monotone() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_margin_in_ticks_agrees_with_a_sweep() {
     let model = "pause-against-lease --property stale-overwrite";
     let edge = &margin(&format!("{model} pause"))["edge"]["value"];
@@ -271,7 +271,7 @@ fn the_reason_covers_constants_rounding_and_plain_order() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn suggestions_are_round_and_proved() {
     let shedlock = "shedlock pause --variant defaults --property lost-update --tolerate";
     let report = margin(&format!("{shedlock} 570s"));
@@ -293,7 +293,7 @@ fn suggestions_are_round_and_proved() {
 
 /// The inequality is about a long task, but a duplicate unlock frees the lock whatever its length.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_setting_that_another_schedule_breaks_is_not_suggested() {
     let report = margin(
         "shedlock pause --variant defaults --set task=11m --tolerate 1s \
@@ -304,7 +304,7 @@ fn a_setting_that_another_schedule_breaks_is_not_suggested() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_configuration_that_fails_without_a_pause_gets_remedies() {
     let report = margin(
         "kubernetes-lease pause --variant defaults --tolerate 8s \

@@ -164,7 +164,7 @@ fn drift_and_steps_make_one_allowance() {
 
 /// The watchdog fires after 25 s / 0.99, and the key expires after 30 s / 1.01. Two steps lie between.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_data_has_its_own_margin_beside_a_fast_clock() {
     let found = report(
         "",
@@ -175,7 +175,7 @@ fn the_data_has_its_own_margin_beside_a_fast_clock() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn watchdogs_and_lease_times_follow_their_sources() {
     let patroni = "patroni pause --variant defaults-watchdog --set safety-margin";
     for (arguments, milliseconds) in [

@@ -106,7 +106,7 @@ fn only_check_accepts_hosts() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn study_output_is_independent_of_the_search_options() {
     let output_with = |options: &[&str]| {
         let output = fencepost(&[&["study", "5.1"], options].concat());
@@ -135,7 +135,7 @@ fn study_output_is_independent_of_the_search_options() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn sweep_output_is_independent_of_the_thread_count() {
     let output_with = |options: &[&str]| {
         let output = fencepost(&[&["sweep", "pause=11..14", "ttl=12..14"], options].concat());
@@ -155,7 +155,7 @@ fn sweep_output_is_independent_of_the_thread_count() {
 /// The heading shows which result is unknown. Later sections still run, since they may be small
 /// enough.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_cut_off_study_section_prints_only_its_heading_and_the_limit() {
     let output = fencepost(&["study", "5.1", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
@@ -204,7 +204,7 @@ fn a_timeout_cuts_off_only_study_sections_that_search() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_cut_off_sweep_cell_is_unknown() {
     let output = fencepost(&["sweep", "ttl=3..4", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));

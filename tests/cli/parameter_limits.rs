@@ -105,7 +105,7 @@ fn an_invalid_limit_has_one_error() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_catalogue_meets_its_limits_and_warns_beyond_them() {
     for row in rows() {
         let file = file(text(&row, "model"));

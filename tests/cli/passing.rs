@@ -48,7 +48,7 @@ fn assert_all_agree(model: &str, passes: bool) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn overlapping_beliefs_are_a_note_only_where_harm_is_checked() {
     assert_all_agree(&fenced(""), true);
     let without_data = fenced("").replace("  write value", "  bar = token");
@@ -61,7 +61,7 @@ fn overlapping_beliefs_are_a_note_only_where_harm_is_checked() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn require_replaces_the_default() {
     assert_all_agree(&fenced("require = ['belief-overlap']"), false);
     assert_all_agree(&fenced_writes(""), false);
@@ -75,7 +75,7 @@ fn require_replaces_the_default() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn user_properties_and_goals_count_unless_require_leaves_them_out() {
     for property in [
         "always = 'not A holds'",
@@ -88,7 +88,7 @@ fn user_properties_and_goals_count_unless_require_leaves_them_out() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_parameter_called_fencing_matters_only_in_older_files() {
     let model = fenced_writes("")
         .replace(

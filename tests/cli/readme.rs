@@ -33,7 +33,7 @@ const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
 ];
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_suggested_checks_run() {
     let rows: Vec<_> = manual::page("README.md")
         .lines()

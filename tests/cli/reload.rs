@@ -99,7 +99,7 @@ fn the_previous_version_is_served_during_a_check_and_a_save_cancels_it() {
 
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_reload_stops_the_previous_instance_of_stateright() {
     let here = project();
     // After a check that was cut off, stateright's search waits to be started.

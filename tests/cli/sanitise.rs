@@ -173,7 +173,7 @@ proptest! {
     #![proptest_config(Config { max_shrink_iters: 20, ..cases(1, 3) })]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn user_text_cannot_inject_terminal_or_ci_commands(text in hostile(), color: bool) {
         let home = tempfile::tempdir().unwrap();
         write(home.path(), &text);
@@ -208,7 +208,7 @@ fn line_wrapping_cannot_start_a_ci_command() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn sanitising_leaves_generated_output_unchanged() {
     let home = tempfile::tempdir().unwrap();
     let trace = "check --fencing off --property lost-update --trace-format";

@@ -78,7 +78,7 @@ pub(super) fn round_trip(arguments: &[&str]) -> usize {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn counterexamples_of_the_cases_run_again() {
     let is_case = |name: &&String| Path::new(&format!("models/cases/{name}.toml")).exists();
     let cases = catalogue::entries().iter().map(|it| &it.0).filter(is_case);
@@ -88,7 +88,7 @@ fn counterexamples_of_the_cases_run_again() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn loops_run_again() {
     for (model, variant, property) in [
         ("setnx-then-expire", "as-reported", "stuck-lock"),
@@ -104,7 +104,7 @@ fn loops_run_again() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_write_under_a_grant_from_an_earlier_round_is_stale_again() {
     let arguments = [
         "success-before-the-record",
@@ -117,7 +117,7 @@ fn a_write_under_a_grant_from_an_earlier_round_is_stale_again() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn timed_counterexamples_run_again() {
     let timed = [
         "--fencing",

@@ -99,7 +99,7 @@ fn built_in_schedules_match_their_directory_and_cite_a_source() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn built_in_schedules_match_their_snapshots() {
     let commands: [(&str, &[&str], i32); 8] = [
         ("study_guide", &["study-guide"], 1),
@@ -262,7 +262,7 @@ fn steps_can_be_named_by_label_or_by_timeline_text() {
 
 /// The command checks the schedule's model.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_suggested_check_command_finds_a_violation() {
     for (name, _) in catalogue::entries() {
         let text = stdout(&fencepost(&["run", name]));
@@ -330,7 +330,7 @@ fn a_pause_can_last_up_to_the_models_maximum() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn schedule_errors_point_at_their_source() {
     snapshot!(
         "errors_in_the_file",
@@ -370,7 +370,7 @@ fn schedule_errors_point_at_their_source() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn steps_that_the_model_forbids_point_at_their_source() {
     let set = |set: &str| format!("until   = 30\nset     = {{ {set} }}");
     let no_pauses = set("\"adversary.pauses\" = \"none\"");
@@ -512,7 +512,7 @@ fn a_model_path_is_relative_to_the_schedule() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn study_prints_all_sections_and_succeeds() {
     let output = fencepost(&["study"]);
     let text = stdout(&output);
@@ -555,7 +555,7 @@ proptest! {
     #![proptest_config(cases(8, 64))]
     /// A releases in tick 3, so it cannot pause later.
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn random_schedules_are_paths_of_the_model(
         ttl in 1..30_u16, from in 1..=3_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,
     ) {

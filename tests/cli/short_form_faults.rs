@@ -5,7 +5,7 @@ use crate::process::{check_text, run, shows, stdout};
 const SMALL: &str = "--set lock.servers=1 --set lock.ttl=5 --set adversary.pauses=none";
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn each_fault_has_its_effect_also_in_the_expanded_file() {
     for (settings, property, code) in [
         ("", "lost-update", 0),

@@ -221,7 +221,7 @@ fn redis_does_not_survive_a_restart() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_kubernetes_leader_that_takes_back_a_released_lease_keeps_its_old_token() {
     let output = run(
         "check kubernetes-lease --variant pauses-fenced --set release=then-stop-the-work \
@@ -260,25 +260,25 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_table_of_storages_is_right_for_one_redis_server() {
     assert_table(|lock, _| lock == "redis-single");
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_table_of_storages_is_right_for_sql() {
     assert_table(|_, storage| storage == "sql");
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_table_of_storages_is_right_for_s3() {
     assert_table(|_, storage| storage == "s3");
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_table_of_storages_is_right_for_api() {
     assert_table(|_, storage| storage == "api");
 }

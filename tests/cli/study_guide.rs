@@ -101,7 +101,7 @@ fn log(execution: &Execution) -> Vec<String> {
 // 5.1: without the expiry clause nothing is corrupted, and a client that does not come back blocks the
 // other for ever.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn without_expiry_there_is_a_deadlock_and_no_corruption() {
     let never = guide().with("lock.expiry", "never");
     let returns = never.clone().run().unwrap();
@@ -274,7 +274,7 @@ fn the_number_of_servers_changes_the_quorum_and_nothing_else() {
 
 // 6.5: what B pays for a longer lease.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn b_waits_a_tick_for_each_tick_of_the_lease_until_a_has_finished() {
     let waited = |ttl: u16| {
         guide()
@@ -302,7 +302,7 @@ fn b_waits_a_tick_for_each_tick_of_the_lease_until_a_has_finished() {
 
 // 6.5: the grid of 140 runs and its inequality, with A first within a tick.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_inequality_holds_in_each_of_the_140_cells() {
     let cells = grid::written(Fencing::Off).unwrap();
     assert_eq!(cells.len(), 140);
@@ -334,7 +334,7 @@ fn the_inequality_holds_in_each_of_the_140_cells() {
 
 // 6.6: no cell is corrupt with fencing on.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn no_cell_is_corrupt_with_fencing() {
     for rule in [Fencing::On, Fencing::Reads] {
         let cells = grid::written(rule).unwrap();
@@ -345,7 +345,7 @@ fn no_cell_is_corrupt_with_fencing() {
 
 // The search covers orders within a tick that the guide's grid omits.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn searching_the_grid_finds_a_corrupt_boundary_and_lost_updates_before_it() {
     let cells = searched(Fencing::Off);
     for cell in &cells {
@@ -376,7 +376,7 @@ fn searching_the_grid_finds_a_corrupt_boundary_and_lost_updates_before_it() {
 
 // Every written run is one of the schedules that the search covers.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_search_of_a_cell_finds_every_violation_of_its_schedule() {
     for rule in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let searched = searched(rule);
@@ -510,7 +510,7 @@ fn the_comparison_matters_for_two_writes_under_one_lease_only() {
 
 // 9: no run of the guide has leases that overlap, the corrupted one included.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn no_run_of_the_grid_has_overlapping_leases() {
     for ttl in grid::TTLS {
         for pause in grid::PAUSES {
@@ -553,7 +553,7 @@ fn section_text(section: Section) -> String {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn sections_match_their_snapshots() {
     for section in sample(Section::ALL) {
         let text = section_text(section);
@@ -584,7 +584,7 @@ fn a_section_is_found_only_by_its_exact_number() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_faults_that_the_guide_leaves_out_break_the_lock_itself() {
     for (section, rows) in [
         (

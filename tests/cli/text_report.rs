@@ -84,7 +84,7 @@ fn the_first_command_fits_sixty_lines() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn verbose_and_named_properties_show_every_counterexample() {
     let check = |options: &[&str]| {
         stdout(&fencepost(

@@ -2,13 +2,11 @@
 
 use std::process::Output;
 
-#[cfg(feature = "all-tests")]
 use serde_json::{Value, json};
 
 use super::stateright::{get, last_step, path_of};
-#[cfg(feature = "all-tests")]
-use super::user_properties::assert_valid;
 use crate::process::{check_text, fencepost, run, shows};
+use crate::schema::assert_valid;
 use crate::server::{browse, request};
 
 /// One client acquires at 0 and writes 60 times, and the other acquires at 3 s.
@@ -56,7 +54,7 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_readable_format_folds_a_busy_loop() {
     for format in [
         "",
@@ -89,8 +87,7 @@ fn every_readable_format_folds_a_busy_loop() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
-#[cfg(feature = "all-tests")]
+#[ignore = "needs python3-jsonschema"]
 fn machine_readable_formats_have_every_step_in_nanoseconds() {
     let text = |format| crate::process::stdout(&run(&format!("check {BUSY} {format}")));
     let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();
@@ -99,8 +96,8 @@ fn machine_readable_formats_have_every_step_in_nanoseconds() {
         text("--trace-format json"),
         3_000_000_000_u64,
     );
-    assert_valid(include_str!("../../docs/report.schema.json"), &report);
-    assert_valid(include_str!("../../docs/trace.schema.json"), &trace);
+    assert_valid("report.schema.json", &report);
+    assert_valid("trace.schema.json", &trace);
     assert_eq!(parse(&report)["runs"][0]["time_unit"], "ns");
     let trace = parse(&trace);
     assert_eq!(trace["time_unit"], "ns");
@@ -170,7 +167,7 @@ fn the_path_to_a_model_error_has_times() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn both_explorer_pages_open_a_long_counterexample() {
     let (server, link) = browse(BUSY);
     let route = link.split_once(&server.addr.to_string()).unwrap().1;
@@ -248,7 +245,7 @@ const PAUSED: &str = "arrives = 0, pauses = [{ from = '15ms', to = '40s' }]";
 const WRITTEN: &str = "steps = ['0 acquire', '1 ms read', '40s write']";
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_schedule_has_times_with_units() {
     for client in [PAUSED, WRITTEN] {
         assert_no_ticks(&shows(
@@ -265,7 +262,7 @@ fn a_schedule_has_times_with_units() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_schedule_that_the_timed_model_forbids_is_an_error() {
     let bounded = ", 'adversary.pauses' = { count = 1, length = '8s' }";
     let never = ", 'adversary.pauses' = 'none'";

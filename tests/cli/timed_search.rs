@@ -39,7 +39,7 @@ fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_cause_of_split_votes_is_the_refused_acquisition() {
     let (code, text) = run("check redlock --variant defaults --clients 3");
     assert_eq!(code, Some(1), "{text}");
@@ -121,7 +121,7 @@ fn timers_of_one_clock_drift_together_up_to_the_threshold() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_margin_follows_its_counterexample_to_the_edge() {
     let report = json("margin redis-single pause --variant defaults --property lost-update");
     let points = report["points"].as_array().unwrap();
@@ -137,7 +137,7 @@ fn a_margin_follows_its_counterexample_to_the_edge() {
 
 /// The server's lease of 30 s ends after 29.703 s at a rate of 1.01, and the holder needs up to 5.42 s besides its pause.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_margin_of_a_pause_goes_straight_to_its_edge() {
     let report = json(
         "margin redis-single pause --variant defaults --property grant-overlap --set clock.drift=1% \
@@ -162,7 +162,7 @@ fn a_wait_lasts_exactly_its_length_on_a_drifting_clock() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn short_pauses_add_up_unless_their_gap_outlasts_a_step() {
     let check = "check tests/timed/many-short-pauses.toml --property belief-overlap";
     assert_eq!(run(check).0, Some(1));

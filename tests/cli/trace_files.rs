@@ -29,7 +29,7 @@ fn names(directory: &Path) -> Vec<String> {
 const LOST: [&str; 4] = ["--fencing", "on", "--property", "lost-update"];
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn without_a_file_the_trace_replaces_the_report() {
     let here = empty();
     for (format_name, begins) in [
@@ -173,7 +173,7 @@ fn invalid_options_are_errors_and_write_nothing() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_report_directory_has_all_formats_and_keeps_other_files() {
     let here = empty();
     let report = here.path().join("deep/report");

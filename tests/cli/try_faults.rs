@@ -109,7 +109,7 @@ fn the_template_has_no_margin_for_clocks() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_default_model_is_decided_where_its_servers_agree() {
     let others = [
         ("any pauses of clients", "already enabled"),
@@ -126,7 +126,7 @@ fn the_default_model_is_decided_where_its_servers_agree() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_default_model_with_one_server_is_decided() {
     let others = [
         // Unlike the template, it does not wait for its release, whose copy can free its next lease.
@@ -147,7 +147,7 @@ fn the_default_model_with_one_server_is_decided() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_lock_object_outlives_its_holder() {
     let others = [
         ("any pauses of runner", STUCK),
@@ -168,7 +168,7 @@ fn a_lock_object_outlives_its_holder() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_unfenced_lease_breaks_when_a_write_is_late() {
     let others = [
         ("any slowness of worker", HARM),
@@ -184,7 +184,7 @@ fn an_unfenced_lease_breaks_when_a_write_is_late() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_short_task_under_a_long_timed_lease_survives_wrong_clocks() {
     let others = [
         ("any slowness of process", HARM),
@@ -345,7 +345,7 @@ fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_model_error_under_an_added_fault_leaves_its_row_undecided() {
     // The client then computes with the result of a read that has failed.
     let model = fencepost::catalogue::text("s3-conditional-writes").unwrap();

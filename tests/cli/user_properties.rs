@@ -8,11 +8,11 @@ use fencepost::search::Fast;
 use fencepost::{Checker, ErrorKind, Property, Verdict};
 use fencepost_loader::{ModelFile, template};
 use fencepost_search::Limits;
-#[cfg(feature = "all-tests")]
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::process::{check_text, run_in, stderr, stdout};
+use crate::schema::assert_valid;
 
 /// Two clients each borrow from a pool once, for more than one tick. No built-in property applies.
 pub(crate) const POOL: &str = r#"name = "pool"
@@ -68,16 +68,6 @@ fn assert_output(output: &Output, code: i32, parts: &[&str]) {
     for part in parts {
         assert!(flat.contains(part), "no {part:?} in\n{text}");
     }
-}
-
-#[cfg(feature = "all-tests")]
-#[track_caller]
-pub(crate) fn assert_valid(schema: &str, text: &str) {
-    jsonschema::validate(
-        &serde_json::from_str(schema).unwrap(),
-        &serde_json::from_str(text).unwrap(),
-    )
-    .unwrap();
 }
 
 #[test]
@@ -193,7 +183,7 @@ fn expectations_are_enforced() {
 }
 
 #[test]
-#[cfg(feature = "all-tests")]
+#[ignore = "needs python3-jsonschema"]
 fn every_format_names_the_property_even_for_an_empty_path() {
     let home = directory(&format!("{POOL}report.always = \"pool.used > 0\""));
     let output = run_in(
@@ -231,12 +221,9 @@ fn every_format_names_the_property_even_for_an_empty_path() {
     }
     assert_eq!(read("junit.xml").matches("<failure").count(), 5);
     assert_eq!(read("out/index.html").matches("class=\"world\"").count(), 1);
-    assert_valid(
-        include_str!("../../docs/report.schema.json"),
-        &read("out/report.json"),
-    );
+    assert_valid("report.schema.json", &read("out/report.json"));
     for trace in ["out/exclusive.json", "out/report-2.json"] {
-        assert_valid(include_str!("../../docs/trace.schema.json"), &read(trace));
+        assert_valid("trace.schema.json", &read(trace));
     }
     let report: Value = serde_json::from_str(&read("out/report.json")).unwrap();
     let properties = &report["runs"][0]["properties"];

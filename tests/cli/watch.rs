@@ -86,7 +86,7 @@ fn each_save_of_the_model_or_its_code_is_checked() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn errors_and_missing_files_do_not_end_the_watch() {
     let here = tempfile::tempdir().unwrap();
     save(&here, "model.toml", "name = ");

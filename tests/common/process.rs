@@ -10,9 +10,10 @@ pub(crate) const WATCHDOG: Duration = Duration::from_secs(120);
 
 /// The `fencepost` command with these arguments and without colour.
 pub(crate) fn command(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
+    let mut command = Command::new(crate::BINARY);
     command
         .args(arguments)
+        .current_dir(crate::REPOSITORY)
         .env_remove("CARGO_MANIFEST_DIR")
         .env("NO_COLOR", "1");
     command

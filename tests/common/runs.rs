@@ -5,7 +5,8 @@ use fencepost_check::released::search::Verdict;
 use fencepost_check::released::{self, Row, Run};
 use fencepost_check::{Backend, CheckResult, Mode, Options, Session, Status, WantedFixes};
 use fencepost_loader::{ModelFile, Override};
-use fencepost_report::Invocation;
+use fencepost_report::formats::files;
+use fencepost_report::{Invocation, TraceFormat};
 use fencepost_search::{Counterexample, Fast, Limits};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
@@ -116,4 +117,10 @@ fn varied_path(model: &Product, steps: usize) -> Counterexample {
         choices,
         loop_from: None,
     }
+}
+
+/// The first counterexample in this format.
+pub(crate) fn first(trace_format: TraceFormat, run: CheckResult) -> String {
+    let files = files::in_form(trace_format, &[run], &invocation()).expect("a form");
+    files.into_iter().next().expect("a counterexample").content
 }

@@ -67,7 +67,8 @@ impl Drop for Server {
 
 /// The `explore` command for this model and address.
 pub(crate) fn command(model: &str, addr: &str) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
+    let mut command = Command::new(crate::BINARY);
+    command.current_dir(crate::REPOSITORY);
     command.args(["explore", model, "--addr", addr]);
     command
 }

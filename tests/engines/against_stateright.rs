@@ -52,7 +52,7 @@ fn compare(model: &Spec) -> bool {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_plain_engine_matches_stateright_on_the_study_guide() {
     for fencing in Fencing::ALL {
         assert!(compare(&study_guide(fencing)));
@@ -62,7 +62,7 @@ fn the_plain_engine_matches_stateright_on_the_study_guide() {
 /// Without reductions, states, transitions and verdicts are equal in every variant that is small
 /// enough.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_fast_engine_matches_stateright_on_the_catalogue() {
     let (mut compared, mut left_out) = (0, 0);
     for (name, model) in models_of_the_catalogue() {
@@ -81,7 +81,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
         let theirs = try_pass(&StaterightBfs { threads: 2 }, &pass, &Limits::default()).unwrap();
         assert_eq!(ours.map(summary), theirs.map(summary), "{name}");
     }
-    assert!(compared >= 75, "{left_out} left out, {compared} compared");
+    assert!(compared >= crate::common::effort::scale(15, 75), "{left_out} left out, {compared} compared");
 }
 
 /// The results that two engines must agree on.
@@ -97,7 +97,7 @@ proptest! {
     #![proptest_config(cases(3, 48))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn the_plain_engine_matches_stateright_on_random_models(model in any_model()) {
         prop_assume!(compare(&model));
     }

@@ -50,7 +50,7 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_timeout_ends_a_step() {
     let time = Duration::from_millis(300);
     assert_all_stop(
@@ -64,7 +64,7 @@ fn a_timeout_ends_a_step() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_interrupt_ends_a_step() {
     use crate::process::{command, shows, signal, wait, wait_until_searching};
 
@@ -108,7 +108,7 @@ fn an_interrupt_before_the_search_leaves_all_verdicts_unknown() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_memory_limit_ends_a_step() {
     assert_all_stop(
         &Limits {
@@ -120,7 +120,7 @@ fn a_memory_limit_ends_a_step() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
     let model = model(&wide(16));
     let outcome = search(

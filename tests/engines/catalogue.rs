@@ -44,7 +44,7 @@ fn expected(file: &ModelFile, variant: &str) -> BTreeMap<&'static str, &'static 
 
 /// Every variant expects a verdict for exactly the properties that apply to it.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn no_expectation_is_missing() {
     for file in catalogue::models() {
         for variant in &file.variants {
@@ -167,7 +167,7 @@ fn the_catalogue_lists_exactly_the_files_in_its_directories() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_system_but_consul_meets_its_expectations() {
     check_models(
         "models",
@@ -179,26 +179,26 @@ fn every_system_but_consul_meets_its_expectations() {
 
 /// It takes as long as all other systems together, so only `.ci/full` runs it.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn consul_gets_its_expected_verdicts() {
     check_models("models", ["consul".to_owned()]);
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_study_model_meets_its_expectations() {
     check_directory("models/study");
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_algorithm_meets_its_expectations() {
     check_directory("models/algorithms");
 }
 
 /// Both are optional in a user's model, but required in the catalogue.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_model_has_a_summary_and_a_source() {
     for file in catalogue::models() {
         let is_present = |words: &str| !words.trim().is_empty();
@@ -211,7 +211,7 @@ fn every_model_has_a_summary_and_a_source() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_case_meets_its_expectations() {
     check_directory("models/cases");
 }
@@ -265,7 +265,7 @@ fn every_case_has_a_broken_and_a_repaired_variant() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_entry_parses_and_is_named_like_its_file() {
     for (name, text) in catalogue::entries() {
         let file = ModelFile::parse(name, text).unwrap_or_else(|errors| panic!("{}", errors[0]));
@@ -278,7 +278,7 @@ fn every_entry_parses_and_is_named_like_its_file() {
 /// The header gives the system, its source, the assumptions and commands to try, and every variant
 /// has a summary.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_entry_has_the_standard_header_sections() {
     for (name, text) in catalogue::entries() {
         assert!(
@@ -296,7 +296,7 @@ fn every_entry_has_the_standard_header_sections() {
 
 /// `tests/cli/sweep` runs the suggested sweeps.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn suggested_commands_have_valid_arguments() {
     let mut tried = 0;
     for (name, text) in catalogue::entries() {
@@ -416,7 +416,7 @@ fn failures(model: &Model) -> BTreeSet<Property> {
 /// Every defect violates some property, and every property is violated by some defect. The baseline
 /// is the same variant with `defect=none-at-all`.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_property_is_violated_by_a_seeded_fault_and_holds_without_it() {
     let file = catalogue::get("seeded-faults").unwrap();
     let repaired = [Override::parse("defect=none-at-all").unwrap()];
@@ -481,7 +481,7 @@ fn corruption(name: &str, overrides: &[&str]) -> [&'static str; 2] {
 /// A client writes two ticks after its grant, and at most the length of the one pause later. So a
 /// lease that is longer than both together is never outlived.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_lease_that_outlasts_the_only_pause_is_safe_within_that_bound() {
     let with_ttl = |ttl: &str| {
         let pauses = "adversary.pauses={count=1,length=30}";

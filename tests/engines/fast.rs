@@ -151,7 +151,7 @@ fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
 /// In every variant that is small enough, counts are equal without reductions, and verdicts and
 /// counterexamples are equal with them.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_plain_engine_on_the_catalogue() {
     let mut compared = 0;
     for (name, model) in models_of_the_catalogue() {
@@ -198,7 +198,7 @@ fn matches_the_plain_engine_on_ids_created_by_a_service() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_plain_engine_under_every_fencing_rule() {
     for fencing in Fencing::ALL {
         compare(&study_guide(fencing));
@@ -214,7 +214,7 @@ fn the_study_guide_without_expiry_gets_stuck() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn symmetry_reduction_shrinks_three_clients_fivefold() {
     let model = with_clients(Fencing::On, 3, "servers = 5\nttl = 3");
     let plain = fast(&model, 1, Reductions::NONE);
@@ -230,7 +230,7 @@ fn symmetry_reduction_shrinks_three_clients_fivefold() {
 
 /// The counts of SPIN for the exported model, which shares no code with either search.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
     let model = with_clients(Fencing::Reads, 3, "servers = 5\nttl = 10");
     for threads in [1, 2] {
@@ -247,19 +247,19 @@ proptest! {
     #![proptest_config(cases(2, 48))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn matches_the_plain_engine_on_random_models(model in any_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn matches_the_plain_engine_on_random_symmetric_models(model in any_symmetric_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn random_models_are_independent_of_the_thread_count(model in any_symmetric_model(), threads in 2..5_usize) {
         reference_or_reject(&model)?;
         for reductions in [Reductions::ALL, Reductions::NONE] {

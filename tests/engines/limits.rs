@@ -61,7 +61,7 @@ fn stops_at(limits: &Limits, expected: Limit) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_state_limit_stops_the_search_and_keeps_violations() {
     let limits = Limits {
         states: Some(200_000),
@@ -97,7 +97,7 @@ fn the_memory_limit_stops_the_search() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_time_limit_stops_the_search() {
     let limits = Limits {
         time: Some(Duration::from_millis(300)),
@@ -230,7 +230,7 @@ fn fails_with_a_path(model: &Model, why: &str) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_progress_handle_reports_states_depth_and_queue() {
     let model = large();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];

@@ -54,7 +54,7 @@ fn two_rounds(fencing: Fencing) -> Model {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn ranks_preserve_the_verdicts_of_the_study_guide() {
     for fencing in Fencing::ALL {
         compare(&two_rounds(fencing));
@@ -88,7 +88,7 @@ proptest! {
     #![proptest_config(cases(4, 64))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn ranks_preserve_the_verdicts_of_random_models(model in any_bounded_model()) {
         compare(&model);
     }

@@ -112,7 +112,7 @@ fn a_cycle_that_another_action_can_end_is_no_error() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_long_finite_run_of_actions_is_no_error() {
     assert_eq!(
         failure(&lease("when n < 1200\n  n = n + 1", WORKER, "")),

@@ -127,7 +127,7 @@ fn the_tutorial_needs_tokens_on_reads_too() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_model_passes_its_check() {
     for text in models() {
         let (code, printed) = run(&text, "check m.toml");

@@ -4,6 +4,4 @@ mod fmt;
 mod manual;
 mod model_files;
 mod newcomers;
-#[cfg(feature = "all-tests")]
-mod schema;
 mod size_limits;

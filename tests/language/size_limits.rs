@@ -58,7 +58,7 @@ fn is_exclusive(text: &str) -> bool {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn long_expressions_are_rejected() {
     for (link, count, limit) in [
         (" + n", 4_000, "operands"),
@@ -87,7 +87,7 @@ fn long_expressions_are_rejected() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn long_code_is_rejected() {
     exceeds(&procedures(5_000, "  p@\n"), "nested blocks");
     exceeds(&procedures(40, "  p@\n  p@\n"), "unrolled iterations");

@@ -1,7 +1,5 @@
-//! Traces and reports in every format, including how a browser renders them.
+//! Traces and reports in every format.
 
-#[cfg(feature = "all-tests")]
-mod browser;
 mod formats;
 mod reports;
 mod trace;

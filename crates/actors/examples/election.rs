@@ -152,7 +152,7 @@ fn a_renew_deadline_beyond_the_lease_gives_two_leaders() {
 /// A rival takes over at its eighth retry, 16 s after the request that showed it the last update.
 /// That request can be 100 ms older than the update, and the leader's deadline 100 ms younger.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_longest_safe_renew_deadline_is_exact() {
     check("15700ms").assert_passed();
     check("15800ms").assert_violated("one-leader");

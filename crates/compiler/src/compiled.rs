@@ -466,7 +466,7 @@ impl NextState for Compiled {
         [
             &self.cutoffs().bits().to_le_bytes()[..],
             &self.system.monitors.subjects().to_bytes(),
-            &self.coverage().0.to_bytes(),
+            &self.findings.coverage_bits().to_bytes(),
         ]
         .concat()
     }
@@ -475,7 +475,7 @@ impl NextState for Compiled {
         if let Some((cutoffs, rest)) = executed.split_first_chunk() {
             self.cutoffs().merge(u32::from_le_bytes(*cutoffs));
             let lines = self.system.monitors.subjects().merge(rest);
-            self.coverage().0.merge(lines);
+            self.findings.coverage_bits().merge(lines);
         }
     }
 

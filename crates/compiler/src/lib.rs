@@ -7,11 +7,9 @@
 //! The two share only the monitors, and [`lockstep`] compares them.
 
 mod compiled;
-mod coverage;
 mod dead_slots;
 mod describe;
 mod inspect;
-pub mod ir;
 mod layout;
 pub mod lockstep;
 mod lower;
@@ -23,8 +21,8 @@ mod tests;
 mod tick;
 
 pub use compiled::{Compiled, without_dead_slots};
-pub use coverage::Coverage;
 pub use describe::{Described, DescribedGroup, DescribedSlot};
+pub use fencepost_ir::{self as ir, Coverage};
 pub use lower::lower;
 pub use split::Part;
 pub use symmetry::interchangeable;

@@ -227,7 +227,7 @@ fn read(origin: &str, text: &str) -> ModelFile {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_catalogue_loads() {
     for (name, text) in catalogue::entries() {
         read(name, text);
@@ -257,7 +257,7 @@ fn without_spans(program: &Program) -> Program {
 
 /// The output of `--expanded` is formatted and resolves to the checked program.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn expansion_preserves_the_model() {
     for (name, text) in fencepost_test_support::effort::sample(catalogue::entries()) {
         let file = read(name, text);
@@ -278,7 +278,7 @@ fn expansion_preserves_the_model() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_short_form_expands() {
     let steps = [
         "read",

@@ -2,14 +2,9 @@
 
 use proptest::test_runner::{Config, FileFailurePersistence, RngSeed};
 
-/// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise. cargo-nextest does not pass that
-/// request on to the other tests, so the variable `FENCEPOST_EXHAUSTIVE` also makes it.
-/// With the value 0, ignored tests have their quick size.
+/// Returns `exhaustive` with `FENCEPOST_EXHAUSTIVE=1`, and `quick` otherwise.
 pub fn scale<T>(quick: T, exhaustive: T) -> T {
-    let is_exhaustive = match std::env::var_os("FENCEPOST_EXHAUSTIVE") {
-        Some(value) => value != "0",
-        None => std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored"),
-    };
+    let is_exhaustive = std::env::var_os("FENCEPOST_EXHAUSTIVE").is_some_and(|value| value != "0");
     if is_exhaustive { exhaustive } else { quick }
 }
 

@@ -231,7 +231,7 @@ impl Diagram<'_> {
 
     fn put(&mut self, line: &str) {
         let written = writeln!(self.text, "{:1$}{line}", "", 2 * self.depth);
-        debug_assert!(written.is_ok(), "a String takes whatever is written to it");
+        assert!(written.is_ok(), "a String takes whatever is written to it");
     }
 }
 

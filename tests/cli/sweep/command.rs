@@ -3,7 +3,7 @@
 use crate::process::{command, fencepost, stderr, stdout};
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn prints_the_grid_legend_and_boundary() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15"]);
     assert_eq!(
@@ -16,7 +16,7 @@ fn prints_the_grid_legend_and_boundary() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn fencing_of_writes_leaves_lost_update_cells() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15", "--fencing", "on"]);
     insta::assert_snapshot!(stdout(&output));
@@ -29,7 +29,7 @@ fn one_axis_is_one_row() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_grid_too_wide_is_folded() {
     let output = fencepost(&["sweep", "B.arrives=1..110", "pauses=1..2"]);
     let text = stdout(&output);
@@ -40,7 +40,7 @@ fn a_grid_too_wide_is_folded() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_correct_formula_succeeds() {
     let axes = ["sweep", "pause=8..16", "ttl=10..15", "--formula"];
     let output = fencepost(&[&axes[..], &["pause >= max(12, ttl)"]].concat());
@@ -56,7 +56,7 @@ fn a_correct_formula_succeeds() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_formula_off_by_one_is_caught_and_its_cells_are_listed() {
     let formula = "pause > max(12, ttl) or pause = 8 and ttl > 13";
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15", "--formula", formula]);
@@ -97,7 +97,7 @@ fn colour_follows_no_color_and_clicolor_force() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn ctrl_c_keeps_finished_cells() {
     use std::process::Stdio;
 

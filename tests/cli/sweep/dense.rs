@@ -56,7 +56,7 @@ fn kinds(grid: &Grid) -> Vec<(u16, u16, Kind)> {
 /// With every order inside a tick explored the boundary itself is corrupt, and one tick before it an
 /// update is lost.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn without_fencing_the_dense_grid_is_two_inequalities() {
     let plan = plan(&["pause=1..40", "ttl=1..40"], "off");
     let grid = computed(&plan, None);
@@ -101,7 +101,7 @@ fn without_fencing_the_dense_grid_is_two_inequalities() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn lost_updates_survive_fencing_of_writes_but_not_of_reads() {
     let axes = ["pause=6..20", "ttl=6..20"];
     let fenced = computed(&plan(&axes, "on"), None);
@@ -123,7 +123,7 @@ fn lost_updates_survive_fencing_of_writes_but_not_of_reads() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_grid_is_independent_of_the_thread_count() {
     let plan = plan(&["pause=9..14", "ttl=11..15"], "off");
     let one = computed(&plan, Some(1));
@@ -133,7 +133,7 @@ fn the_grid_is_independent_of_the_thread_count() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_stopped_sweep_keeps_finished_cells() {
     let plan = plan(&["pause=1..5", "ttl=1..5"], "off");
     let (stop, done) = (AtomicBool::new(false), AtomicUsize::new(0));

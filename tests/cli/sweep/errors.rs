@@ -23,7 +23,7 @@ fn error_of(arguments: &[&str]) -> String {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn invalid_arguments_give_one_error_with_the_allowed_values() {
     let cases: [(&[&str], &[&str]); 19] = [
         (&["study-guide"], &["a sweep needs an axis", "ttl=1..40"]),
@@ -150,7 +150,7 @@ fn a_file_that_cannot_be_written_is_named_before_anything_is_computed() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn errors_match_their_snapshot() {
     let messages = [
         error_of(&["servers=0..5"]),

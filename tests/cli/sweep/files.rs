@@ -54,7 +54,7 @@ fn csv_on_standard_output_replaces_the_grid() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_json_has_axes_cells_boundaries_and_formula() {
     let arguments = [
         "pause=10..12",
@@ -97,7 +97,7 @@ fn the_json_has_axes_cells_boundaries_and_formula() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
     let arguments = [
         "pause=8..16",
@@ -146,7 +146,7 @@ fn the_svg_is_xml_with_title_axes_units_legend_and_boundary() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_png_is_800_pixels_wide() {
     for arguments in [&["pause=8..16", "ttl=10..15"][..], &["B.arrives=1..300"]] {
         let png = written("--png", arguments);

@@ -7,7 +7,7 @@ use fencepost::catalogue;
 use crate::process::{fencepost, stderr, stdout};
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn suggested_sweeps_find_the_recorded_boundaries() {
     let mut found = String::new();
     for (name, text) in catalogue::entries() {

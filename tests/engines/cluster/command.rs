@@ -121,7 +121,7 @@ fn process_0_decides_what_is_accepted_and_denied() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn two_processes_print_the_single_process_report() {
     for (fencing, expected) in [("off", 1), ("on", 0), ("reads", 0)] {
         assert_single_process_report(2, &["study-guide", "--fencing", fencing], expected);
@@ -130,7 +130,7 @@ fn two_processes_print_the_single_process_report() {
 
 /// Faster steps, slow clients, fixes, tried faults, timed variants and any number of clients.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn four_processes_share_every_kind_of_search() {
     for (line, expected) in [
         ("redis-single --variant as-documented --set ttl=20", 1),
@@ -146,7 +146,7 @@ fn four_processes_share_every_kind_of_search() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_proof_that_does_not_fit_one_process_fits_four() {
     let line = "redis-single --variant as-documented --set ttl=330 --set client.*.pace=lockstep \
                 --property grant-overlap,double-grant --no-reductions --max-memory 160";
@@ -162,14 +162,14 @@ fn a_proof_that_does_not_fit_one_process_fits_four() {
 
 /// Every variant of two model files: many searches one after another.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn three_processes_print_the_single_process_report_for_many_variants() {
     assert_single_process_report(3, &["study-guide", "no-expiry", "--verbose"], 0);
 }
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
     let model = large();
     for pressed in [0, 1] {
@@ -189,7 +189,7 @@ fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn ctrl_c_ends_the_wait_for_peers() {
     use std::io::{BufRead, BufReader, Read};
 
@@ -213,7 +213,7 @@ fn ctrl_c_ends_the_wait_for_peers() {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_killed_peer_is_reported_as_lost() {
     let model = large();
     for victim in [0, 1] {
@@ -252,7 +252,7 @@ fn assert_lost(survivors: Vec<Child>, victim: usize) -> Vec<String> {
 
 #[cfg(unix)]
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_stopped_peer_is_reported_as_lost() {
     let model = large();
     let (_list, mut members) = start_all(3, &[path(&model), "--no-reductions"]);
@@ -319,7 +319,7 @@ fn a_partition_between_network_namespaces_ends_both_sides() {
 
 /// The notice gives the reason why the host is unreachable.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_unknown_host_is_named_while_it_is_waited_for() {
     let own = hosts(1).remove(0);
     let list = file(&format!("nowhere.invalid:4000\n{own}\n"));
@@ -339,7 +339,7 @@ fn an_unknown_host_is_named_while_it_is_waited_for() {
 
 /// A listener at process 0's address never answers the handshake.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_timeout_ends_the_wait_for_a_silent_peer() {
     let silent = std::net::TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let silent = silent.local_addr().expect("it has one");

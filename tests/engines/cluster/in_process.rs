@@ -123,7 +123,7 @@ fn engine(threads: usize, reductions: Reductions) -> Fast {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn two_processes_match_a_local_search() {
     for fencing in [Fencing::Off, Fencing::On, Fencing::Reads] {
         let task = safety_task(&study_guide(fencing));
@@ -186,7 +186,7 @@ fn different_host_lists_are_a_mismatch() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_absent_peer_times_out() {
     let hosts = hosts(2);
     for process in [0, 1] {
@@ -207,7 +207,7 @@ fn an_absent_peer_times_out() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_duplicate_process_number_is_an_error() {
     let hosts = hosts(2);
     let task = safety_task(&study_guide(Fencing::Off));
@@ -293,7 +293,7 @@ fn a_timeout_or_interrupt_ends_the_wait_for_peers() {
 
 /// The process with an extra search must not wait for a peer that has finished.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn different_numbers_of_searches_are_a_mismatch() {
     for eager in [0, 1] {
         let hosts = hosts(2);
@@ -328,7 +328,7 @@ fn different_numbers_of_searches_are_a_mismatch() {
 
 /// Processes 0 and 2 mismatch and exit. Process 1 reports the loss rather than a timeout.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_waiting_process_detects_that_a_peer_has_left() {
     let hosts = hosts(3);
     let task = safety_task(&study_guide(Fencing::Off));

@@ -85,7 +85,7 @@ fn work_done_can_be_checked_alone() {
 /// A request and a reply take one tick each. If a reply is lost, the client owns the lock without
 /// knowing it, and its own grant refuses its retries for ever.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_lost_reply_leaves_the_lock_stuck() {
     let client = "[client.worker]\ncopies = 2\ncode = '''
 loop
@@ -128,7 +128,7 @@ release: send lock.release
 /// The request is refused, and its duplicate arrives when the lock is free. The client then owns
 /// the lock without knowing it, and its retries are refused for ever.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_duplicated_request_can_leave_the_lock_stuck() {
     let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |duplicates: u8| {
@@ -160,7 +160,7 @@ release: send lock.release
 /// earlier grant while the write is still in flight. After three ticks that write can arrive with
 /// the one of the next holder, which acquires after one tick and writes after two.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_write_in_flight_survives_its_senders_restart() {
     let rest = "[service.store]
 code = '''
@@ -197,7 +197,7 @@ worker.restart = ";
 
 /// The reply takes two ticks. A client whose clock shows three after one tick times out first.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_call_times_out_on_the_callers_clock() {
     let client = "[client.worker]
 copies = 2
@@ -225,7 +225,7 @@ delay = [1, 1]
 /// Three servers, two clients and any pause. With exact clocks and no restarts, grants never
 /// overlap, and with the validity check beliefs do not either. Writes are unprotected all the same.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
     let found = |set: &[&str]| {
         let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
@@ -255,7 +255,7 @@ fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
 
 /// The monitors' state for messages depends on the selected properties.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn each_property_has_the_same_verdict_when_checked_alone() {
     let text = fencepost::catalogue::text("redis-single").expect("a model of the catalogue");
     let file = ModelFile::parse("redis-single.toml", text).expect("a valid model");
@@ -352,7 +352,7 @@ delay = [2, 2]
 
 /// The client continues after its release fails. Retrying helps only if the partition heals.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_release_lost_to_a_partition_leaves_the_lock_stuck() {
     let with = |release: &str, partition: &str| {
         let client = RETRYING_CLIENT.replace("lock.release", release);
@@ -369,7 +369,7 @@ fn a_release_lost_to_a_partition_leaves_the_lock_stuck() {
 
 /// A partition between other nodes does not affect the message.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_partition_drops_messages_that_arrive_during_it() {
     let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |between: &str| {

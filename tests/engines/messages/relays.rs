@@ -85,7 +85,7 @@ fn a_message_between_servers_can_be_lost() {
 /// A gateway forwards writes. Each client sends in time, but its write can land after its lease has
 /// expired and after another client's write. A single gateway keeps them in order.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_forwarded_write_belongs_to_the_grant_under_which_it_was_sent() {
     let with = |gateways: u8, delay: &str| {
         format!(
@@ -129,7 +129,7 @@ delay = {delay}
 /// The client has reacquired the lock when its forwarded release arrives. The release still refers
 /// to the earlier grant, on whichever hop it was delayed.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_forwarded_release_can_end_a_later_grant() {
     let with = |to_desk: u8, delay: &str| {
         format!(

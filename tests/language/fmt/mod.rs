@@ -129,13 +129,13 @@ proptest! {
     #![proptest_config(cases(16, 256))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn formatting_preserves_the_syntax_tree_of_random_programs(program: u64, style: u64) {
         format_and_check(&random::text(program, style, Style::Any));
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn the_output_does_not_depend_on_input_spacing(program: u64, one: u64, other: u64) {
         let one = format_and_check(&random::text(program, one, Style::PlainColons));
         let other = format_and_check(&random::text(program, other, Style::PlainColons));

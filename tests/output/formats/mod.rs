@@ -1,24 +1,16 @@
 //! Trace formats, checked with third-party parsers, hostile names and long traces. Formats that need a browser
-//! are tested in `tests/output/browser`.
+//! are tested in `crates/test-interop`.
 
-#[cfg(feature = "all-tests")]
-mod itf_reader;
 mod itf_types;
 mod names;
 mod schema;
 
-use fencepost_check::{CheckResult, Conclusion};
+use fencepost_check::Conclusion;
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::files;
 use fencepost_semantics::property::Property;
 
-use crate::runs::{asked, checked, invocation, long_run};
-
-/// The first counterexample in this format.
-fn first(trace_format: TraceFormat, run: CheckResult) -> String {
-    let files = files::in_form(trace_format, &[run], &invocation()).expect("a form");
-    files.into_iter().next().expect("a counterexample").content
-}
+use crate::runs::{asked, checked, first, invocation, long_run};
 
 #[test]
 fn a_sequence_diagram_matches_its_snapshot() {
@@ -44,7 +36,7 @@ fn a_loop_of_a_sequence_diagram_is_closed() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_full_report_has_a_file_per_counterexample_and_format() {
     let run = checked("study-guide", &["resource.fencing=on"]);
     let files = files::everything(&[run], Conclusion::Holds, &invocation()).expect("files");
@@ -77,7 +69,7 @@ fn files_of_several_runs_get_distinct_names() {
 
 // The browser tests check that such a trace is usable.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_long_trace_stays_within_each_formats_size_limit() {
     for servers in ["lock.servers=5", "lock.servers=51"] {
         let settings = ["resource.fencing=on", servers];
@@ -101,7 +93,7 @@ fn a_long_trace_stays_within_each_formats_size_limit() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn report_files_are_deterministic() {
     let files = || {
         let run = checked("study-guide", &["resource.fencing=on"]);

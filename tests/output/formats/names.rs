@@ -19,7 +19,7 @@ fn assert_printable(text: &str) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn text_formats_have_no_control_characters() {
     for trace_format in [
         TraceFormat::Timeline,

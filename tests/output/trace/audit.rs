@@ -91,7 +91,7 @@ fn an_overlap_can_be_recomputed_from_the_timeline() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_corrupted_run_without_overlap_shows_disjoint_leases() {
     for fencing in [Fencing::Off, Fencing::On] {
         assert!(!agrees(&violation(
@@ -113,7 +113,7 @@ proptest! {
     #![proptest_config(cases(16, 256))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn the_text_agrees_with_the_monitor_on_any_path(
         is_defective: bool,
         ttl in 1..6u16,

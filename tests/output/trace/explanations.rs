@@ -43,7 +43,7 @@ snapshot_tests! {
     stale_overwrite_in_spite_of_a_check: StaleOverwrite, with_program(Fencing::Off, CHECK);
     stale_overwrite_past_the_wrong_fence: StaleOverwrite, study_guide(Fencing::Ask);
     stale_overwrite_past_a_forgotten_bar: StaleOverwrite, with_fault("forgets-bar");
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     stale_overwrite_by_drifting_counters: StaleOverwrite, counters_that_drift(Fencing::On);
     stale_overwrite_by_a_message: StaleOverwrite, of_catalogue("redis-single", "as-documented", &[]);
     lost_update_without_fencing: LostUpdate, study_guide(Fencing::Off);
@@ -54,7 +54,7 @@ snapshot_tests! {
     unlocked_write: UnlockedWrite, study_guide(Fencing::On);
     unlocked_write_after_an_ignored_denial: UnlockedWrite, with_fault("ignores-denial");
     false_rejection: FalseRejection, with_program(Fencing::Strict, TWO_WRITES);
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     false_rejection_by_drifting_counters: FalseRejection, counters_that_drift(Fencing::On);
     foreign_release: ForeignRelease, with_fault("releases-anyones");
     grant_overlap: GrantOverlap, with_fault("grants-while-held");
@@ -62,7 +62,7 @@ snapshot_tests! {
     duplicate_effect: DuplicateEffect, with_fault("pays-twice");
     stale_read: StaleRead, with_fault("shows-it-again");
     token_order: TokenOrder, with_fault("repeats-token");
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     token_order_by_drifting_counters: TokenOrder, counters_that_drift(Fencing::On);
     stuck_lock: StuckLock, without_expiry();
     stuck_lock_without_a_release: StuckLock,

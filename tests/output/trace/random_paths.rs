@@ -49,7 +49,7 @@ proptest! {
     #![proptest_config(cases(12, 256))]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn every_path_can_be_drawn_and_explained(
         model in models(),
         choices in prop::collection::vec(any::<u8>(), 0..150),

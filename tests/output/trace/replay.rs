@@ -58,7 +58,7 @@ fn a_release_truncates_the_lease_of_its_own_client() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn faults_are_summarised_in_one_phrase() {
     let drifting = violation(&counters_that_drift(Fencing::On), Property::StaleOverwrite);
     assert_eq!(

@@ -57,7 +57,7 @@ fn the_violation_is_named_and_highlighted() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn servers_that_behave_alike_share_a_lane() {
     let model = study_guide_with(&["lock.servers=51"]);
     let texts = text_of(&svg::draw(&violation(&model, Property::StaleOverwrite)));
@@ -84,7 +84,7 @@ fn a_loop_is_marked() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn messages_are_arrows_from_lane_to_lane() {
     let trace = violation(
         &of_catalogue("redis-single", "as-documented", &[]),
@@ -415,7 +415,7 @@ fn a_timer_is_drawn_until_it_is_due() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_session_is_compared_with_the_timer_of_its_server() {
     let picture = counterexample_picture(
         &of_catalogue("etcd-mutex", "defaults", &[]),

@@ -130,7 +130,7 @@ fn a_few_random_actors_agree() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn many_random_actors_agree() {
     compare(3..60);
 }

@@ -81,7 +81,7 @@ fn a_check_of_the_elapsed_time_differs_from_its_absence() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn locks_on_three_servers_are_decided() {
     refresh::system(true).check().unwrap().assert_passed();
     refresh::system(false)

@@ -381,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn the_simplest_formula_is_proposed() {
         let axes = ["pause=1..20", "ttl=1..20"];
         assert_eq!(shape(&axes, |v| v[0] > 7), place("pause >= 8"));
@@ -452,7 +452,7 @@ mod tests {
         #![proptest_config(fencepost_test_support::effort::cases(4, 256))]
 
         #[test]
-        #[ignore = "exhaustive"]
+        #[ignore = "slow"]
         fn a_proposal_matches_every_cell(
             c in 0..14_i64, d in -8..8_i64, form in 0..6_usize, up: bool, turned: bool,
             step in 1..4_u16,

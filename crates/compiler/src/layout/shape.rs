@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::interpreter::observation::ObservedValue;
 use fencepost_semantics::next_state::SlotType;
 
 use crate::ir::Sort;
@@ -16,25 +15,6 @@ pub(crate) enum Constant {
     Int(i32),
     /// A record, a table or an empty collection.
     Aggregate(Vec<Constant>),
-}
-
-impl Sort {
-    /// A value of this type, as the monitors receive it.
-    pub(crate) fn show(self, value: i32) -> ObservedValue {
-        let byte = || u8::try_from(value).expect("the value is within its type");
-        let word = || u16::try_from(value).expect("the value is within its type");
-        match self {
-            Sort::Number | Sort::Instant => ObservedValue::Number(value),
-            Sort::YesNo => ObservedValue::YesNo(value == 1),
-            Sort::Choice => ObservedValue::Choice(byte()),
-            Sort::Client => ObservedValue::Client(byte()),
-            Sort::Server(_) => ObservedValue::Server(byte()),
-            Sort::Id => ObservedValue::Id(word()),
-            Sort::Counter(_) => ObservedValue::Counter(word()),
-            Sort::Timer => ObservedValue::Timer(word()),
-            Sort::Copy(_) | Sort::Version(_) => ObservedValue::Snapshot(value == 1),
-        }
-    }
 }
 
 /// One cell. `low` is encoded as 0, or as 1 if 0 stands for `none`.

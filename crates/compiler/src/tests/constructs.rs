@@ -74,7 +74,7 @@ operation count(n: 0..3)
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn sets_of_records_stay_sorted_and_distinct() {
     let service = "
 record pair

@@ -39,7 +39,7 @@ fn keys_are_exact_where_one_sequence_of_ranks_is_not() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn mixed_keys_and_a_lagging_entry_are_detected() {
     for (right, wrong) in [
         ("t < bar[i]", "t < bar[0]"),
@@ -91,7 +91,7 @@ fn clients_that_are_keys_are_not_permuted() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_programs_with_keys_match_the_interpreter() {
     let texts = (0..).map(random_model::text);
     let mut keyed = 0;

@@ -175,7 +175,7 @@ pub(super) fn check(
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn study_guide_respects_its_dependency_sets() {
     for fencing in ["off", "on", "reads"] {
         let program = study_guide(3, 4, fencing);
@@ -192,7 +192,7 @@ fn study_guide_respects_its_dependency_sets() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_programs_respect_their_dependency_sets() {
     let counts = each_random_program(seeds(24, 600), |program| {
         let options = Options {

@@ -6,7 +6,7 @@ use super::{each_random_program, load};
 use crate::lockstep::{all, lockstep, whole};
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn compiled_random_programs_match_the_interpreter() {
     let seeds = seeds(20, 300);
     let count = seeds.clone().count();
@@ -29,7 +29,7 @@ fn failed_calls_first_members_and_first_waits_match_the_interpreter() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn pauses_after_a_test_and_on_a_shared_node_match_the_interpreter() {
     for text in [
         include_str!("../../../../tests/soundness/check-then-write.toml"),

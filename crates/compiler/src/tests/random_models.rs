@@ -121,7 +121,7 @@ fn a_bound_variable_shadows_no_local() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_models_execute_every_construct() {
     let mut missing: BTreeSet<_> = VARIANTS
         .iter()

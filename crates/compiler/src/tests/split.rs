@@ -147,7 +147,7 @@ fn the_number_of_parts_is_bounded() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_parts_of_random_programs_equal_their_commands() {
     let counts = each_random_program(seeds(12, 300), |program| {
         Ok(checked_parts(program, 2)?

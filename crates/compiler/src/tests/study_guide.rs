@@ -16,7 +16,7 @@ fn explore(servers: u8, fencing: &str, options: Options) -> (Compiled, SearchSum
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn dead_variable_reset_saves_states_and_keeps_verdicts() {
     let options = Options {
         forgets: false,
@@ -29,7 +29,7 @@ fn dead_variable_reset_saves_states_and_keeps_verdicts() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn merging_servers_keeps_the_state_space() {
     for fencing in ["off", "on", "reads"] {
         let (one, single) = explore(1, fencing, Options::default());
@@ -50,7 +50,7 @@ fn merging_servers_keeps_the_state_space() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn deriving_promises_keeps_the_state_space() {
     let stored = Options {
         derives_promises: false,

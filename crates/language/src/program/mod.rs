@@ -56,7 +56,7 @@ pub type ClassId = u8;
 pub type Bound = Option<u16>;
 
 /// A resolved model, ready to execute.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Debug, PartialEq)]
 pub struct Program {
     /// The services, in the order of the file.
     pub services: Vec<Service>,
@@ -90,6 +90,30 @@ pub struct Program {
     pub network: Network,
     /// The properties that the model states.
     pub properties: Properties,
+}
+
+// A derived `clone` is inline, so each optimised crate would compile its own.
+impl Clone for Program {
+    fn clone(&self) -> Program {
+        Program {
+            services: self.services.clone(),
+            clients: self.clients.clone(),
+            kinds: self.kinds.clone(),
+            nodes: self.nodes.clone(),
+            threads: self.threads.clone(),
+            codes: self.codes.clone(),
+            locks: self.locks.clone(),
+            sharing: self.sharing.clone(),
+            data: self.data.clone(),
+            notices: self.notices.clone(),
+            effects: self.effects.clone(),
+            classes: self.classes.clone(),
+            adversary: self.adversary.clone(),
+            timing: self.timing.clone(),
+            network: self.network.clone(),
+            properties: self.properties.clone(),
+        }
+    }
 }
 
 impl Program {

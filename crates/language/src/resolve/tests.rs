@@ -1468,7 +1468,7 @@ fn mutated_model(file: &str, seed: &mut u64) -> ModelDecl {
 
 /// Mutated code is refused or becomes a program; it never panics. More with `MUTANTS=100000`.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn mutated_code_causes_no_panic_and_no_internal_error() {
     let count = std::env::var("MUTANTS")
         .ok()

@@ -12,7 +12,7 @@ fn errors(text: &str) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_catalogue_is_recognised_and_has_no_errors() {
     let mut client = Client::new();
     for (name, text) in sample(catalogue::entries()) {
@@ -127,7 +127,7 @@ fn missing_quotes_are_one_error() {
 
 /// Every line of the sample, and a fifth of those in the catalogue, in turn gets a syntax error, which must be the only error.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_syntax_error_causes_no_further_errors() {
     let mut client = Client::new();
     let (mut tried, mut failures) = (0, Vec::new());

@@ -23,7 +23,7 @@ fn fixed(text: &str, title: &str) -> String {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_fix_restores_the_model() {
     let cases = [
         ("lock.acquire", "lock.aquire", "Write `acquire`"),

@@ -68,7 +68,7 @@ fn ask_everything(client: &mut Client, offset: usize) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn typing_a_model_from_its_start_breaks_nothing() {
     let mut client = Client::new();
     for (end, _) in sample(MODEL.char_indices().step_by(3)) {
@@ -81,7 +81,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, max_shrink_iters: 0, ..cases(32, 256) })]
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn editing_a_catalogue_file_breaks_nothing(
         file: Index,
         place: Index,

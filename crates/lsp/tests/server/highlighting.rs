@@ -77,7 +77,7 @@ fn a_branch_for_a_storage_has_its_operations() {
 
 /// A name that the outline does not find would be a `variable` that nothing assigns.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_name_in_the_catalogue_has_a_definition() {
     for (name, text) in catalogue::entries() {
         let tokens = tokens(text);

@@ -180,7 +180,7 @@ fn executions(program: &Arc<Program>, dice: &mut Rng) -> Vec<Execution> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_audit_agrees_with_the_oracle_and_widening_adds_no_violation() {
     let guide = catalogue::text("study-guide").replace("servers = 5", "servers = 1");
     let (mut exact_finds, mut widened_finds) = (BTreeSet::new(), BTreeSet::new());

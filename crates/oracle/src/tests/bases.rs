@@ -61,7 +61,7 @@ fn compare_walk(program: &Arc<Program>, rng: &mut Rng) -> Result<[usize; 2], Str
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_oracle_agrees_on_every_use_of_a_basis() {
     let counts = each_seed(seeds(24, 2_000), |seed| {
         let (text, mut rng) = (text(seed), Rng::new(seed));
@@ -80,7 +80,7 @@ fn the_oracle_agrees_on_every_use_of_a_basis() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn compiled_models_of_data_match_the_interpreter() {
     let states = each_seed(seeds(4, 300), |seed| {
         let text = text(seed);

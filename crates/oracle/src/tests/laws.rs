@@ -94,7 +94,7 @@ fn law(
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
     let widen = |mut protocol: Protocol, rng: &mut Rng| {
         if let Some(delay) = protocol.settings.iter_mut().find(|it| it.1 == "delay = 1") {
@@ -112,7 +112,7 @@ fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn dead_code_renaming_and_split_constants_change_no_verdict() {
     let rewrite = |protocol: Protocol, _: &mut Rng| {
         let dead = "operation unused\n  refuse if stamp is not none and stamp + 1 < now\n  door = nobody\noperation leave";
@@ -131,7 +131,7 @@ fn dead_code_renaming_and_split_constants_change_no_verdict() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn moving_drop_changes_no_verdict_about_data() {
     let early = |protocol: Protocol, _: &mut Rng| {
         let mut text = String::new();
@@ -177,7 +177,7 @@ fn same_findings(
 
 /// The reference engine has no symmetry, and so it needs no relaxed liveness conditions.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn symmetry_changes_no_verdict_and_no_counterexample() {
     same_findings(
         |program, max_states| search_with(&Reference, program, asked(program), max_states),

@@ -49,14 +49,14 @@ fn longest(text: &str, count: u32, settings: &[&str]) -> Option<i64> {
 
 /// The work of 5 s leaves 24.931 s, and the thread has another step's time after each pause.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_proof_ends_at_the_threshold() {
     let lengths = [1, 2].map(|count| longest(SINGLE, count, &[]));
     assert_eq!(lengths, [Some(24_920_000_000), Some(12_455_000_000)]);
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_configurations_are_safe_with_the_longest_pause() {
     let lengths = each_seed(seeds(24, 24), |seed| {
         let mut rng = Rng::new(seed);

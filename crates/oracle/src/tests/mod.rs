@@ -68,7 +68,7 @@ fn effort() -> Effort {
 
 /// Each file begins with lines `# expect PROPERTY: VERDICT`, and its summary gives the reason.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn small_models_get_their_known_verdicts() {
     let mut checked = 0;
     for entry in std::fs::read_dir(concat!(
@@ -125,7 +125,7 @@ fn small_models_get_their_known_verdicts() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_oracle_finds_no_leak_in_a_harmless_minority() {
     for text in [
         include_str!("../../../../tests/soundness/minority-expires.toml"),
@@ -270,7 +270,7 @@ fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
 
 /// The catalogue's own test checks that the search gives the expected verdicts.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
     let mut proofs = 0;
     for (name, _) in sample(catalogue::entries()) {
@@ -327,7 +327,7 @@ fn assert_most_were_compared(compared: &[bool]) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_oracle_agrees_on_random_texts() {
     assert_most_were_compared(&each_seed(seeds(8, 200), |seed| {
         let text = text(seed);
@@ -349,7 +349,7 @@ fn the_oracle_agrees_on_random_protocols() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn all_engines_agree_on_random_protocols() {
     use fencepost_compiler::lockstep::{all, lockstep, whole};
     assert_most_were_compared(&each_seed(seeds(6, 150), |seed| {

@@ -56,7 +56,7 @@ fn both_back_ends_have_the_same_fast_steps() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_search_finds_every_violation_of_lockstep_and_of_concrete_executions() {
     assert_most_were_compared(&each_seed(seeds(8, 120), |seed| {
         let text = Protocol::new(seed).text();
@@ -124,7 +124,7 @@ fn in_seconds(text: &str, step: &str) -> Arc<Program> {
 
 /// With a tick of a second, a proof holds for short steps, and a counterexample exists for steps of up to a second.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn verdicts_in_ticks_agree_with_real_durations() {
     let lockstep_differs = each_seed(seeds(20, 150), |seed| {
         let text = random_text(seed);

@@ -31,7 +31,7 @@ fn work_must_end_before_the_stamp() {
 /// The holder stops up to 2 longest delays + 2 steps + work after its reading. The other client holds 2 shortest
 /// delays after its own. So the clocks must be less than 30 s + 2 ms - 5.12 s apart.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_clients_clocks_must_agree() {
     assert_turns(
         &["clock-of=client"],
@@ -43,7 +43,7 @@ fn the_clients_clocks_must_agree() {
 
 /// The lease shrinks by the jump, or to 30 s / 1.25 = 24 s.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_clock_that_jumps_or_runs_fast_shortens_the_lease() {
     assert_turns(
         &[],
@@ -59,7 +59,7 @@ fn a_clock_that_jumps_or_runs_fast_shortens_the_lease() {
 
 /// The lease and the stamp of a session end together, however far the jump overtakes them.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_jump_past_the_end_of_a_session_is_confirmed() {
     let session = STAMPS
         .replace("  until: instant\n", "  until: instant\n  owner: grant\n")
@@ -77,7 +77,7 @@ fn a_jump_past_the_end_of_a_session_is_confirmed() {
 
 /// A client's clock that is set back makes its next lease end early for the others.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_clock_that_jumps_back_writes_an_early_stamp() {
     assert_turns(
         &["clock-of=client"],
@@ -317,7 +317,7 @@ fn agrees(text: &str) -> Result<Checked, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
     let results = each_seed(seeds(40, 40), |seed| {
         let text = match seed % 8 {

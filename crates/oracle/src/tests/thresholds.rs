@@ -65,7 +65,7 @@ fn a_deadline_from_the_answer_needs_a_margin() {
 
 /// Violated if the answer takes lease - deadline - period = 3 s. That includes the step in which the leader takes it.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_slow_answer_extends_the_leaders_deadline() {
     assert_turns(
         // The work does not test the deadline, so only the elector's belief has this threshold.
@@ -92,7 +92,7 @@ fn a_pause_adds_to_the_work() {
 
 /// Both end the lease after 24 s, which is 6 s early.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_fast_clock_or_a_jump_shortens_the_lease() {
     for fault in [
         r#"clock.lock.rate=["1", "5/4"]"#,
@@ -149,7 +149,7 @@ fn a_response_may_take_exactly_its_deadline() {
 
 /// A waiter can poll any number of times within a lease, but not for ever.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn progress_is_judged_on_runs_in_which_time_diverges() {
     let (pauses, unlimited) = (
         ["adversary.pauses=any"],

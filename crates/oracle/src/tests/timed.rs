@@ -64,7 +64,7 @@ fn compares_in_full(seed: u64) -> Result<bool, String> {
 
 /// Each seed draws programs of one generator until one has been compared in full.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
     const DRAWS: u64 = 40;
     each_seed(seeds(2, 30), |seed| {
@@ -79,7 +79,7 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
 
 /// Safety properties alone take other passes than all properties together, and so do user properties.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn zones_agree_with_a_grid_on_single_properties() {
     let compared = each_seed(seeds(30, 30), |seed| {
         let text = random_property::timed(seed);
@@ -116,7 +116,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_timer_that_is_wrongly_called_dead_keeps_running_in_concrete_mode() {
     let text = include_str!("../../../../tests/soundness/hold-while-after-call-timed.toml");
     let mut program = Program::clone(&model(text).unwrap().program);

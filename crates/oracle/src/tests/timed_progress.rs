@@ -72,7 +72,7 @@ fn only_the_proofs_of_safety_extend_to_longer_pauses() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn safety_and_progress_have_the_same_verdicts_together_and_apart() {
     let compared = each_seed(seeds(40, 400), |seed| {
         let text = random_model::timed(seed);
@@ -111,7 +111,7 @@ fn safety_and_progress_have_the_same_verdicts_together_and_apart() {
 
 /// Each of three clients can win one of the three servers. With a fixed backoff, they can do so for ever.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn three_clients_split_the_votes_of_redlock() {
     let settings = ["client.worker.copies=3"];
     let model = model(catalogue::text("redlock"), Some("defaults"), &settings);
@@ -130,7 +130,7 @@ fn three_clients_split_the_votes_of_redlock() {
 
 /// With drifting clocks, the cycles of the reduced automaton have no lasso. The search must go on with fewer reductions.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
     let settings = [
         "network.delay=['1ms', '50ms']",
@@ -156,7 +156,7 @@ fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
 
 /// The untimed relaxation would prove safety with over twice as many zones, and leave progress to a second search.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn one_search_decides_etcd_with_three_clients() {
     let settings = ["client.worker.copies=3"];
     let model = model(catalogue::text("etcd-mutex"), Some("defaults"), &settings);

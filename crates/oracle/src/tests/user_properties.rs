@@ -407,7 +407,7 @@ fn the_oracle_rejects_a_path_that_ends_one_step_early() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_oracle_agrees_on_random_properties() {
     let limits = Limits {
         states: Some(effort().states),

@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn the_text_table_fits_the_report_width() {
         for line in human(&fencepost_catalogue::models()).lines() {
             assert!(line.chars().count() <= WIDTH, "{line}");

@@ -44,7 +44,7 @@ fn findings(engine: &dyn Engine, task: &Task) -> Findings {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_counts_everywhere() {
     let task = study_guide(&[
         Property::UnlockedWrite,
@@ -75,7 +75,7 @@ fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_count
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_search_continues_while_any_property_has_no_counterexample() {
     for open in [Property::GrantOverlap, Property::StuckLock] {
         let task = study_guide(&[Property::LostUpdate, open]);
@@ -151,7 +151,7 @@ fn interrupted(pass: &Pass) -> Option<Result<Findings, Abort>> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_limit_in_any_later_search_keeps_the_counterexamples_and_only_finished_proofs() {
     let task = study_guide(&Property::ALL);
     let proved_by_search = std::cell::RefCell::new(Vec::new());

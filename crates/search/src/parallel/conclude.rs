@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use fencepost_document::collections::OrderBy;
 use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::cycles::CycleVerdict;
@@ -182,7 +183,7 @@ impl Job {
             families.retain(|family| !open.contains(family.property()));
         }
         lassos.retain(|(property, _)| !open.contains(*property));
-        lassos.sort();
+        lassos.order_by(Clone::clone);
         for (property, lasso) in lassos {
             findings.violations.entry(property).or_insert(lasso.into());
         }

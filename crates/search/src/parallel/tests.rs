@@ -755,7 +755,7 @@ fn compare(
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_sequential_search_on_random_systems() {
     let sizes: Vec<_> = (0..scale(12, 150)).map(check).collect();
     let compared = sizes.iter().filter(|states| **states > 0).count();
@@ -794,7 +794,7 @@ fn with_many_loops(seed: u64) -> Random {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn all_engines_agree_on_properties_with_several_loops() {
     let limits = Limits {
         states: Some(500),
@@ -884,7 +884,7 @@ fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Fa
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_two_process_cluster_matches_a_single_process() {
     let alone = (0..24).map(|seed| search(&for_cluster(seed), 1, Reductions::NONE));
     let both = search_in_cluster(0..24);

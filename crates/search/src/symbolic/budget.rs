@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn a_search_gives_up_once_its_budget_is_spent() {
         let (system, limits) = (system(), Limits::default());
         let fresh = || SymbolicSearch::new(&system, &limits, crate::symbolic::AMPLE).unwrap();

@@ -122,7 +122,7 @@ fn equal<T: std::fmt::Debug + PartialEq>(name: &str, one: &T, other: &T) -> Resu
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn all_engines_agree_on_random_programs() {
     let explored = each_random_program(seeds(4, 120), |program| {
         // The compiled program shows much sooner than the interpreter that there are too many states.

@@ -83,7 +83,7 @@ thread work, stopped
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn results_are_those_of_the_program_with_kept_grants() {
     let asked = [
         Property::StaleOverwrite,

@@ -70,7 +70,7 @@ fn table_entries_are_initialised_independently() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn client_and_server_variables_can_start_with_any_value() {
     explored(&asked_for("door: client = any", "door is caller"));
     let text = asked_for("door: server = any", "door is me");

@@ -129,7 +129,7 @@ fn load_and_search(text: &str) -> Result<bool, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn mutated_models_are_rejected_or_searched_without_a_panic() {
     let texts = texts();
     let read = each_seed(seeds(100, 1_500), |seed| {

@@ -88,7 +88,7 @@ fn compare(compiled: Compiled) -> Result<usize, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_naive_search_on_the_study_guide() {
     for fencing in ["off", "on", "reads"] {
         for merges_servers in [true, false] {
@@ -106,7 +106,7 @@ fn matches_the_naive_search_on_the_study_guide() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_naive_search_on_random_programs() {
     let seeds = seeds(12, 150);
     let count = seeds.clone().count();

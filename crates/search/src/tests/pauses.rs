@@ -58,7 +58,7 @@ fn compare(paused: &Arc<Program>, slow: &Arc<Program>) -> Result<bool, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_programs_have_the_same_violations_errors_and_coverage_at_any_pace() {
     let pauses = [Override::parse("adversary.pauses=any").unwrap()];
     let compared = random_model::each(seeds(16, 100), |text| {
@@ -136,7 +136,7 @@ fn zookeeper(edit: impl Fn(&str) -> String) -> Arc<Program> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_large_search_has_the_same_results_with_fewer_states() {
     let program = zookeeper(str::to_owned);
     let asked = [Property::BeliefOverlap, Property::LostUpdate];
@@ -151,7 +151,7 @@ fn a_large_search_has_the_same_results_with_fewer_states() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn time_that_stops_only_after_a_pause_is_reported_with_its_path() {
     let rule = "rule expire-session";
     let spin =

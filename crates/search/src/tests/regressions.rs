@@ -80,7 +80,7 @@ const CASES: [(&str, &str, &str, &str); 10] = [
 ];
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn engines_agree_on_past_regressions() {
     for (name, servers, lock, client) in CASES {
         let text = text(servers, lock, client);

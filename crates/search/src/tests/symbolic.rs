@@ -67,7 +67,7 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn matches_the_explicit_search_on_random_programs() {
     let found = each_random_program(seeds(12, 150), agrees);
     let compared = found.iter().filter(|states| **states > 1).count();
@@ -84,7 +84,7 @@ fn matches_the_explicit_search_on_a_table_of_counters() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn detects_safety_violations_in_random_programs() {
     let found = each_random_program(seeds(12, 150), |program| {
         let bare = compiled(program, PropertySet::EMPTY)?;

@@ -53,7 +53,7 @@ fn counts_counterexamples_and_coverage_do_not_depend_on_the_threads() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_models_have_the_same_findings_on_any_number_of_threads() {
     let zones = each_seed(seeds(6, 40), |seed| {
         let text = random_model::timed(seed);

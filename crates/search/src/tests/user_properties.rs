@@ -37,7 +37,7 @@ fn agree(program: &Arc<Program>) -> Result<bool, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn all_engines_agree_on_random_properties() {
     let compared = each_seed(seeds(2, 7), |seed| {
         let text = random_property::text(seed);

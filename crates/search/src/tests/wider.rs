@@ -76,7 +76,7 @@ fn compare(program: Arc<Program>) -> Result<bool, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn random_programs_have_the_verdicts_of_both_complete_searches() {
     for overrides in [
         vec![],

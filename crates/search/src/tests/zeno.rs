@@ -73,7 +73,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn engines_report_stopped_time_exactly_when_it_is_reachable() {
     assert!(each_random_program(seeds(30, 600), check).contains(&Some(false)));
     let text = r#"name = "toggle"

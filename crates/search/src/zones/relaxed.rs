@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn only_properties_that_need_no_timing_are_proved() {
         let file = ModelFile::parse("consul", catalogue::text("consul")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn timers_still_count_at_any_pace() {
         let file = ModelFile::parse("redis-single", catalogue::text("redis-single")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn no_violated_property_is_proved() {
         let limits = Limits {
             states: Some(500),

@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn client_symmetry_changes_no_verdict_on_progress() {
         let limits = Limits {
             states: Some(500),
@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn renaming_commutes_with_the_events_of_random_programs() {
         let symmetric = each_seed(seeds(40, 400), |seed| {
             let text = random_model::timed(seed);
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn renaming_commutes_with_the_events_of_the_catalogue() {
         for (name, client, fault) in sample([
             ("redis-single", "worker", "adversary.redis.restart=1"),

@@ -357,7 +357,7 @@ impl Canvas {
 
     fn put(&mut self, text: std::fmt::Arguments<'_>) {
         let written = self.svg.write_fmt(text);
-        debug_assert!(written.is_ok(), "a String takes whatever is written to it");
+        assert!(written.is_ok(), "a String takes whatever is written to it");
     }
 }
 

@@ -238,7 +238,7 @@ pub(super) fn random_paths() -> impl Iterator<Item = (Trace, Arc<[Source]>)> {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
     let mut folded = 0;
     for trace in random_traces() {
@@ -270,7 +270,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_fault_and_witness_has_a_row_and_the_cause_is_short_and_true() {
     let mut checked = 0;
     for trace in random_traces() {

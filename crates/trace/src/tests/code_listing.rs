@@ -211,7 +211,7 @@ fn a_delayed_call_is_marked_when_it_is_sent_executed_and_answered() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn marks_lie_on_executed_lines_of_the_slice() {
     let mut checked = 0;
     for (trace, sources) in random_paths() {

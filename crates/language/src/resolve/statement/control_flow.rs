@@ -246,7 +246,7 @@ impl Lower<'_, '_> {
         let copy = self.local_place(copy, ty);
         let one = self.local_place(local, member);
         let (next, end) = (self.emit.mark(), self.emit.mark());
-        debug_assert!(max > 0);
+        assert!(max > 0);
         let head = head(span);
         self.emit
             .line(Instruction::Set(copy.clone(), Expr::Load(place)), &head);

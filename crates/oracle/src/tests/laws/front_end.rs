@@ -30,7 +30,7 @@ fn enclosing<'a>(lines: &[&'a str], line: usize) -> &'a str {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn every_reachable_statement_has_an_instruction() {
     // Blocks, jumps and calls of procedures need none.
     const EXEMPT: [&str; 11] = [
@@ -191,17 +191,17 @@ fn compare_with_dead_reads(text: &str, seed: u64, max_states: usize) -> Result<b
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn dead_reads_change_no_verdict_of_a_tick_model() {
     assert_most_were_compared(&each_seed(seeds(12, 100), |seed| {
         // The quick run then has models whose verdict depends on the timer of a `hold while`.
         let seed = seed + 24;
-        compare_with_dead_reads(&text(seed), seed, scale(1_000, 10_000))
+        compare_with_dead_reads(&text(seed), seed, scale(4_000, 10_000))
     }));
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn dead_reads_change_no_verdict_of_a_timed_model() {
     let compared = each_seed(seeds(16, 40), |seed| {
         compare_with_dead_reads(&timed(seed), seed, scale(300, 600))
@@ -239,7 +239,7 @@ fn visible_step(
 
 /// A missed use changes a verdict only in a few models, but it changes a step in most.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn resetting_dead_variables_changes_no_step() {
     let lengths = random_model::each(seeds(20, 600), |text| {
         let program = model(text)?.program;

@@ -213,7 +213,7 @@ fn at_some_sites(rule: Rule) -> impl Fn(&mut Source, &mut Rng) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn moving_code_into_procedures_changes_no_verdict() {
     changes_no_verdict([12, 10], |source, rng| {
         at_some_sites(rewrites::grant_into_procedure)(source, rng);
@@ -246,14 +246,14 @@ fn copying_a_tested_value_changes_no_verdict() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn rewriting_a_condition_changes_no_verdict() {
     changes_no_verdict([12, 10], at_some_sites(rewrites::equivalent_condition));
 }
 
 /// With bounded pauses, a delay can move a write out of the only ticks in which it does harm.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
     const RACES: [Property; 2] = [Property::LostUpdate, Property::StaleOverwrite];
     let search = |text: &str, among: PropertySet, max_states| {

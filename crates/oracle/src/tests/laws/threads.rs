@@ -45,7 +45,7 @@ fn two_clients_as_two_threads_hide_no_overlap_and_no_deadlock() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_oracle_and_the_compiler_agree_on_random_threads() {
     assert_most_were_compared(&each_seed(seeds(3, 24), |seed| {
         let text = random_threads::text(seed);

@@ -7,7 +7,7 @@ use fencepost_test_support::rng::{each_seed, seeds};
 use super::{Effort, agrees_on_safety, agrees_with_grid, compare, effort, is_exact, model};
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn written_durations_agree_with_a_grid_and_with_the_oracle() {
     let compared = each_seed(seeds(6, 60), |seed| {
         let text = random_durations::timed(seed);

@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "exhaustive"]
+    #[ignore = "slow"]
     fn behaves_like_a_btree_map() {
         for bits in [16, 23, 40, 46, 55, 57, 59, MAX_KEY_BITS] {
             let mut set = CompactSet::new(bits, u64::from(bits % 8));

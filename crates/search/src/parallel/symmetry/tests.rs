@@ -111,7 +111,7 @@ fn assert_some_are_symmetric(renamed: &[usize]) {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn renaming_preserves_the_transitions_of_random_programs() {
     assert_some_are_symmetric(&each_seed(seeds(40, 600), |seed| {
         let text = random_model::text(seed);
@@ -121,7 +121,7 @@ fn renaming_preserves_the_transitions_of_random_programs() {
 
 /// Its clients also call a service with one server, which names no server of the lock.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_servers_of_redlock_are_interchangeable() {
     let file = ModelFile::parse("redlock", catalogue::text("redlock")).unwrap();
     for setting in [
@@ -186,7 +186,7 @@ loop
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn renaming_preserves_the_transitions_of_every_table() {
     const DOMAINS: [&str; 3] = ["client", "server of lock", "server of store"];
     let mut renamed = Vec::new();

@@ -46,7 +46,7 @@ fn expected(subject: &Subject) -> PropertySet {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
     let asked = [GrantOverlap, DoubleGrant, StaleOverwrite, LostUpdate];
     for (fencing, proved) in [("off", 2), ("on", 3), ("reads", 4)] {
@@ -60,7 +60,7 @@ fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
     for (name, variant) in sample(COVERED) {
         let subject = subject(name, Some(variant));
@@ -71,7 +71,7 @@ fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn an_election_that_a_third_client_breaks_is_not_proved() {
     let subject = subject("etcd-election", Some("recheck-before-the-revoke"));
     assert!(!subject.violated(2).contains(LostUpdate));
@@ -88,7 +88,7 @@ fn an_election_that_a_third_client_breaks_is_not_proved() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_views_of_the_study_guide_cover_three_and_four_clients() {
     let subject = subject("study-guide", Some("fenced-reads")).with("lock.ttl", scale("1", "2"));
     let comparison = subject.compare(subject.properties(), usize::MAX, usize::MAX);
@@ -97,7 +97,7 @@ fn the_views_of_the_study_guide_cover_three_and_four_clients() {
 
 /// `FENCEPOST_VIEWS` sets the number of views up to which a variant is checked.
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn the_views_of_the_catalogue_cover_three_and_four_clients() {
     let views = std::env::var("FENCEPOST_VIEWS").map_or(1_500, |text| text.parse().unwrap());
     let mut comparisons = Vec::new();

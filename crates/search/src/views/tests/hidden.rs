@@ -43,7 +43,7 @@ operation register
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_hidden_client_can_have_the_slowest_clock() {
     let subject = Subject {
         variant: Some("clocks-apart".to_owned()),

@@ -14,7 +14,7 @@ fn study_guide() -> Subject {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_limit_prevents_every_proof() {
     let (subject, watch) = (study_guide(), Arc::new(ProgressHandle::default()));
     let unlimited = Limits {

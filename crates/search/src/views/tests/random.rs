@@ -31,7 +31,7 @@ fn compare(
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn views_cover_clients_that_exchange_names_ids_and_counters() {
     let (in_scope, exhaustive) = compare(seeds(11, 66), random_clients::text, 3000, 30_000);
     assert!(
@@ -41,7 +41,7 @@ fn views_cover_clients_that_exchange_names_ids_and_counters() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn views_cover_programs_with_every_construct() {
     let (in_scope, exhaustive) = compare(seeds(20, 60), random_model::text, 2000, 3000);
     assert!(

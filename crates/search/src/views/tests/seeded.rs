@@ -96,7 +96,7 @@ fn a_bug_behind_the_order_of_counters_is_not_proved() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_bug_behind_distinct_names_or_ids_is_not_proved() {
     assert_never_proved(
         |it| shift_register("client", "v0 = caller", "is not", it),
@@ -132,7 +132,7 @@ operation register
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_bug_behind_the_length_of_a_queue_is_not_proved() {
     let unbounded = "
 state
@@ -171,7 +171,7 @@ when closed and line is not empty and drained < $
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_bug_behind_a_quantifier_is_not_proved() {
     let rule = "
 state
@@ -203,7 +203,7 @@ operation register
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_bug_behind_a_search_of_a_queue_is_not_proved() {
     let code = "
 state

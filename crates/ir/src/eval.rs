@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_language::program::Program;
 use fencepost_semantics::cancel;
+use fencepost_semantics::coverage_bits::CoverageBits;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::TransitionLabel;
@@ -22,17 +23,23 @@ use crate::coverage::Coverage;
 
 /// What evaluation records besides successor states. It only grows, and all search threads share it.
 #[derive(Debug)]
-pub(crate) struct Findings {
-    pub(crate) coverage: Coverage,
-    pub(crate) cutoffs: Cutoffs,
+pub struct Findings {
+    pub coverage: Coverage,
+    pub cutoffs: Cutoffs,
     /// For each counter class, whether [`Stmt::Lag`] was executed.
-    pub(crate) inexact_ranks: Vec<AtomicBool>,
+    pub inexact_ranks: Vec<AtomicBool>,
     /// Whether a derived slot differed from its definition.
-    pub(crate) underived: AtomicBool,
+    pub underived: AtomicBool,
 }
 
 impl Findings {
-    pub(crate) fn new(program: &Program) -> Findings {
+    /// For the processes of a cluster, which merge them.
+    pub fn coverage_bits(&self) -> &CoverageBits {
+        let Coverage(bits) = &self.coverage;
+        bits
+    }
+
+    pub fn new(program: &Program) -> Findings {
         Findings {
             coverage: Coverage::new(program),
             cutoffs: Cutoffs::default(),
@@ -100,7 +107,7 @@ thread_local! {
     static SPARE: Cell<Option<Box<Memory>>> = const { Cell::new(None) };
 }
 
-pub(crate) struct Evaluator<'a, 'm> {
+pub struct Evaluator<'a, 'm> {
     system: &'a System,
     findings: &'a Findings,
     source: &'a [u16],
@@ -111,7 +118,7 @@ pub(crate) struct Evaluator<'a, 'm> {
 impl<'a> Evaluator<'a, '_> {
     /// Runs `evaluate` with an evaluator for a source state.
     #[inline]
-    pub(crate) fn with<T>(
+    pub fn with<T>(
         system: &'a System,
         findings: &'a Findings,
         source: &'a [u16],
@@ -131,7 +138,7 @@ impl<'a> Evaluator<'a, '_> {
 
     /// Evaluates a condition in the source state.
     #[inline]
-    pub(crate) fn holds(&mut self, query: &'a Query) -> Result<bool, &'a str> {
+    pub fn holds(&mut self, query: &'a Query) -> Result<bool, &'a str> {
         let code = query.code();
         if query.locals > 0 || !query.prelude.is_empty() {
             let start = self.enter(code, self.source);
@@ -147,7 +154,7 @@ impl<'a> Evaluator<'a, '_> {
     }
 
     /// Applies a deterministic update to a state.
-    pub(crate) fn update(&mut self, update: &'a Procedure, state: &mut [u16]) {
+    pub fn update(&mut self, update: &'a Procedure, state: &mut [u16]) {
         let start = self.enter(update.code(), state);
         // Only a condition can fail here. The next command that evaluates it reports the error.
         let _ = self.run(update.code(), start, &[], 0);
@@ -159,7 +166,7 @@ impl<'a> Evaluator<'a, '_> {
 
     /// Visits the transitions of an enabled command whose first choices are `forced`. A path with fewer choices counts
     /// as if zeros followed. Returns whether a fault-free transition was discarded.
-    pub(crate) fn fire(
+    pub fn fire(
         &mut self,
         body: &'a Procedure,
         marks: u32,

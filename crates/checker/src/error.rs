@@ -39,12 +39,12 @@ impl Error {
         self.kind
     }
 
-    pub(super) fn new(kind: ErrorKind, message: &str) -> Error {
+    pub(crate) fn new(kind: ErrorKind, message: &str) -> Error {
         let message = Sanitised::plain(message).as_str().to_owned();
         Error { kind, message }
     }
 
-    pub(super) fn input(error: impl Into<RequestError>) -> Error {
+    pub(crate) fn input(error: impl Into<RequestError>) -> Error {
         let error = error.into();
         let kind = match error {
             RequestError::NotApplicable(..) => ErrorKind::NotApplicable,
@@ -53,11 +53,11 @@ impl Error {
         Error::new(kind, &PlanError::from(error).to_string())
     }
 
-    pub(super) fn option(message: impl Into<String>) -> Error {
+    pub(crate) fn option(message: impl Into<String>) -> Error {
         Error::input(SpecError::new(message))
     }
 
-    pub(super) fn pipeline(error: PipelineError<Error>) -> Error {
+    pub(crate) fn pipeline(error: PipelineError<Error>) -> Error {
         match error {
             PipelineError::Plan((_, error)) => Error::input(error),
             PipelineError::Search(error) => {
@@ -68,7 +68,7 @@ impl Error {
         }
     }
 
-    pub(super) fn serialisation(error: impl fmt::Display) -> Error {
+    pub(crate) fn serialisation(error: impl fmt::Display) -> Error {
         Error::new(
             ErrorKind::Internal,
             &format!("error: cannot serialise the result: {error}"),

@@ -55,23 +55,23 @@ impl From<&Expr> for Expr {
 }
 
 impl Var {
-    pub(crate) fn get(self) -> Expr {
+    pub fn get(self) -> Expr {
         Expr::Var(self)
     }
 }
 
-pub(crate) const TRUE: Expr = Expr::Const(1);
-pub(crate) const FALSE: Expr = Expr::Const(0);
-pub(crate) const ZERO: Expr = Expr::Const(0);
+pub const TRUE: Expr = Expr::Const(1);
+pub const FALSE: Expr = Expr::Const(0);
+pub const ZERO: Expr = Expr::Const(0);
 
 /// The position that [`Expr::Select`] picks among `count` alternatives.
 #[inline]
-pub(crate) fn selected(index: i32, count: usize) -> usize {
+pub fn selected(index: i32, count: usize) -> usize {
     (index.cast_unsigned() as usize).min(count - 1)
 }
 
 impl Expr {
-    pub(crate) fn constant(&self) -> Option<i32> {
+    pub fn constant(&self) -> Option<i32> {
         match self {
             Expr::Const(value) => Some(*value),
             _ => None,
@@ -79,7 +79,7 @@ impl Expr {
     }
 
     /// Subtracts the number of nodes from a budget. Returns false as soon as it is used up.
-    pub(crate) fn fits(&self, budget: &mut usize) -> bool {
+    pub fn fits(&self, budget: &mut usize) -> bool {
         *budget -= 1;
         *budget > 0
             && match self {
@@ -101,7 +101,7 @@ impl Expr {
         }
     }
 
-    pub(crate) fn binary(&self, op: BinOp, other: impl Into<Expr>) -> Expr {
+    pub fn binary(&self, op: BinOp, other: impl Into<Expr>) -> Expr {
         use BinOp::{Add, BitOr, Eq, Lt, Sub};
         let other = other.into();
         let folded = match (op, self.constant(), other.constant()) {
@@ -117,35 +117,35 @@ impl Expr {
         folded.unwrap_or_else(|| Expr::Binary(op, Arc::new([self.clone(), other])))
     }
 
-    pub(crate) fn plus(&self, other: impl Into<Expr>) -> Expr {
+    pub fn plus(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Add, other)
     }
 
-    pub(crate) fn minus(&self, other: impl Into<Expr>) -> Expr {
+    pub fn minus(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Sub, other)
     }
 
-    pub(crate) fn min(&self, other: impl Into<Expr>) -> Expr {
+    pub fn min(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Min, other)
     }
 
-    pub(crate) fn max(&self, other: impl Into<Expr>) -> Expr {
+    pub fn max(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Max, other)
     }
 
-    pub(crate) fn is(&self, other: impl Into<Expr>) -> Expr {
+    pub fn is(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Eq, other)
     }
 
-    pub(crate) fn lt(&self, other: impl Into<Expr>) -> Expr {
+    pub fn lt(&self, other: impl Into<Expr>) -> Expr {
         self.binary(BinOp::Lt, other)
     }
 
-    pub(crate) fn gt(&self, other: impl Into<Expr>) -> Expr {
+    pub fn gt(&self, other: impl Into<Expr>) -> Expr {
         other.into().lt(self)
     }
 
-    pub(crate) fn not(&self) -> Expr {
+    pub fn not(&self) -> Expr {
         match self {
             Expr::Const(value) => (*value == 0).into(),
             Expr::Not(inner) => Expr::clone(inner),
@@ -153,19 +153,19 @@ impl Expr {
         }
     }
 
-    pub(crate) fn and(&self, other: impl Into<Expr>) -> Expr {
+    pub fn and(&self, other: impl Into<Expr>) -> Expr {
         all([self.clone(), other.into()])
     }
 
-    pub(crate) fn or(&self, other: impl Into<Expr>) -> Expr {
+    pub fn or(&self, other: impl Into<Expr>) -> Expr {
         any([self.clone(), other.into()])
     }
 
-    pub(crate) fn if_else(&self, then: impl Into<Expr>, otherwise: impl Into<Expr>) -> Expr {
+    pub fn if_else(&self, then: impl Into<Expr>, otherwise: impl Into<Expr>) -> Expr {
         self.select([otherwise.into(), then.into()])
     }
 
-    pub(crate) fn select(&self, alternatives: impl IntoIterator<Item: Into<Expr>>) -> Expr {
+    pub fn select(&self, alternatives: impl IntoIterator<Item: Into<Expr>>) -> Expr {
         let mut alternatives: Vec<Expr> = alternatives.into_iter().map(Into::into).collect();
         while matches!(&alternatives[..], [.., a, b] if a == b) {
             alternatives.pop();
@@ -178,11 +178,11 @@ impl Expr {
     }
 }
 
-pub(crate) fn all(conditions: impl IntoIterator<Item = Expr>) -> Expr {
+pub fn all(conditions: impl IntoIterator<Item = Expr>) -> Expr {
     connective(&mut conditions.into_iter(), true)
 }
 
-pub(crate) fn any(conditions: impl IntoIterator<Item = Expr>) -> Expr {
+pub fn any(conditions: impl IntoIterator<Item = Expr>) -> Expr {
     connective(&mut conditions.into_iter(), false)
 }
 
@@ -206,6 +206,6 @@ fn connective(conditions: &mut dyn Iterator<Item = Expr>, is_all: bool) -> Expr 
     }
 }
 
-pub(crate) fn sum(terms: impl IntoIterator<Item: Into<Expr>>) -> Expr {
+pub fn sum(terms: impl IntoIterator<Item: Into<Expr>>) -> Expr {
     terms.into_iter().fold(ZERO, |total, term| total.plus(term))
 }

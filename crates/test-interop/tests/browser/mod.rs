@@ -1,6 +1,6 @@
 //! The Explorer's page, the page of a report, pictures and diagrams in a real browser. Set-up:
 //! `apt-get install chromium npm`, `npm install mermaid`, the environment variable `MERMAID` set to the
-//! path of its `dist/mermaid.min.js`, then `cargo test --all-features --test integration browser:: -- --ignored`.
+//! path of its `dist/mermaid.min.js`, then `cargo test -p fencepost-test-interop -- --ignored`.
 
 mod chrome;
 mod devtools;

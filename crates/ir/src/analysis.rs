@@ -19,28 +19,28 @@ const MAX_CONTEXT: usize = 8;
 
 /// Sorted read and write sets.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Footprint {
-    pub(crate) reads: Vec<u16>,
-    pub(crate) writes: Vec<u16>,
+pub struct Footprint {
+    pub reads: Vec<u16>,
+    pub writes: Vec<u16>,
     /// The reads in the order of the code, with repetitions.
-    pub(crate) ordered_reads: Vec<u16>,
+    pub ordered_reads: Vec<u16>,
     /// Whether the guard can hold.
-    pub(crate) is_enabled: bool,
+    pub is_enabled: bool,
     /// A bound on the alternatives of the first choice that is not [forced](Restriction::choices); 0 if there is none.
-    pub(crate) alternatives: i32,
+    pub alternatives: i32,
 }
 
 /// A subset of a command's transitions.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Restriction {
+pub struct Restriction {
     /// Slots with their values in the source state.
-    pub(crate) slots: Vec<(u16, u16)>,
+    pub slots: Vec<(u16, u16)>,
     /// The first choices, in the order of execution.
-    pub(crate) choices: Vec<u8>,
+    pub choices: Vec<u8>,
 }
 
 /// Adds slots to a sorted set.
-pub(crate) fn unite(set: &mut Vec<u16>, slots: &[u16]) {
+pub fn unite(set: &mut Vec<u16>, slots: &[u16]) {
     set.extend_from_slice(slots);
     set.sort_unstable();
     set.dedup();
@@ -55,15 +55,15 @@ const OLD: usize = 1;
 const WRITTEN: usize = 2;
 
 /// The slots at the end of a command.
-pub(crate) struct Exit(State);
+pub struct Exit(State);
 
 impl Exit {
-    pub(crate) fn can_be(&self, slot: u16, value: u16) -> bool {
+    pub fn can_be(&self, slot: u16, value: u16) -> bool {
         let Exit(state) = self;
         Values(state[usize::from(slot)][NOW]).contains(value.into())
     }
 
-    pub(crate) fn is_always_written(&self, slot: u16) -> bool {
+    pub fn is_always_written(&self, slot: u16) -> bool {
         let Exit(state) = self;
         state[usize::from(slot)][WRITTEN] == Values::TRUE.0
     }
@@ -94,7 +94,7 @@ fn join_words(words: &mut [u64], other: &[u64]) -> bool {
     added != 0
 }
 
-pub(crate) struct Analysis<'a> {
+pub struct Analysis<'a> {
     system: &'a System,
     derived: Vec<Option<&'a Derived>>,
     /// Whether each slot is the key of a derived slot.
@@ -113,7 +113,7 @@ pub(crate) struct Analysis<'a> {
 
 impl<'a> Analysis<'a> {
     /// Slots outside `derived` are treated as stored.
-    pub(crate) fn new(system: &'a System, derived: &'a [Derived]) -> Self {
+    pub fn new(system: &'a System, derived: &'a [Derived]) -> Self {
         let maxima = system
             .slots
             .iter()
@@ -139,7 +139,7 @@ impl<'a> Analysis<'a> {
         analysis
     }
 
-    pub(crate) fn restricted(system: &'a System, restriction: &Restriction) -> Self {
+    pub fn restricted(system: &'a System, restriction: &Restriction) -> Self {
         let mut analysis = Analysis::new(system, &system.derived);
         for (slot, value) in &restriction.slots {
             analysis.entry[usize::from(*slot)][NOW..=OLD].fill(Values::of((*value).into()).0);
@@ -148,16 +148,12 @@ impl<'a> Analysis<'a> {
         analysis
     }
 
-    pub(crate) fn reads(&mut self, query: &Query) -> Vec<u16> {
+    pub fn reads(&mut self, query: &Query) -> Vec<u16> {
         self.footprint(Some(query), None).reads
     }
 
     /// The footprint of evaluating a guard and, where it holds, running a body.
-    pub(crate) fn footprint(
-        &mut self,
-        guard: Option<&Query>,
-        body: Option<&Procedure>,
-    ) -> Footprint {
+    pub fn footprint(&mut self, guard: Option<&Query>, body: Option<&Procedure>) -> Footprint {
         cancel::checkpoint_now();
         let state = match guard {
             Some(guard) => self.guard(guard),
@@ -175,7 +171,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// What a command can leave in the slots, unless it never completes.
-    pub(crate) fn exit(&mut self, guard: &Query, body: &Procedure) -> Option<Exit> {
+    pub fn exit(&mut self, guard: &Query, body: &Procedure) -> Option<Exit> {
         self.summarised.clear();
         let state = self.guard(guard)?;
         self.procedure(body, &[], state)

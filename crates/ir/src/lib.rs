@@ -9,8 +9,14 @@
 //! - A timer's slot is accessed only by [`Expr::Remaining`] and [`Stmt::SetTimer`].
 //! - Monitor slots are written only by [`Stmt::Observe`].
 
+#![allow(
+    missing_docs,
+    reason = "the constructors of expressions are named after their operators"
+)]
+
 mod analysis;
 mod code;
+mod coverage;
 mod domain;
 mod eval;
 mod fold;
@@ -29,12 +35,12 @@ use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
-pub(crate) use self::analysis::{Analysis, Exit, Footprint, Restriction, unite};
-use self::code::Code;
-pub(crate) use self::eval::{Evaluator, Findings};
-pub(crate) use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
-pub use self::sort::Sort;
-pub(crate) use self::sort::to_i32;
+pub use self::analysis::{Analysis, Exit, Footprint, Restriction, unite};
+pub use self::code::Code;
+pub use self::coverage::Coverage;
+pub use self::eval::{Evaluator, Findings};
+pub use self::fold::{FALSE, TRUE, ZERO, all, any, selected, sum};
+pub use self::sort::{Sort, to_i32};
 
 /// How often one transition can raise a counter.
 pub const MAX_RAISES: u16 = 8;
@@ -42,21 +48,20 @@ pub const MAX_RAISES: u16 = 8;
 pub const MAX_LINES: u32 = 10_000;
 /// A [`Stmt::Choose`] among more alternatives than this fails.
 pub const MAX_CHOICES: i32 = 255;
-pub(crate) const TOO_MANY_CHOICES: &str = "a choice has more than 255 alternatives";
+pub const TOO_MANY_CHOICES: &str = "a choice has more than 255 alternatives";
 
 /// A lowered program.
 ///
 /// The transitions of a state are those of the commands in order, then the tick if nothing is urgent.
 /// After each transition the search normalises ranks and ids, as the slots' types prescribe.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct System {
     /// The source program, after merging servers.
     pub program: Arc<Program>,
     /// The state vector. A rank may exceed its slot's maximum until it is normalised.
     pub slots: Vec<Slot>,
     /// The clients or servers that index a slot without being part of its owner, which rules out their symmetry.
-    pub(crate) unpermuted: Vec<Domain>,
+    pub unpermuted: Vec<Domain>,
     /// The initial state.
     pub initial: Vec<u16>,
     /// The number, within its pool, of the first id that a transition creates. Fewer ids must be live.
@@ -83,7 +88,7 @@ pub struct System {
     /// What the liveness properties need to know about each thread.
     pub threads: Vec<ThreadStatus>,
     /// The fact that no handler is ready, and its condition, if fairness needs that.
-    pub(crate) idle_handlers: Option<(u64, Query)>,
+    pub idle_handlers: Option<(u64, Query)>,
     /// The receivers of [`Stmt::Observe`].
     pub monitors: Monitors,
     /// The monitors' part of the state vector.
@@ -98,7 +103,6 @@ pub struct System {
 
 /// A guarded command. It has one transition for each path through its choices, in depth-first order.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Command {
     /// Whether the command is enabled.
     pub guard: Query,
@@ -110,7 +114,7 @@ pub struct Command {
     pub body: Procedure,
     /// How many statements at the end of the body update a deadline or a property's status. Each has no effect unless the
     /// transition has written a slot that it uses.
-    pub(crate) updates: usize,
+    pub updates: usize,
     /// The fairness marks of its transitions.
     pub marks: u32,
     /// The client that acts: by its code or its messages, as the target of a fault, or as the first client that a rule
@@ -120,7 +124,7 @@ pub struct Command {
 
 impl Command {
     /// A body is a single block: source code is always in a procedure of its own.
-    pub(crate) fn add_update(&mut self, procedure: usize) {
+    pub fn add_update(&mut self, procedure: usize) {
         self.body.blocks[0].push(Stmt::call(procedure));
         self.updates += 1;
     }
@@ -128,7 +132,6 @@ impl Command {
 
 /// A function of the state.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Query {
     /// The number of locals.
     pub locals: usize,
@@ -136,12 +139,12 @@ pub struct Query {
     pub prelude: Block,
     /// The result.
     pub value: Expr,
-    pub(crate) code: OnceLock<Code>,
+    /// The form that the evaluator runs. It starts empty.
+    pub code: OnceLock<Code>,
 }
 
 /// A condition under which time cannot pass.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Urgent {
     /// Counts as true if it fails: a command's guard then reports the error.
     pub condition: Query,
@@ -151,7 +154,6 @@ pub struct Urgent {
 
 /// Predicates about one thread.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ThreadStatus {
     /// The slot of its control location.
     pub location: u16,
@@ -166,7 +168,6 @@ pub struct ThreadStatus {
 ///
 /// This is a speculation, which the evaluator checks after every transition.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Derived {
     /// The computed slot.
     pub slot: u16,
@@ -189,7 +190,7 @@ impl Derived {
 impl System {
     /// Computes the derived slots of a state.
     #[inline]
-    pub(crate) fn derive(&self, state: &mut [u16]) {
+    pub fn derive(&self, state: &mut [u16]) {
         for derived in &self.derived {
             state[usize::from(derived.slot)] = derived.value(state);
         }
@@ -198,7 +199,6 @@ impl System {
 
 /// A control-flow graph with its own locals. Only operations that send to each other are recursive.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Procedure {
     /// The number of locals. The first ones receive the arguments; the others are 0 on every entry.
     pub locals: usize,
@@ -206,7 +206,8 @@ pub struct Procedure {
     pub blocks: Vec<Block>,
     /// The results, evaluated on return.
     pub results: Vec<Expr>,
-    pub(crate) code: OnceLock<Code>,
+    /// The form that the evaluator runs. It starts empty.
+    pub code: OnceLock<Code>,
 }
 
 /// A sequence of statements.
@@ -228,7 +229,6 @@ pub enum Var {
 /// A positive value is the remaining time. Zero and negative values do not change with time; the negative
 /// ones encode the inactive modes listed in [`TimerKind`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Timer {
     /// Where it is stored.
     pub slot: u16,
@@ -238,7 +238,6 @@ pub struct Timer {
 
 /// The declaration of a timer. [`System::tick`] already contains its countdown and expiry.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TimerDecl {
     /// The timer.
     pub timer: Timer,
@@ -252,7 +251,6 @@ pub struct TimerDecl {
 
 /// What a timer measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum TimerKind {
     /// A `timer` variable.
     Variable,
@@ -368,7 +366,7 @@ pub enum Stmt {
 
 impl Stmt {
     /// A call without arguments or results.
-    pub(crate) fn call(procedure: usize) -> Stmt {
+    pub fn call(procedure: usize) -> Stmt {
         Stmt::Call {
             procedure,
             args: Vec::new(),

@@ -25,7 +25,7 @@ pub struct Report {
 }
 
 impl Report {
-    pub(super) fn new(check: CheckResult) -> Result<Report, Error> {
+    pub(crate) fn new(check: CheckResult) -> Result<Report, Error> {
         if let Some(error) = check.model_error() {
             return Err(Error::new(ErrorKind::Runtime, &error.render(false)));
         }

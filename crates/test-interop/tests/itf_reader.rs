@@ -5,8 +5,7 @@ use fencepost_semantics::property::Property;
 use itf::de::{As, Option as ItfOption};
 use serde::Deserialize;
 
-use super::first;
-use crate::runs::{asked, checked, long_run};
+use crate::runs::{asked, checked, first, long_run};
 
 #[derive(Debug, Deserialize)]
 struct State {
@@ -124,7 +123,7 @@ fn a_lasso_has_its_loop_index() {
 }
 
 #[test]
-#[ignore = "exhaustive"]
+#[ignore = "slow"]
 fn a_long_trace_parses() {
     let trace = read(&first(
         TraceFormat::Itf,

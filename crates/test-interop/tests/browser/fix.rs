@@ -103,7 +103,7 @@ fn the_default_model_shows_the_refused_write() {
     chrome.wait_for(&select(".entry"));
 }
 
-/// With `SCREENSHOTS=docs/reference`, this renews the picture of the README and the manual.
+/// With `SCREENSHOTS=$PWD/docs/reference`, this renews the picture of the README and the manual.
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn the_manuals_screenshot_has_the_bug_and_its_fix() {

@@ -12,8 +12,8 @@ use crate::{Error, TraceFormat};
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Counterexample<'a> {
-    pub(super) case: Replayed<'a>,
-    pub(super) invocation: &'a Invocation,
+    pub(crate) case: Replayed<'a>,
+    pub(crate) invocation: &'a Invocation,
 }
 
 impl Counterexample<'_> {

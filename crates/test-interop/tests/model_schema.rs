@@ -6,7 +6,7 @@ use jsonschema::Validator;
 use serde_json::Value;
 use toml::de::{DeTable, DeValue};
 
-const STORED: &str = include_str!("../../docs/model.schema.json");
+const STORED: &str = include_str!("../../../docs/model.schema.json");
 
 fn validator() -> Validator {
     jsonschema::validator_for(&serde_json::from_str(STORED).unwrap()).unwrap()
@@ -52,7 +52,7 @@ fn every_model_of_the_catalogue_is_valid() {
 }
 
 /// A valid model that uses every key.
-const VALID: &str = include_str!("../common/valid.toml");
+const VALID: &str = include_str!("../../../tests/common/valid.toml");
 
 /// The valid model with the alternative spellings of values.
 fn valid() -> String {

@@ -18,7 +18,7 @@ pub(super) type Address = usize;
 const RETURN: Address = 0;
 
 #[derive(Debug)]
-pub(crate) struct Code {
+pub struct Code {
     /// Each with the address of its successor.
     pub(super) instructions: Vec<(Instruction, Address)>,
     pub(super) entry: Address,

@@ -1,0 +1,53 @@
+//! The types of scalars, all of which are stored as integers.
+
+use fencepost_semantics::interpreter::observation::ObservedValue;
+
+/// The type of a scalar.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sort {
+    /// A boolean.
+    YesNo,
+    /// An integer.
+    Number,
+    /// A member of an enumeration.
+    Choice,
+    /// A client.
+    Client,
+    /// A server of this service.
+    Server(u8),
+    /// A unique id.
+    Id,
+    /// A counter of this class.
+    Counter(u8),
+    /// The remaining ticks of a timer.
+    Timer,
+    /// A clock reading, relative to true time.
+    Instant,
+    /// Whether a snapshot of this protected value is current.
+    Copy(u8),
+    /// Whether a version of this protected value is current.
+    Version(u8),
+}
+
+impl Sort {
+    /// A value of this type, as the monitors receive it.
+    pub fn show(self, value: i32) -> ObservedValue {
+        let byte = || u8::try_from(value).expect("the value is within its type");
+        let word = || u16::try_from(value).expect("the value is within its type");
+        match self {
+            Sort::Number | Sort::Instant => ObservedValue::Number(value),
+            Sort::YesNo => ObservedValue::YesNo(value == 1),
+            Sort::Choice => ObservedValue::Choice(byte()),
+            Sort::Client => ObservedValue::Client(byte()),
+            Sort::Server(_) => ObservedValue::Server(byte()),
+            Sort::Id => ObservedValue::Id(word()),
+            Sort::Counter(_) => ObservedValue::Counter(word()),
+            Sort::Timer => ObservedValue::Timer(word()),
+            Sort::Copy(_) | Sort::Version(_) => ObservedValue::Snapshot(value == 1),
+        }
+    }
+}
+
+pub fn to_i32(count: usize) -> i32 {
+    i32::try_from(count).expect("counts fit in 32 bits")
+}
