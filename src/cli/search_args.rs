@@ -39,7 +39,9 @@ pub(super) struct SearchArgs {
     #[arg(long)]
     no_reductions: bool,
 
-    /// Stop once more than N distinct states are found, summed over all searches; undecided properties are unknown
+    /// Stop a search beyond N states, less those that earlier results report; undecided properties are unknown
+    ///
+    /// Probes and repeated searches are not deducted, so the total work can be several times N.
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 

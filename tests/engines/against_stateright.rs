@@ -81,7 +81,10 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
         let theirs = try_pass(&StaterightBfs { threads: 2 }, &pass, &Limits::default()).unwrap();
         assert_eq!(ours.map(summary), theirs.map(summary), "{name}");
     }
-    assert!(compared >= crate::common::effort::scale(15, 75), "{left_out} left out, {compared} compared");
+    assert!(
+        compared >= crate::common::effort::scale(15, 75),
+        "{left_out} left out, {compared} compared"
+    );
 }
 
 /// The results that two engines must agree on.

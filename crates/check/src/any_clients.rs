@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use fencepost_search::meter::Purpose;
 use fencepost_search::{Limit, Undecided, Verdict, missing_background, views};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckSet, PropertyId};
@@ -85,7 +86,7 @@ pub(super) fn extend<E>(
     let covered = asked.iter().copied().filter(|it| is_covered(*it));
     let query = Query {
         method: Method::Views(Arc::clone(family)),
-        ..Query::new(plan.model.clone(), covered.collect())
+        ..Query::new(plan.model.clone(), covered.collect()).metered(&plan.meter, None)
     };
     let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
     // With a reused count the views prove nothing, and only decide whether an older file passes.
@@ -211,6 +212,7 @@ fn search_with<E>(
     let mut searches = Vec::new();
     for mut query in Query::all(&plan.model, &asked) {
         query.method = Method::Local;
+        query.hints.meter = plan.meter.part(Some(Purpose::Clients(count)));
         match search(&query, Some(most))? {
             Ok(answer) => {
                 all.statistics = all.statistics.plus(answer.found.statistics);
@@ -228,8 +230,6 @@ fn search_with<E>(
         }
     }
     let result = CheckResult::new(&plan, searches);
-    all.searches
-        .extend(result.searches.into_iter().map(|it| (count, it)));
     for (id, row) in result.properties {
         match &row.verdict {
             Verdict::Proved | Verdict::ProvedWithin(_) => {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use fencepost_document::SpecError;
 use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override};
+use fencepost_search::meter::Meter;
 use fencepost_search::views::{self, ViewFindings};
 use fencepost_search::{Failure, Limit, Limits};
 use fencepost_semantics::property::CheckSet;
@@ -122,8 +123,13 @@ impl ClientFamily {
         Ok((model, overrides))
     }
 
-    pub(super) fn prove(&self, asked: CheckSet, limits: &Limits) -> Result<ViewFindings, Failure> {
+    pub(super) fn prove(
+        &self,
+        asked: CheckSet,
+        limits: &Limits,
+        meter: &Meter,
+    ) -> Result<ViewFindings, Failure> {
         let program = |count| Some(self.member(count).ok()?.0.program);
-        views::prove(&program, asked, limits)
+        views::prove(&program, asked, limits, meter)
     }
 }

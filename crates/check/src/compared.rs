@@ -3,6 +3,7 @@
 use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
 use fencepost_loader::ModelFile;
+use fencepost_search::meter::Purpose;
 
 use crate::fix::DESCRIPTIONS;
 use crate::plan::CheckPlanExt;
@@ -79,6 +80,7 @@ pub fn check_compared(
         .filter(|it| it.verdict.counterexample().is_some());
     let applies = |id: &_| variant.model.why_inapplicable(*id).is_none();
     variant.properties = found.map(|it| it.id).filter(applies).collect();
+    let variant = variant.metered(&check.plan.meter, Some(Purpose::Comparison));
     check.compared = Some(Box::new(session.check_one(variant, None)?));
     Ok(())
 }

@@ -9,10 +9,11 @@
 use std::sync::Arc;
 
 use fencepost_search::Limits;
+use fencepost_search::meter::Purpose;
 
 use crate::budget::Budget;
 use crate::older_files::changed_rules;
-use crate::plan::CheckPlan;
+use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
 use crate::{any_clients, harmless, pace};
@@ -29,7 +30,9 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     for (plan, result) in plans.iter().zip(&mut results) {
         if plan.predates_format_8() {
             changed_rules::waive(plan, result, |older| {
-                let plans = [Arc::new(older)];
+                let plans = [Arc::new(
+                    older.metered(&plan.meter, Some(Purpose::OlderRules)),
+                )];
                 let again = |budget: &mut Budget| at_each_pace(budget, &plans, round);
                 Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
             })?;

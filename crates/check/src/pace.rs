@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use fencepost_language::pace;
 use fencepost_search::Verdict;
+use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 
 use crate::older_files::lockstep;
-use crate::plan::CheckPlan;
+use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::search::Query;
 
@@ -31,6 +32,7 @@ pub(super) fn second_plan(first: &CheckResult) -> Option<CheckPlan> {
         first
             .plan
             .rewritten(fencepost_loader::without_lockstep, properties)
+            .metered(&first.plan.meter, Some(Purpose::FasterSteps))
     })
 }
 
@@ -80,7 +82,7 @@ pub(super) fn merge(first: &mut CheckResult, second: CheckResult) {
     let is_older = first.plan.predates_format_8();
     let open = || first.rows().filter(|row| is_open(row));
     if second.error.is_some() && !(is_older && open().all(lockstep::was_enough)) {
-        *first = second;
+        first.replace_by(second);
         return;
     }
     for row in first.properties.values_mut().filter(|it| is_open(it)) {

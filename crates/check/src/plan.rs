@@ -10,6 +10,7 @@ use fencepost_loader::{
     Described, Expected, ExpectedVerdict, Model, ModelFile, Settings, VariantKind, described,
 };
 use fencepost_search::Hints;
+use fencepost_search::meter::{Meter, Purpose};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -64,6 +65,8 @@ pub struct CheckPlan {
     pub(crate) compare: Option<String>,
     /// How the built-in properties are decided.
     pub(super) method: Method,
+    /// Lists its searches, and those of the plans that are derived from it.
+    pub(crate) meter: Meter,
 }
 
 /// The condition under which a check passes.
@@ -81,6 +84,7 @@ impl CheckPlan {
     pub fn queries(&self) -> Vec<Query> {
         let mut queries = Query::all(&self.model, &self.properties);
         for query in &mut queries {
+            query.hints.meter = self.meter.part(None);
             let is_built_in = query.model.program.properties.selected.is_none();
             if is_built_in || matches!(self.method, Method::Local) {
                 query.method = self.method.clone();
@@ -198,6 +202,18 @@ impl CheckPlan {
 
 #[easy_ext::ext(CheckPlanExt)]
 pub impl CheckPlan {
+    fn meter(&self) -> &Meter {
+        &self.meter
+    }
+
+    /// The same check, whose searches this meter lists too.
+    fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> CheckPlan {
+        CheckPlan {
+            meter: meter.part(purpose),
+            ..self
+        }
+    }
+
     fn accepted(&self) -> &[PropertyId] {
         &self.accepted
     }

@@ -198,6 +198,7 @@ impl<'a> Request<'a> {
             file: None,
             compare: None,
             method: Method::Ordinary,
+            meter: Default::default(),
             model,
             properties,
             asked_by_name,

@@ -49,8 +49,6 @@ pub struct CheckResult {
 #[derive(Debug, Default)]
 pub struct AnyClients {
     pub views: ViewFindings,
-    /// The ordinary searches, each with its number of clients.
-    pub searches: Vec<(usize, Arc<Search>)>,
     /// The sum over the abstraction and the ordinary searches.
     pub statistics: Statistics,
     /// The user's limit, if it stopped one of them.
@@ -111,6 +109,12 @@ impl CheckResult {
             error: Some(error),
             ..CheckResult::new(&Arc::new(plan), Vec::new())
         }
+    }
+
+    /// Takes the result of a derived plan, and keeps the list of all searches.
+    pub(super) fn replace_by(&mut self, mut other: CheckResult) {
+        Arc::make_mut(&mut other.plan).meter = self.plan.meter.clone();
+        *self = other;
     }
 
     /// Adds the results for other properties of the same configuration.

@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
+use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
@@ -58,6 +59,12 @@ impl Query {
         first.into_iter().chain(others).collect()
     }
 
+    /// The same query, whose searches this meter lists.
+    pub(crate) fn metered(mut self, meter: &Meter, purpose: Option<Purpose>) -> Query {
+        self.hints.meter = meter.part(purpose);
+        self
+    }
+
     /// The key of a property in this search.
     pub(crate) fn check(&self, id: PropertyId) -> CheckId {
         CheckId::of(&self.model.program, id)
@@ -88,7 +95,9 @@ impl Query {
         limits: &Limits,
     ) -> Result<Search, Failure> {
         let begin = Instant::now();
-        let views = on_process_0(engine.cluster(), || family.prove(self.checks(), limits))??;
+        let views = on_process_0(engine.cluster(), || {
+            family.prove(self.checks(), limits, &self.hints.meter)
+        })??;
         let mut findings = Findings::default();
         findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
         findings.statistics.time = begin.elapsed();
@@ -111,6 +120,7 @@ impl Query {
         };
         let hints = Hints {
             needs_fast_steps: self.hints.needs_fast_steps,
+            meter: self.hints.meter.clone(),
             ..hints.clone()
         };
         let checked = driver::refute(engine, &self.keyed_task(), &hints, limits)?;
@@ -157,6 +167,7 @@ impl Query {
         }
         let mut query = self.clone();
         (query.model.program, query.hints) = (program, Hints::default());
+        query.hints.meter = self.hints.meter.clone();
         // These are never dropped, because the last search may have a proof within smaller bounds.
         let earlier = earlier.into_iter().map(|it| {
             self.confirmed(it, cluster, &Limits::default())

@@ -37,7 +37,7 @@ pub mod repair;
 mod replicas;
 pub mod sanitise;
 pub mod schedule;
-mod searches;
+pub mod searches;
 mod semantic_rules;
 mod symbol_table;
 pub mod terminal;

@@ -5,13 +5,12 @@ use std::sync::Arc;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
 use serde::{Deserialize, Serialize};
-use web_time::Instant;
 
 use crate::failure::Failure;
 use crate::findings::Findings;
 use crate::hints::Hints;
 use crate::limits::Limits;
-use crate::log::{Entry, Log};
+use crate::meter::{self, End, Unit};
 use crate::parallel::cluster::ClusterSession;
 
 /// A program and the properties to check.
@@ -55,8 +54,6 @@ pub struct Pass {
     pub hints: Hints,
     /// Why the search is needed.
     pub reason: &'static str,
-    /// Where the driver lists it.
-    pub log: Log,
 }
 
 impl Pass {
@@ -78,7 +75,6 @@ impl Pass {
             tries_symbolically: false,
             hints: Hints::default(),
             reason: "first search",
-            log: Log::default(),
         }
     }
 
@@ -109,19 +105,26 @@ impl Pass {
     }
 
     /// Runs a search and lists it.
-    pub(crate) fn logged<E>(
+    pub(crate) fn metered<E>(
         &self,
         search: impl FnOnce(&Pass) -> Result<Findings, E>,
     ) -> Result<Findings, E> {
-        let begin = Instant::now();
-        let result = search(self);
-        self.log.push(Entry {
-            reason: self.reason,
-            asked: self.asked,
-            states: result.as_ref().ok().map(|it| it.statistics.states),
-            time: begin.elapsed(),
-        });
-        result
+        let unit = if self.program.timing.is_some() {
+            Unit::Zone
+        } else {
+            Unit::State
+        };
+        let search = || match search(self) {
+            Ok(found) => {
+                meter::count_unless_counted(found.statistics.states, found.statistics.transitions);
+                let end = found.limit().map_or(End::Finished, |_| End::CutOff);
+                (Ok(found), end)
+            }
+            error => (error, End::Abandoned),
+        };
+        self.hints
+            .meter
+            .measure(self.reason, &self.program, self.asked, unit, search)
     }
 
     pub(crate) fn because(self, reason: &'static str) -> Pass {

@@ -51,7 +51,7 @@ impl Engine for Fast {
             if pass.tries_symbolically && states >= next_attempt {
                 next_attempt = states.saturating_mul(symbolic::GROWTH);
                 let attempt = pass.clone().because("a symbolic proof");
-                let found = attempt.logged(|it| prove_symbolically(it, limits, states).ok_or(()));
+                let found = attempt.metered(|it| prove_symbolically(it, limits, states).ok_or(()));
                 proof = found
                     .ok()
                     .filter(|it| !pass.builds_lassos || it.open().is_empty());

@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use crate::counterexample::Counterexample;
 use crate::hints::{LongestPause, Sketch};
 use crate::limits::Limit;
-use crate::log::Log;
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -61,9 +60,6 @@ pub struct Findings {
     pub unfenced: Option<Unfenced>,
     /// The size of the search.
     pub statistics: Statistics,
-    /// The searches of the driver.
-    #[serde(skip)]
-    pub log: Log,
 }
 
 /// Why a search ended.
@@ -247,7 +243,6 @@ impl Findings {
             without_subject,
             unfenced,
             statistics,
-            log: _,
         } = other;
         self.asked = self.asked.union(asked);
         for (property, counterexample) in violations {

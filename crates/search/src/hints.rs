@@ -11,6 +11,7 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use crate::counterexample::Counterexample;
+use crate::meter::Meter;
 
 /// What the checks of similar programs pass on to a search, or want from it.
 #[derive(Clone, Debug, Default)]
@@ -31,6 +32,8 @@ pub struct Hints {
     pub counts_comparisons: bool,
     /// Is told of violations of safety while the search goes on.
     pub observer: Option<Observer>,
+    /// Where each search is listed.
+    pub meter: Meter,
 }
 
 /// Gets counterexamples that are not confirmed yet, with the program in which they replay.

@@ -72,7 +72,10 @@ fn without_times(report: &str) -> String {
         },
     };
     let mut is_search = false;
-    let lines = report.lines().filter(|it| {
+    let paragraphs = report
+        .split_inclusive("\n\n")
+        .filter(|text| !text.trim_start().starts_with("Total work: "));
+    let lines = paragraphs.flat_map(str::lines).filter(|it| {
         is_search = it.starts_with("    first search") || is_search && it.starts_with("    ");
         !is_search
     });

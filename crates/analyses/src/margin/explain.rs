@@ -195,9 +195,9 @@ pub impl<'a> Margin<'a> {
         // Any other limit on states is the effort for one question.
         let is_of_command =
             |it: &Limit| !matches!(it, Limit::States(most) if Some(*most) != max_states);
-        let mut cut_off = None;
+        let (mut cut_off, meter) = (None, self.meter.clone());
         self.explain_violation(&mut |plan, zones| {
-            let check = search(plan, zones)?;
+            let check = search(plan.metered(&meter, None), zones)?;
             cut_off = cut_off.or(check.cut_off().filter(is_of_command));
             Ok(check)
         })?;

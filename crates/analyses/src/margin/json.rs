@@ -18,7 +18,9 @@ const FORMAT: u32 = 1;
 /// # Errors
 /// If JSON serialisation fails.
 pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_json::Error> {
-    serde_json::to_string_pretty(&report(margin, invocation)?).map(|text| text + "\n")
+    let mut report = report(margin, invocation)?;
+    report["work"] = json!(margin.meter.total());
+    serde_json::to_string_pretty(&report).map(|text| text + "\n")
 }
 
 fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value> {

@@ -30,6 +30,7 @@ use fencepost_document::wording::counted;
 use fencepost_loader::{BrokenLimit, broken_limits};
 use fencepost_report::warning;
 use fencepost_search::Limit;
+use fencepost_search::meter::Meter;
 use indexmap::IndexSet;
 
 use bisect::Bisection;
@@ -66,6 +67,8 @@ pub struct Margin<'a> {
     tolerance: Option<Tolerance>,
     /// The limit of the command that has stopped a check for `reason`, `cause` or `data`.
     explanation_cut_off: Option<Limit>,
+    /// Lists the searches of all checks.
+    meter: Meter,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -86,6 +89,8 @@ impl<'a> Plan<'a> {
         range: Range,
         mut search: impl FnMut(CheckPlan) -> Result<Option<CheckResult>, E>,
     ) -> Result<Margin<'a>, E> {
+        let meter = Meter::default();
+        let mut search = |plan: CheckPlan| search(plan.metered(&meter, None));
         let mut checks = Checks::new(&self, range, &mut search);
         let mut bisection = Bisection {
             range,
@@ -118,6 +123,7 @@ impl<'a> Plan<'a> {
             data: None,
             tolerance: None,
             explanation_cut_off: None,
+            meter: meter.clone(),
         };
         margin.reason = margin.reason_at_edge();
         Ok(margin)

@@ -64,6 +64,12 @@ pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -
             }
         };
     }
+    if verbose {
+        text += &format!(
+            "\n{}",
+            fencepost_report::searches::total(margin.meter.total())
+        );
+    }
     text + "\n" + &block(margin, advice, options).text(options.color, verbose)
 }
 

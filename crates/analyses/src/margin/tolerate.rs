@@ -35,6 +35,7 @@ impl Margin<'_> {
         mut search: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
     ) -> Result<(), E> {
         let (plan, value) = (&self.plan, target.value);
+        let mut search = |plan: CheckPlan| search(plan.metered(&self.meter, None));
         let unchanged = search(target.check.refuting(Hints::default()))?;
         let likely = match (&self.reason, super::first_failure(&unchanged)) {
             (Some(Reason::Timing(it)), Some(_)) => {

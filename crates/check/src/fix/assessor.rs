@@ -1,6 +1,7 @@
 //! [`Assessor`]: the verdicts of candidates, without checking a configuration twice.
 
 use fencepost_loader::Settings;
+use fencepost_search::meter::{Meter, Purpose};
 
 use super::effect::Assessments;
 use super::trials::Trials;
@@ -18,6 +19,8 @@ pub(super) struct Assessor<'a> {
     done: Vec<((Settings, bool), Assessments)>,
     trials: Trials<'a, SearchError>,
     has_begun_pauses: bool,
+    /// That of the check whose fix is sought.
+    pub(super) meter: Meter,
 }
 
 impl<'a> Assessor<'a> {
@@ -30,6 +33,7 @@ impl<'a> Assessor<'a> {
             done,
             trials,
             has_begun_pauses: false,
+            meter: Meter::default(),
         }
     }
 
@@ -47,7 +51,8 @@ impl<'a> Assessor<'a> {
         if let Some(assessments) = same.find_map(|(_, it)| it.only(&plan.properties)) {
             return assessments;
         }
-        let assessments = match self.trials.check(plan.clone(), weight(plan)) {
+        let trial = plan.clone().metered(&self.meter, Some(Purpose::Fix));
+        let assessments = match self.trials.check(trial, weight(plan)) {
             Ok(Some(check)) => Assessments::of(&check),
             _ => Assessments::unfinished(&plan.properties),
         };

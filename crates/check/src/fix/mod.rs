@@ -160,6 +160,7 @@ fn advice(
     let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
         return Advice::default();
     };
+    assessor.meter = check.plan.meter.clone();
     let mut selection = Selection::default();
     for goal in [violated.clone()]
         .into_iter()

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fencepost_loader::{Model, threads};
 use fencepost_oracle::Witness;
+use fencepost_search::meter::Purpose;
 use fencepost_search::{Engine, Failure, Limits, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, Property, PropertyId, belief_change};
@@ -124,6 +125,7 @@ impl Search {
             return Ok(None);
         }
         Query::new(model, properties)
+            .metered(&self.query.hints.meter, Some(Purpose::AssumedAnnotations))
             .search_as_written(&Local(engine), limits)
             .map(Some)
     }
@@ -162,6 +164,7 @@ impl Search {
             return Ok(None);
         }
         Query::new(threads::enforced(&self.query.model), properties)
+            .metered(&self.query.hints.meter, Some(Purpose::ThreadAtWork))
             .search_as_written(&Local(engine), limits)
             .map(Some)
     }

@@ -38,7 +38,7 @@ pub(crate) fn waive<E>(
     }
     let older = check(plan.rewritten(as_in_format_7, failed))?;
     if result.error.is_some() && older.error.is_none() {
-        *result = without_proofs(older);
+        result.replace_by(without_proofs(older));
     } else {
         waive_passing(result, &older, Waiver::LostCalls);
     }

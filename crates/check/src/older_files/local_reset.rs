@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_language::program::properties::LocalReset;
+use fencepost_search::meter::Purpose;
 use fencepost_search::{Cause, Engine, Failure, Limits, Verdict};
 
 use crate::search::SearchExt;
@@ -24,7 +25,9 @@ impl Search {
         if matches!(verdict, Verdict::Unknown(_)) {
             return Ok(self);
         }
-        let mut query = query.clone();
+        let mut query = query
+            .clone()
+            .metered(&query.hints.meter, Some(Purpose::KeptLocals));
         LocalReset::AtStart.apply(Arc::make_mut(&mut query.model.program));
         match query.search_as_written(&Local(engine), limits) {
             Ok(kept) => {

@@ -146,6 +146,7 @@ pub impl Job {
             file: None,
             compare: None,
             method: Method::Ordinary,
+            meter: Default::default(),
             name: self.name.clone(),
             summary: self.summary.clone(),
             origin: self.origin.clone(),

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
 use fencepost_loader::{ModelFile, Override};
+use fencepost_search::meter::Purpose;
 use fencepost_search::{Limit, Limits, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
@@ -182,6 +183,11 @@ impl Searches<'_> {
             };
             let part = CheckPlan {
                 properties,
+                meter: self
+                    .base
+                    .plan
+                    .meter
+                    .part(Some(Purpose::Fault(fault.name.clone()))),
                 ..CheckPlan::clone(&plan)
             };
             match self.session.check_repeatably(part, &max_states) {

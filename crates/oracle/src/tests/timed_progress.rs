@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use fencepost_loader::{Model, ModelFile, Override};
+use fencepost_search::driver::check_with;
 use fencepost_search::driver::refute;
-use fencepost_search::{Fast, Findings, Hints, Limits, PauseRange, Task};
+use fencepost_search::{Fast, Findings, Hints, Limits, PauseRange, Task, Until};
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model};
@@ -35,15 +36,29 @@ fn check(model: &Model, asked: CheckSet, zones: Option<usize>) -> Option<Finding
     Some(findings)
 }
 
+/// Asserts that one search proves `grant-overlap` and `stuck-lock`.
+fn assert_proved_by_one_search(model: &Model, asked: CheckSet) {
+    let (program, hints) = (model.program.clone(), Hints::default());
+    let task = Task {
+        program,
+        asked: asked.into(),
+    };
+    let limits = Limits {
+        states: Some(150_000),
+        ..Limits::default()
+    };
+    let checked = check_with(&Fast::default(), &task, Until::AllViolated, &hints, &limits).unwrap();
+    assert_eq!(confirm_all(&checked.program, &checked.findings), Ok(()));
+    for property in [Property::GrantOverlap, Property::StuckLock] {
+        assert_eq!(checked.findings.verdict(property, &[]).word(), "proved");
+    }
+    assert_eq!(hints.meter.total().searches, 1);
+}
+
 #[test]
 fn one_search_proves_safety_and_progress() {
     let asked = [Property::GrantOverlap, Property::StuckLock];
-    let findings = check(&model(SINGLE, None, &[]), asked.into_iter().collect(), None).unwrap();
-    assert_eq!(
-        asked.map(|it| findings.verdict(it, &[]).word()),
-        ["proved"; 2]
-    );
-    assert_eq!(findings.log.entries().len(), 1);
+    assert_proved_by_one_search(&model(SINGLE, None, &[]), asked.into_iter().collect());
 }
 
 #[test]
@@ -160,9 +175,5 @@ fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
 fn one_search_decides_etcd_with_three_clients() {
     let settings = ["client.worker.copies=3"];
     let model = model(catalogue::text("etcd-mutex"), Some("defaults"), &settings);
-    let findings = check(&model, applicable(&model), Some(150_000)).unwrap();
-    for property in [Property::GrantOverlap, Property::StuckLock] {
-        assert!(findings.verdict(property, &[]).is_proof(), "{property:?}");
-    }
-    assert_eq!(findings.log.entries().len(), 1);
+    assert_proved_by_one_search(&model, applicable(&model));
 }

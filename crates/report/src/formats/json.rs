@@ -8,6 +8,7 @@ use fencepost_check::{
     CheckResult, CheckedFix, Conclusion, PropertyResult, RuntimeError, Status, Warning,
 };
 use fencepost_loader::Override;
+use fencepost_search::meter::Work;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
@@ -65,6 +66,7 @@ struct RunView<'a> {
     depth: usize,
     #[serde(skip_serializing_if = "Option::is_none")]
     views: Option<u64>,
+    work: Work,
     seconds: f64,
     complete: bool,
     cut_off: Option<String>,
@@ -172,6 +174,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             false => "properties",
         },
         time_unit: fencepost_trace::time::unit(&plan.model.program),
+        work: plan.meter().total(),
         states: statistics.states,
         transitions: statistics.transitions,
         depth: statistics.depth,

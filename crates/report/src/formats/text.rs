@@ -91,12 +91,13 @@ pub fn verdicts(
     }
 }
 
-/// The rest: the faults that were tried, and the closing block of a single configuration.
+/// The rest: the faults that were tried, the work, and the closing block of a single configuration.
 pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
     let tables = model
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
-    let tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
+    let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
+    tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan().checks_expectations() {
         return tables;
     }

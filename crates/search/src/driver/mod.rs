@@ -31,6 +31,7 @@ mod stages;
 mod tests;
 mod wider;
 
+use std::cell::Cell;
 use std::cmp::max_by_key;
 use std::mem;
 use std::sync::Arc;
@@ -47,7 +48,6 @@ use crate::failure::{Cause, Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::hints::Hints;
 use crate::limits::Limits;
-use crate::log::Log;
 use crate::parallel::cluster::on_process_0;
 use crate::reference::Reference;
 use crate::zones::Zones;
@@ -121,17 +121,13 @@ pub fn check_with(
     // A pass may need only some of the monitors, but the replay of its counterexample needs all.
     let monitors = Monitors::new(&task.program, task.asked);
     check_size(&monitors).map_err(|why| Failure::new(Cause::Model, why))?;
-    let log = Log::default();
+    let reason = Cell::new("first search");
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
-            log: log.clone(),
+            reason: reason.replace("again, because a link or a queue of notices was full"),
             until,
             hints: hints.clone(),
             ..Pass::new(task)
-        };
-        let pass = match log.entries().is_empty() {
-            true => pass,
-            false => pass.because("again, because a link or a queue of notices was full"),
         };
         Driver::new(engine, pass, limits).run()
     })
@@ -198,7 +194,7 @@ impl<'a> Driver<'a> {
     /// Process 0 alone runs an engine that a cluster cannot share.
     fn run_engine(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let engine = self.engine();
-        let search = || pass.logged(|pass| engine.search(pass, limits));
+        let search = || pass.metered(|pass| engine.search(pass, limits));
         if engine.is_custom() || engine.cluster().is_some() {
             return search();
         }
@@ -465,7 +461,6 @@ impl<'a> Driver<'a> {
         });
         findings.statistics.time = self.begin.elapsed();
         findings.sketch = findings.sketches.first().cloned();
-        findings.log = self.task.log;
         Checked {
             program: self.task.program,
             findings,

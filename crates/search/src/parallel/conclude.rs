@@ -32,6 +32,7 @@ impl Job {
         edges: Option<EdgeLog>,
     ) -> Result<Findings, Failure> {
         let mut findings = self.sum_up(summary);
+        crate::meter::count(findings.statistics.states as u64, summary.transitions);
         if !self.is_void() {
             let build = || self.build_counterexamples(store, summary, edges, &mut findings);
             let built = guarded(build, Vec::new);

@@ -8,7 +8,7 @@ use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Owner};
 
 /// With messages to several servers, a state of the explicit search takes about as long as this much work.
-const WORK_PER_STATE: u64 = 16;
+pub(super) const WORK_PER_STATE: u64 = 16;
 
 /// The states that the explicit search visits before the first attempt.
 pub(crate) const FIRST_ATTEMPT: u64 = 1 << 19;

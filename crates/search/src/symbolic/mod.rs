@@ -87,6 +87,12 @@ pub(crate) fn explore(system: &dyn NextState, limits: &Limits, visited: u64) -> 
     Some(findings)
 }
 
+impl Drop for SymbolicSearch<'_> {
+    fn drop(&mut self) {
+        crate::meter::count(self.diagrams.work().div_ceil(budget::WORK_PER_STATE), 0);
+    }
+}
+
 impl<'a> SymbolicSearch<'a> {
     /// `None` if the model cannot be encoded in blocks.
     fn new(

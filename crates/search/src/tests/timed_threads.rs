@@ -35,7 +35,7 @@ fn compare(model: &Model, zones: usize) -> Result<usize, String> {
     };
     let [one, three] = [1, 3].map(|threads| {
         check(model, threads, &limits).map(|mut it| {
-            (it.statistics.time, it.log) = Default::default();
+            it.statistics.time = Default::default();
             it
         })
     });

@@ -73,6 +73,7 @@ use crate::driver::in_flight;
 use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::{Limit, Limits};
+use crate::meter::{self, End, Meter, Unit};
 use crate::sequential::guarded;
 
 /// How many states of three real clients are expanded to check a proof.
@@ -150,6 +151,7 @@ pub fn prove(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
     asked: CheckSet,
     limits: &Limits,
+    meter: &Meter,
 ) -> Result<ViewFindings, Failure> {
     let mut findings = ViewFindings {
         from: 2,
@@ -159,14 +161,19 @@ pub fn prove(
         .into_iter()
         .filter(|it| asked.contains(*it))
         .collect();
-    let search = || guarded(|| search(with_clients, asked, &mut findings), Vec::new);
+    let search = || {
+        guarded(
+            || search(with_clients, asked, meter, &mut findings),
+            Vec::new,
+        )
+    };
     let internal = |message| Failure::new(INTERNAL_ERROR, format!("view abstraction: {message}"));
     match Deadline::new(limits, Instant::now()).run(search) {
         Ok(Ok(Ok(()))) => {}
         Ok(Ok(Err(Obstacle::Unsupported(construct)))) => findings.unsupported = Some(construct),
         Ok(Ok(Err(Obstacle::Mismatch(message)))) => return Err(internal(message)),
         Ok(Err(panic)) => return Err(internal(panic.message)),
-        Err(limit) => findings.limit = Some(limit),
+        Ok(Ok(Err(Obstacle::Limit(limit)))) | Err(limit) => findings.limit = Some(limit),
     }
     Ok(findings)
 }
@@ -175,6 +182,7 @@ enum Obstacle {
     Unsupported(Unsupported),
     /// Real clients contradict the views.
     Mismatch(String),
+    Limit(Limit),
 }
 
 impl From<Unsupported> for Obstacle {
@@ -239,6 +247,7 @@ impl Family {
 fn search(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
     mut asked: CheckSet,
+    meter: &Meter,
     result: &mut ViewFindings,
 ) -> Result<(), Obstacle> {
     let mut given = Family::new(with_clients)?;
@@ -256,7 +265,18 @@ fn search(
             cutoffs: known.collect(),
             ..Findings::default()
         };
-        let lost = close(&mut closure, &mut findings, result)?;
+        let reason = "a proof for any number of clients";
+        let closed = meter.measure(reason, &family.programs[0], asked, Unit::View, || {
+            let closed = cancel::catch(|| close(&mut closure, &mut findings, result));
+            meter::count(closure.views.all.len() as u64, closure.joins);
+            let end = match &closed {
+                Ok(Ok(lost)) if lost.is_empty() => End::Finished,
+                Ok(_) => End::Abandoned,
+                Err(_) => End::CutOff,
+            };
+            (closed, end)
+        });
+        let lost = closed.map_err(Obstacle::Limit)??;
         if findings.cutoffs.contains(&Cutoff::ForgottenGrant)
             && let Some(keeping) = given.derived(Program::with_kept_grants)
         {

@@ -175,6 +175,7 @@ impl Reach {
             earlier.cloned().unwrap_or_default()
         });
         self.comparisons += stored.len() as u64;
+        crate::meter::count_comparisons(stored.len() as u64);
         if stored.iter().rev().any(|it| subsumes(&it.0, &part)) {
             return;
         }

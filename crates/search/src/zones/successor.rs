@@ -188,6 +188,7 @@ impl Abstraction {
                 }
             }
         }
+        crate::meter::count(1, successors.len() as u64);
         successors
     }
 }

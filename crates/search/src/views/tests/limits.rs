@@ -49,6 +49,7 @@ fn a_limit_prevents_every_proof() {
             &|it| subject.program(it),
             subject.properties().checks(),
             &limits,
+            &Default::default(),
         )
         .unwrap();
         assert_eq!(findings.limit, Some(limit));

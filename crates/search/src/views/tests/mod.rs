@@ -67,7 +67,13 @@ impl Subject {
     }
 
     fn prove(&self, asked: PropertySet) -> ViewFindings {
-        prove(&|it| self.program(it), asked.checks(), &Limits::default()).unwrap()
+        prove(
+            &|it| self.program(it),
+            asked.checks(),
+            &Limits::default(),
+            &Default::default(),
+        )
+        .unwrap()
     }
 
     /// What an ordinary search finds violated.
