@@ -35,6 +35,8 @@ pub struct Budget {
 
 struct Slot {
     query: Query,
+    /// Whether a long search of it includes all faster steps of its plan, and so gets their time.
+    covers_fast_steps: bool,
     /// With the time that it was allowed.
     answer: Option<(Answer, Duration)>,
 }
@@ -109,15 +111,20 @@ impl Budget {
     /// The unanswered queries of each plan.
     fn slots(&self, plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
         let of_plan = |plan: &Arc<CheckPlan>| {
+            let queries = plan.queries();
+            let is_only_query = queries.len() == 1;
             let slot = |mut query: Query| {
-                query.hints.needs_fast_steps = pace::may_settle(plan, &query);
+                // An older file can pass by its proofs in lockstep, so those get the time first.
+                let prefers_lockstep = plan.predates_format_8() && self.limits.time.is_some();
+                query.hints.needs_fast_steps = pace::may_settle(plan, &query) && !prefers_lockstep;
                 query.hints.observer = self.notify.map(|notify| observer(plan, &query, notify));
                 Slot {
+                    covers_fast_steps: is_only_query && query.hints.needs_fast_steps,
                     query,
                     answer: None,
                 }
             };
-            plan.queries().into_iter().map(slot).collect()
+            queries.into_iter().map(slot).collect()
         };
         plans.iter().map(of_plan).collect()
     }
@@ -155,7 +162,7 @@ impl Budget {
                 if slot.answer.is_none() {
                     self.waiting = self.waiting.saturating_sub(1);
                     if !has_error {
-                        self.attempt(slot, self.allowance(0), search)?;
+                        self.attempt(slot, self.first_allowance(slot), search)?;
                     }
                 }
                 has_error |= slot.has_error();
@@ -253,6 +260,12 @@ impl Budget {
         timeout.saturating_sub(spent.unwrap_or_default())
     }
 
+    fn first_allowance(&self, slot: &Slot) -> Duration {
+        let further = self.reserve * u32::from(slot.covers_fast_steps);
+        self.time_left()
+            .min(self.allowance(0).saturating_add(further))
+    }
+
     /// The time for the next search, if the waiting ones and `others` follow it.
     pub(crate) fn allowance(&self, others: u32) -> Duration {
         let (left, others) = (self.time_left(), self.waiting.saturating_add(others));
@@ -296,7 +309,7 @@ fn lacks_a_violation(new: &Search, old: &Search) -> bool {
 /// After a model error, that is the only result of a check.
 fn result(plan: &Arc<CheckPlan>, slots: Vec<Slot>) -> CheckResult {
     let mut searches = Vec::new();
-    for Slot { query, answer } in slots {
+    for Slot { query, answer, .. } in slots {
         match answer {
             Some((Ok(search), _)) => searches.push(search),
             Some((Err(error), _)) => return CheckResult::failed(plan, &query, error),
@@ -361,6 +374,24 @@ mod tests {
         assert!(limits.all(|it| it == Limit::Time(timeout)));
         let finished = checks.iter().map(|it| it.cut_off().is_none()).collect();
         (finished, (NOW.get() - begin).as_secs())
+    }
+
+    #[test]
+    fn no_time_is_kept_for_faster_steps_that_the_only_search_includes() {
+        let file = fencepost_catalogue::get("study-guide").unwrap();
+        let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
+        let timeout = Duration::from_secs(80);
+        let mut limits = Limits {
+            time: Some(timeout),
+            ..Limits::default()
+        };
+        limits.spent.since = Some(NOW.get());
+        let mut budget = Budget {
+            now: || NOW.get(),
+            ..Budget::new(&limits)
+        };
+        let first = budget.run_one(plan, |_, limits| Err(limits.time));
+        assert_eq!(first.unwrap_err(), Some(timeout));
     }
 
     #[test]

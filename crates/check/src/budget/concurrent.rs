@@ -95,7 +95,9 @@ impl<'a, E: Send> Schedule<'a, E> {
             let slots = &self.checks[check];
             if !slots[..index].iter().any(Slot::has_error) {
                 self.budget.waiting = self.budget.waiting.saturating_sub(1);
-                let limits = self.budget.limits_for(self.budget.allowance(0), None);
+                let limits = self
+                    .budget
+                    .limits_for(self.budget.first_allowance(&slots[index]), None);
                 return Some(((check, index), slots[index].query.clone(), limits));
             }
         }

@@ -11,7 +11,6 @@ use fencepost_language::pace::{has_fast_steps, without_lockstep};
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::static_cutoffs::known_in_advance;
-use web_time::Instant;
 
 use super::probe::{MANY_STATES, Probe};
 use super::proofs::Proofs;
@@ -74,10 +73,16 @@ impl Driver<'_> {
     /// Adds the findings about the properties of a pass.
     fn take_turns(&mut self, mut pass: Pass, all: &mut Findings) -> Result<(), Abort> {
         let mut states = self.limits.states.unwrap_or(0).max(FIRST_TURN);
-        while let Some(wider) = wider_pass(&pass, states)
-            && let Some(proofs) = self.prove(&pass, &wider)?
+        // A violation gets its counterexample at once, if a timeout could end the proof later.
+        let until = if self.limits.time.is_some() {
+            Until::AnyViolated
+        } else {
+            Until::AllViolated
+        };
+        while let Some(wider) = wider_pass(&pass, until, states)
+            && let Some(proofs) = Proofs::of(self.call_engine(&wider, &self.limits.clone()))?
         {
-            let (stop, is_too_large) = (proofs.stop, proofs.is_too_large());
+            let stop = proofs.stop;
             // In a cluster, the proofs of safety outlast a limit on the search for cycles.
             let is_final = stop == Stop::Complete || !proofs.proved.is_empty();
             let suspected = Pass {
@@ -112,12 +117,10 @@ impl Driver<'_> {
                 all.merge(proved);
                 return Ok(());
             }
-            if is_too_large || stop.limit().is_some() && !adds_fast_steps(&pass, &wider) {
+            if stop.limit().is_some() {
                 break;
             }
-            if stop.limit().is_some() {
-                pass.hints.needs_fast_steps = false;
-            } else if suspected.asked.is_empty() {
+            if suspected.asked.is_empty() {
                 match self.probe(&pass, states / 4)? {
                     Probe::Finished(found) => {
                         all.merge(found);
@@ -134,25 +137,13 @@ impl Driver<'_> {
         all.merge(self.search_or_split(&pass)?);
         Ok(())
     }
-
-    /// Faster steps leave half of the time to the search in lockstep, which may find a violation.
-    fn prove(&mut self, own: &Pass, wider: &Pass) -> Result<Option<Proofs>, Abort> {
-        let mut limits = self.limits.clone();
-        if let Some(time) = &mut limits.time
-            && adds_fast_steps(own, wider)
-        {
-            let spent = limits.spent.since.unwrap_or_else(Instant::now).elapsed();
-            *time -= time.saturating_sub(spent) / 2;
-        }
-        Proofs::of(self.call_engine(wider, &limits))
-    }
 }
 
 fn adds_fast_steps(own: &Pass, wider: &Pass) -> bool {
     has_fast_steps(&wider.program) && !has_fast_steps(&own.program)
 }
 
-fn wider_pass(pass: &Pass, states: usize) -> Option<Pass> {
+fn wider_pass(pass: &Pass, until: Until, states: usize) -> Option<Pass> {
     let faster = pass
         .hints
         .needs_fast_steps
@@ -168,7 +159,7 @@ fn wider_pass(pass: &Pass, states: usize) -> Option<Pass> {
     };
     let mut wider = pass.widened(reduced.or(faster)?, reason);
     (wider.builds_paths, wider.builds_lassos) = (false, false);
-    (wider.until, wider.enough_states) = (Until::AllViolated, Some(states));
+    (wider.until, wider.enough_states) = (until, Some(states));
     wider.tries_symbolically = reaches_several_servers(pass);
     Some(wider)
 }
