@@ -69,7 +69,7 @@ use self::cross_check::cross_check;
 use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::{self, Deadline};
-use crate::driver::in_flight;
+use crate::driver::{in_flight, pauses};
 use crate::failure::{Failure, INTERNAL_ERROR};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::{Limit, Limits};
@@ -143,6 +143,7 @@ impl Unsupported {
 /// Tries to prove the asked properties among [`PROPERTIES`] for any number of clients.
 ///
 /// `with_clients(n)` is the program with `n` copies of its client, or `None` if it cannot have that many.
+/// Unlimited pauses are first replaced by slow clients, as in any large proof.
 ///
 /// # Errors
 /// On an internal error of the checker. A run-time error of the model only prevents the proofs, because a view can be
@@ -153,14 +154,28 @@ pub fn prove(
     limits: &Limits,
     meter: &Meter,
 ) -> Result<ViewFindings, Failure> {
+    let asked: CheckSet = PROPERTIES
+        .into_iter()
+        .filter(|property| asked.contains(*property))
+        .collect();
+    let reduced = |count| pauses::reduced(&*with_clients(count)?, asked).map(Arc::new);
+    let found = prove_as_given(&reduced, asked, limits, meter)?;
+    if found.proved == asked || found.limit.is_some() {
+        return Ok(found);
+    }
+    prove_as_given(with_clients, asked, limits, meter)
+}
+
+fn prove_as_given(
+    with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
+    asked: CheckSet,
+    limits: &Limits,
+    meter: &Meter,
+) -> Result<ViewFindings, Failure> {
     let mut findings = ViewFindings {
         from: 2,
         ..ViewFindings::default()
     };
-    let asked = PROPERTIES
-        .into_iter()
-        .filter(|it| asked.contains(*it))
-        .collect();
     let search = || {
         guarded(
             || search(with_clients, asked, meter, &mut findings),
