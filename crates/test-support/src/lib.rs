@@ -10,6 +10,7 @@ pub mod random_actions;
 pub mod random_clients;
 pub mod random_data;
 pub mod random_durations;
+pub mod random_losses;
 pub mod random_model;
 pub mod random_property;
 pub mod random_sharing;

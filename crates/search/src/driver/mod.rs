@@ -21,6 +21,7 @@
 mod clock_ranges;
 pub(crate) mod in_flight;
 mod lassos;
+mod lost_calls;
 mod merged_notices;
 pub(crate) mod pauses;
 mod probe;

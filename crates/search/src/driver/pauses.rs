@@ -52,5 +52,6 @@ pub(crate) fn reduced(program: &Program, asked: CheckSet) -> Option<Program> {
         || lossy_calls(&reduced).any(|call| {
             reduced.network.delay(call.service).is_none() && forgets_timeout(&reduced, call)
         });
+    super::lost_calls::fail_at_once(&mut reduced);
     is_smaller.then_some(reduced)
 }

@@ -5,6 +5,7 @@ mod dead_slots;
 mod engines;
 mod forgotten_grants;
 mod initial_state;
+mod lost_calls;
 mod mutated;
 mod parallel;
 mod pauses;
