@@ -11,9 +11,10 @@ use fencepost_loader::{Model, ModelFile, Override, Variant};
 use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::property::Property;
 
+use super::work::{self, Group};
 use crate::common::effort::{sample, scale};
 use crate::common::{asked_of, max_states, search};
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{fencepost, stderr};
 
 /// The verdict of a complete search on every applicable property.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
@@ -116,19 +117,14 @@ fn every_system_accepts_a_third_client() {
 
 /// Runs `check` without limits on every variant in a directory.
 fn check_directory(directory: &str) {
-    check_models(directory, files_in(directory));
-}
-
-fn check_models(directory: &str, names: impl IntoIterator<Item = String>) {
     let mut failures = String::new();
-    for name in names {
+    for name in files_in(directory) {
         let path = format!("{directory}/{name}.toml");
-        let output = fencepost(&["check", &path, "--threads", "1", "--format", "json"]);
-        if !output.status.success() {
-            failures += &format!("`fencepost check {path}` failed\n{}", stderr(&output));
+        let report = work::run(Group::Catalogue, &format!("check {path}"), &mut failures);
+        if report["exit_code"] != 0 {
+            failures += &format!("`fencepost check {path}` failed\n");
             continue;
         }
-        let report: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
         let runs = report["runs"].as_array().unwrap().iter();
         let complete = runs.filter(|run| run["complete"] == true).count();
         assert_eq!(
@@ -168,20 +164,8 @@ fn the_catalogue_lists_exactly_the_files_in_its_directories() {
 
 #[test]
 #[ignore = "slow"]
-fn every_system_but_consul_meets_its_expectations() {
-    check_models(
-        "models",
-        files_in("models")
-            .into_iter()
-            .filter(|name| name != "consul"),
-    );
-}
-
-/// It takes as long as all other systems together, so only `.ci/full` runs it.
-#[test]
-#[ignore = "slow"]
-fn consul_gets_its_expected_verdicts() {
-    check_models("models", ["consul".to_owned()]);
+fn every_system_meets_its_expectations() {
+    check_directory("models");
 }
 
 #[test]

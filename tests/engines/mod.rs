@@ -10,3 +10,4 @@ mod limits;
 mod messages;
 mod ranks;
 mod stopped_time;
+mod work;
