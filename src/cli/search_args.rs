@@ -39,7 +39,8 @@ pub(super) struct SearchArgs {
     #[arg(long)]
     no_reductions: bool,
 
-    /// Stop a search beyond N states, less those that earlier results report; undecided properties are unknown
+    /// Stop a search beyond N states, less those that earlier results report; undecided
+    /// properties are unknown
     ///
     /// Probes and repeated searches are not deducted, so the total work can be several times N.
     #[arg(long, value_name = "N", value_parser = at_least_one)]

@@ -37,8 +37,8 @@
 //!
 //! # Speed
 //!
-//! Cargo builds tests without optimisation. If a check takes more than a few seconds, add this to
-//! the `Cargo.toml` at the root of your workspace:
+//! Cargo builds tests without optimisation. For larger models, add this to the `Cargo.toml` at the
+//! root of your workspace. It adds a few minutes to the first build.
 //!
 //! ```toml
 //! [profile.dev.package]
