@@ -26,7 +26,7 @@ use crate::coverage::Coverage;
 pub struct Findings {
     pub coverage: Coverage,
     pub cutoffs: Cutoffs,
-    /// For each counter class, whether [`Stmt::Lag`] was executed.
+    /// For each counter class, whether [`Stmt::Lag`](crate::Stmt::Lag) was executed.
     pub inexact_ranks: Vec<AtomicBool>,
     /// Whether a derived slot differed from its definition.
     pub underived: AtomicBool,
