@@ -82,6 +82,7 @@ thread main
   loop
     wait any
     take: want
+          {stop}
           failed = no
           start valid for 3
           if not lock.acquire within 2
