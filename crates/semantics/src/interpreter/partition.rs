@@ -4,7 +4,6 @@
 //! them. At most one exists at a time. It heals at the start of a tick, at the latest when its
 //! length is reached.
 
-use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{CodeId, Machine, Program, ServerId, ServiceId};
 
 use super::Observation;
@@ -49,7 +48,7 @@ impl Run<'_> {
         };
         let mut splits = rule.ways();
         let mut cut_off = splits.swap_remove(self.choose(splits.len())?);
-        cut_off.order_by(Clone::clone);
+        cut_off.sort_unstable();
         for machine in &cut_off {
             self.emit(Observation::CutOff(*machine));
         }

@@ -2,7 +2,6 @@
 //!
 //! The end of a pause starts a timer that no countdown refers to. While it runs, nothing pauses the same threads.
 
-use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{PauseTarget, Program};
 
 use super::{Site, Timer};
@@ -41,6 +40,6 @@ pub(super) fn running(timers: &[Timer]) -> Vec<Timer> {
         .iter()
         .filter(|it| matches!(it.site, Site::PauseGap(_)));
     let mut gaps: Vec<Timer> = gaps.cloned().collect();
-    gaps.order_by(|gap| gap.site);
+    gaps.sort_by_key(|it| it.site);
     gaps
 }
