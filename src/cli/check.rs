@@ -147,7 +147,10 @@ impl Check {
             false => self.outputs.clone(),
         };
         let fixes = outputs.wanted_fixes(destinations.has_page());
-        let options = self.options(Mode::Automatic, set, fixes);
+        let options = Options {
+            ends_after_failure: outputs.is_plain_text() && !self.verbose && destinations.is_empty(),
+            ..self.options(Mode::Automatic, set, fixes)
+        };
 
         let start = |plans: &[_]| {
             destinations.check_files()?;
@@ -279,6 +282,7 @@ impl Check {
             deny_warnings: self.deny_warnings,
             try_faults: self.try_faults,
             fixes,
+            ends_after_failure: false,
         }
     }
 

@@ -161,6 +161,11 @@ impl Outputs {
         }
     }
 
+    pub(super) fn is_plain_text(&self) -> bool {
+        let Outputs(all) = self;
+        all.iter().all(|output| output.format == Format::Human)
+    }
+
     pub(super) fn streams_text(&self) -> bool {
         self.0.contains(&DEFAULT)
     }

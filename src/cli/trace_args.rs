@@ -147,6 +147,10 @@ impl Destinations {
             .map_or(Ok(()), write::check_directory)
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.trace.is_none() && self.report.is_none()
+    }
+
     /// Whether an HTML page is among them.
     pub(super) fn has_page(&self) -> bool {
         self.report.is_some() || matches!(self.trace, Some((Format::HTML, _)))

@@ -139,7 +139,7 @@ fn under_unlimited_pauses_a_proof_assumes_no_pace() {
     let report = shows(
         &run("check --fencing reads --property lost-update -v"),
         0,
-        &["without lockstep"],
+        &["a proof with clients at any pace"],
     );
     assert!(!report.contains("Assumed pace"), "{report}");
     let code = "state\n  ready: yes/no\nthread first\n  ready = yes\nthread second\n  a: s.add\n  b: s.add\n  c: assert ready";
@@ -197,10 +197,7 @@ fn a_search_that_is_cut_off_proves_nothing() {
     // In lockstep, the count follows from the timer.
     let code = "state\n  t: timer\n  k: 0..50\nstart t for 40\ns.add\nloop\n  a: assert k < 50 or t is running or k is 50\n  if k < 50\n    k = k + 1";
     let (text, options) = (with_code(code, ""), ["--max-states", "300"]);
-    let phrases = [
-        "assertions unknown",
-        "the search with faster steps was CUT OFF",
-    ];
+    let phrases = ["assertions unknown", "CUT OFF by the limit of 300 states"];
     shows(&check_text(&text, &options), 3, &phrases);
     shows(&check_text(&in_format(6, &text), &options), 0, &phrases);
 }

@@ -269,3 +269,18 @@ fn the_work_has_every_kind_of_search_and_does_not_depend_on_threads() {
         );
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_failed_text_report_leaves_expensive_properties_to_the_command_that_it_names() {
+    use crate::process::{run, shows};
+    let command = "check etcd-mutex --variant cut-off";
+    let report = shows(
+        &run(command),
+        1,
+        &["may fail too", &format!("{command} --verbose")],
+    );
+    assert!(report.contains("unknown: grant-overlap"), "{report}");
+    let report = shows(&run(&format!("{command} --format json")), 1, &[]);
+    assert!(!report.contains("\"verdict\": \"unknown\""), "{report}");
+}

@@ -86,6 +86,7 @@ pub(super) fn extend<E>(
     let covered = asked.iter().copied().filter(|it| is_covered(*it));
     let query = Query {
         method: Method::Views(Arc::clone(family)),
+        steps: plan.steps,
         ..Query::new(plan.model.clone(), covered.collect()).metered(&plan.meter, None)
     };
     let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
@@ -211,7 +212,7 @@ fn search_with<E>(
     };
     let mut searches = Vec::new();
     for mut query in Query::all(&plan.model, &asked) {
-        query.method = Method::Local;
+        (query.method, query.steps) = (Method::Local, plan.steps);
         query.hints.meter = plan.meter.part(Some(Purpose::Clients(count)));
         match search(&query, Some(most))? {
             Ok(answer) => {

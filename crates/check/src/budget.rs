@@ -12,7 +12,6 @@ use fencepost_search::{Limit, Limits, Stop};
 use web_time::Instant;
 
 use crate::notice::{Notify, observer};
-use crate::pace;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::{Query, Search, SearchExt};
@@ -35,8 +34,6 @@ pub struct Budget {
 
 struct Slot {
     query: Query,
-    /// Whether a long search of it includes all faster steps of its plan, and so gets their time.
-    covers_fast_steps: bool,
     /// With the time that it was allowed.
     answer: Option<(Answer, Duration)>,
 }
@@ -85,6 +82,10 @@ impl Budget {
         self.waiting = self.waiting.saturating_sub(searches);
     }
 
+    pub(crate) fn limits_time(&self) -> bool {
+        self.limits.time.is_some()
+    }
+
     pub(crate) fn limits_states(&self) -> bool {
         self.limits.states.is_some()
     }
@@ -111,20 +112,14 @@ impl Budget {
     /// The unanswered queries of each plan.
     fn slots(&self, plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
         let of_plan = |plan: &Arc<CheckPlan>| {
-            let queries = plan.queries();
-            let is_only_query = queries.len() == 1;
             let slot = |mut query: Query| {
-                // An older file can pass by its proofs in lockstep, so those get the time first.
-                let prefers_lockstep = plan.predates_format_8() && self.limits.time.is_some();
-                query.hints.needs_fast_steps = pace::may_settle(plan, &query) && !prefers_lockstep;
                 query.hints.observer = self.notify.map(|notify| observer(plan, &query, notify));
                 Slot {
-                    covers_fast_steps: is_only_query && query.hints.needs_fast_steps,
                     query,
                     answer: None,
                 }
             };
-            queries.into_iter().map(slot).collect()
+            plan.queries().into_iter().map(slot).collect()
         };
         plans.iter().map(of_plan).collect()
     }
@@ -158,11 +153,13 @@ impl Budget {
     ) -> Result<(), E> {
         for slots in checks.iter_mut() {
             let mut has_error = false;
-            for slot in slots {
+            for index in 0..slots.len() {
+                follow_first(slots, index);
+                let slot = &mut slots[index];
                 if slot.answer.is_none() {
                     self.waiting = self.waiting.saturating_sub(1);
                     if !has_error {
-                        self.attempt(slot, self.first_allowance(slot), search)?;
+                        self.attempt(slot, self.allowance(0), search)?;
                     }
                 }
                 has_error |= slot.has_error();
@@ -260,17 +257,32 @@ impl Budget {
         timeout.saturating_sub(spent.unwrap_or_default())
     }
 
-    fn first_allowance(&self, slot: &Slot) -> Duration {
-        let further = self.reserve * u32::from(slot.covers_fast_steps);
-        self.time_left()
-            .min(self.allowance(0).saturating_add(further))
-    }
-
     /// The time for the next search, if the waiting ones and `others` follow it.
     pub(crate) fn allowance(&self, others: u32) -> Duration {
         let (left, others) = (self.time_left(), self.waiting.saturating_add(others));
         let unreserved = left.saturating_sub(self.reserve.saturating_mul(others));
         unreserved.max(left / others.saturating_add(1))
+    }
+}
+
+/// Limits a further query of a check, if the first one has a decisive violation.
+fn follow_first(slots: &mut [Slot], index: usize) {
+    let Slot {
+        query,
+        answer: Some((Ok(search), _)),
+    } = &slots[0]
+    else {
+        return;
+    };
+    let mut decisive = query
+        .hints
+        .demand
+        .decisive
+        .iter()
+        .map(|id| id.id(&query.model.program));
+    if index > 0 && decisive.any(|id| search.verdict(id).counterexample().is_some()) {
+        let demand = &mut slots[index].query.hints.demand;
+        demand.states_left = Some(demand.states_after_failure);
     }
 }
 
@@ -339,8 +351,6 @@ mod tests {
     fn simulate(timeout: u64, needs: &[u64]) -> (Vec<bool>, u64) {
         let file = fencepost_catalogue::get("study-guide").unwrap();
         let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
-        // A single search for each plan.
-        let plan = plan.rewritten(fencepost_loader::without_lockstep, plan.properties.clone());
         let plans = (0..needs.len()).map(|index| {
             let mut plan = plan.clone();
             // The number of properties tells the searches apart.

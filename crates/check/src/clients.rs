@@ -6,7 +6,7 @@ use fencepost_document::SpecError;
 use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override};
 use fencepost_search::meter::Meter;
 use fencepost_search::views::{self, ViewFindings};
-use fencepost_search::{Failure, Limit, Limits};
+use fencepost_search::{Failure, Limit, Limits, Steps};
 use fencepost_semantics::property::CheckSet;
 
 /// The configurations that differ only in their number of clients.
@@ -126,10 +126,15 @@ impl ClientFamily {
     pub(super) fn prove(
         &self,
         asked: CheckSet,
+        steps: Steps,
         limits: &Limits,
         meter: &Meter,
     ) -> Result<ViewFindings, Failure> {
-        let program = |count| Some(self.member(count).ok()?.0.program);
+        let program = |count| {
+            self.member(count)
+                .ok()
+                .map(|(model, _)| steps.of(&model.program))
+        };
         views::prove(&program, asked, limits, meter)
     }
 }

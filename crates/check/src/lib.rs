@@ -28,7 +28,6 @@ mod notice;
 mod older_files;
 mod options;
 mod order;
-mod pace;
 mod passing;
 mod place;
 mod plan;

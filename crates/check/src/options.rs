@@ -24,6 +24,8 @@ pub struct Options {
     pub deny_warnings: bool,
     pub try_faults: bool,
     pub fixes: WantedFixes,
+    /// Whether a check that has failed may leave its expensive properties unknown.
+    pub ends_after_failure: bool,
 }
 
 /// Which configurations of a model are checked.
@@ -122,6 +124,9 @@ impl Options {
             plan.compare.clone_from(&self.compare);
             self.check_accepted(plan)?;
             plan.accept(&self.accept);
+            if self.ends_after_failure {
+                plan.end_after_failure();
+            }
         }
         Ok(plans)
     }

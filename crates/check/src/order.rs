@@ -1,10 +1,8 @@
 //! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
 //!
-//! 1. The plan's own queries run. In ticks they are in lockstep, which finds the simplest
-//!    counterexamples.
+//! 1. The driver answers the plan's own queries.
 //! 2. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
-//! 3. Both steps are repeated with [faster steps](crate::pace), for all that has no counterexample.
-//! 4. What fails in an older file is checked again by the rules of its format.
+//! 3. What fails in an older file is checked again by the rules of its format.
 
 use std::sync::Arc;
 
@@ -12,11 +10,11 @@ use fencepost_search::Limits;
 use fencepost_search::meter::Purpose;
 
 use crate::budget::Budget;
-use crate::older_files::changed_rules;
+use crate::older_files::{changed_rules, lockstep};
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
-use crate::{any_clients, harmless, pace};
+use crate::{any_clients, harmless};
 
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
@@ -26,14 +24,14 @@ type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
 
 fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
     let spent_before = budget.spent_states();
-    let mut results = at_each_pace(budget, plans, round)?;
+    let mut results = or_in_lockstep(budget, plans, round)?;
     for (plan, result) in plans.iter().zip(&mut results) {
         if plan.predates_format_8() {
             changed_rules::waive(plan, result, |older| {
                 let plans = [Arc::new(
                     older.metered(&plan.meter, Some(Purpose::OlderRules)),
                 )];
-                let again = |budget: &mut Budget| at_each_pace(budget, &plans, round);
+                let again = |budget: &mut Budget| or_in_lockstep(budget, &plans, round);
                 Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
             })?;
         }
@@ -42,24 +40,34 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     Ok(results)
 }
 
-fn at_each_pace<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
-    let spent_before = budget.spent_states();
+/// An older file can pass by its proofs in lockstep.
+fn or_in_lockstep<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
+    let spent = budget.spent_states();
+    let older = plans.iter().filter(|plan| plan.may_pass_in_lockstep());
+    budget.release(older.clone().map(|_| 1).sum());
+    // A timeout could leave no time for them afterwards.
+    let early = older.filter(|_| budget.limits_time());
+    let early = Vec::from_iter(early.map(|plan| lockstep::plan(plan, plan.properties.clone())));
+    let mut early = budget
+        .with_further(&early, spent, |budget| round(budget, &early))?
+        .into_iter();
     let mut results = round(budget, plans)?;
-    let (open, faster): (Vec<_>, Vec<_>) = results
-        .iter_mut()
-        .filter_map(|first| pace::second_plan(first).map(|plan| (first, Arc::new(plan))))
-        .unzip();
-    budget.release(
-        plans
-            .iter()
-            .map(|plan| u32::from(plan.needs_second_search()))
-            .sum(),
-    );
-    let second = budget.with_further(&faster, spent_before, |budget| round(budget, &faster))?;
-    for (first, second) in open.into_iter().zip(second) {
-        pace::merge(first, second);
+    for (plan, result) in plans.iter().zip(&mut results) {
+        if plan.may_pass_in_lockstep() {
+            let mut slower = early.next();
+            if slower.is_none()
+                && let Some(again) = lockstep::plan_after(plan, result)
+            {
+                let again = [again];
+                slower = budget
+                    .with_further(&again, spent, |budget| round(budget, &again))?
+                    .pop();
+            }
+            slower
+                .into_iter()
+                .for_each(|slower| lockstep::merge(plan, result, slower));
+        }
     }
-    results.iter_mut().for_each(pace::note_settled);
     Ok(results)
 }
 

@@ -9,8 +9,9 @@ use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, ExpectedVerdict, Model, ModelFile, Settings, VariantKind, described,
 };
-use fencepost_search::Hints;
+use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
+use fencepost_search::{Demand, Hints, Steps};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -65,8 +66,18 @@ pub struct CheckPlan {
     pub(crate) compare: Option<String>,
     /// How the built-in properties are decided.
     pub(super) method: Method,
+    pub(crate) steps: Steps,
+    /// Present if one violation can be answer enough.
+    pub(crate) early_end: Option<EarlyEnd>,
     /// Lists its searches, and those of the plans that are derived from it.
     pub(crate) meter: Meter,
+}
+
+/// After a violation of one of these properties, the others get only so many states.
+#[derive(Clone, Debug)]
+pub(crate) struct EarlyEnd {
+    pub(crate) decisive: Vec<PropertyId>,
+    pub(crate) states: usize,
 }
 
 /// The condition under which a check passes.
@@ -85,6 +96,7 @@ impl CheckPlan {
         let mut queries = Query::all(&self.model, &self.properties);
         for query in &mut queries {
             query.hints.meter = self.meter.part(None);
+            (query.steps, query.hints.demand) = (self.steps, self.demand(query));
             let is_built_in = query.model.program.properties.selected.is_none();
             if is_built_in || matches!(self.method, Method::Local) {
                 query.method = self.method.clone();
@@ -93,9 +105,39 @@ impl CheckPlan {
         queries
     }
 
-    /// Whether its proofs need the search with faster steps.
-    pub(super) fn needs_second_search(&self) -> bool {
-        could_be_faster(&self.model.program)
+    fn demand(&self, query: &Query) -> Demand {
+        let checks = |is_meant: &dyn Fn(PropertyId) -> bool| {
+            query
+                .checks()
+                .filter(|check| is_meant(check.id(&query.model.program)))
+        };
+        let end = self.early_end.as_ref();
+        Demand {
+            decisive: checks(&|id| end.is_some_and(|end| end.decisive.contains(&id))),
+            states_after_failure: end.map_or(0, |end| end.states),
+            optional: checks(&|id| !self.asked_by_name && !self.expected.contains(&id)),
+            ..Demand::default()
+        }
+    }
+
+    /// Lets the check end soon after it has failed. An older file may still be forgiven.
+    pub(crate) fn end_after_failure(&mut self) {
+        let mut decisive = self.properties.clone();
+        decisive.retain(|id| {
+            self.requires(*id)
+                && !id.is_goal(&self.model.program)
+                && self.harmless_if(*id).is_none()
+        });
+        let states = AFTER_FAILURE;
+        self.early_end = (!self.asked_by_name && !self.predates_format_8())
+            .then_some(EarlyEnd { decisive, states });
+    }
+
+    /// Whether faster steps can change a verdict, but need not fail a file of this format.
+    pub(super) fn may_pass_in_lockstep(&self) -> bool {
+        self.predates_format_8()
+            && self.steps == Steps::Faster
+            && could_be_faster(&self.model.program)
     }
 
     pub(super) fn predates_format_8(&self) -> bool {
@@ -121,7 +163,7 @@ impl CheckPlan {
     }
 
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
-    /// clients counts as one more, and so do faster steps.
+    /// clients counts as one more, and so does lockstep in an older file.
     pub(super) fn search_count(&self) -> usize {
         let others = self
             .properties
@@ -131,7 +173,7 @@ impl CheckPlan {
         others
             + usize::from(others == 0 || others < self.properties.len())
             + usize::from(self.any_clients.is_some())
-            + usize::from(self.needs_second_search())
+            + usize::from(self.may_pass_in_lockstep())
     }
 
     /// Tolerates violations of these properties, unless expectations are checked.

@@ -197,6 +197,8 @@ impl<'a> Request<'a> {
             any_clients: None,
             file: None,
             compare: None,
+            steps: fencepost_search::Steps::Faster,
+            early_end: None,
             method: Method::Ordinary,
             meter: Default::default(),
             model,

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use fencepost_document::collections::OrderBy;
+use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
-use fencepost_search::{Limit, Statistics, Undecided, Verdict};
+use fencepost_search::{Limit, Statistics, Steps, Undecided, Verdict};
 use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
@@ -35,8 +36,8 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub(crate) any_clients: Option<AnyClients>,
-    /// The second check, without lockstep. The verdicts that it changes are in `properties` too.
-    pub(crate) with_fast_steps: Option<Box<CheckResult>>,
+    /// A model error that only warns, because the format of the file promised lockstep.
+    pub(crate) error_with_fast_steps: Option<RuntimeError>,
     /// Empty unless a fix was searched for.
     pub(crate) advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
@@ -91,7 +92,7 @@ impl CheckResult {
             searches,
             error: None,
             any_clients: None,
-            with_fast_steps: None,
+            error_with_fast_steps: None,
             advice: Advice::default(),
             compared: None,
             fault_table: None,
@@ -121,11 +122,6 @@ impl CheckResult {
     pub(super) fn extend(&mut self, other: CheckResult) {
         self.searches.extend(other.searches);
         self.properties.extend(other.properties);
-        match (&mut self.with_fast_steps, other.with_fast_steps) {
-            (Some(own), Some(other)) => own.extend(*other),
-            (own @ None, other) => *own = other,
-            (Some(_), None) => {}
-        }
     }
 
     /// What was checked.
@@ -144,15 +140,13 @@ impl CheckResult {
     #[must_use]
     pub fn stopped_search(&self) -> Option<&Search> {
         let mut searches = self.searches.iter().map(Arc::as_ref);
-        let own = searches.find(|it| it.found.limit().is_some());
-        own.or_else(|| self.with_fast_steps.as_ref()?.stopped_search())
+        searches.find(|it| it.found.limit().is_some())
     }
 
     /// Whether Ctrl-C stopped a search.
     #[must_use]
     pub fn was_interrupted(&self) -> bool {
         self.limits().any(|it| it == Limit::Interrupted)
-            || self.with_fast_steps.iter().any(|it| it.was_interrupted())
     }
 
     /// The limits that stopped searches.
@@ -162,7 +156,6 @@ impl CheckResult {
         let assumed = undecided.map(|it| it.search.assumed.as_ref()?.found.limit());
         own.chain(assumed)
             .chain(self.any_clients.iter().map(|it| it.limit))
-            .chain(self.with_fast_steps.iter().map(|it| it.cut_off()))
             .flatten()
     }
 }
@@ -189,8 +182,8 @@ pub impl CheckResult {
         &self.searches
     }
 
-    fn with_fast_steps(&self) -> Option<&CheckResult> {
-        self.with_fast_steps.as_deref()
+    fn error_with_fast_steps(&self) -> Option<&RuntimeError> {
+        self.error_with_fast_steps.as_ref()
     }
 
     fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
@@ -215,7 +208,7 @@ pub impl CheckResult {
         self.limits().next()
     }
 
-    /// The sum over all searches, except those with faster steps.
+    /// The sum over all searches.
     fn statistics(&self) -> Statistics {
         let each = self.searches.iter().map(|it| it.found.statistics);
         let further = self.any_clients.iter().map(|it| it.statistics);
@@ -236,7 +229,6 @@ pub impl CheckResult {
         let searched = self.searches.iter().flat_map(|it| it.bounds());
         let bounds = self.plan.model.bounds().into_iter().chain(searched);
         let bounds = bounds.chain(self.any_clients.iter().flat_map(|it| it.bounds.clone()));
-        let bounds = bounds.chain(self.with_fast_steps.iter().flat_map(|it| it.bounds()));
         bounds.collect::<IndexSet<_>>().into_iter().collect()
     }
 }
@@ -252,6 +244,9 @@ impl PropertyResult {
             search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
             clients: None,
         };
+        if row.needs_fast_steps() {
+            Arc::make_mut(&mut row.plan).model.program = Steps::Faster.of(&plan.model.program);
+        }
         let assumed = search.assumed_verdict(id);
         let mut evidence = Evidence {
             assumed: assumed.as_ref(),
@@ -332,6 +327,16 @@ impl PropertyResult {
     /// The model in which the counterexample replays.
     pub fn model(&self) -> &Model {
         &self.search.query.model
+    }
+
+    /// Whether its counterexample or example has steps that take less than a tick.
+    pub fn needs_fast_steps(&self) -> bool {
+        self.verdict.counterexample().is_some() && has_fast_steps(&self.model().program)
+    }
+
+    /// Whether it is unknown only because the check had failed already.
+    pub fn is_skipped(&self) -> bool {
+        self.verdict == Verdict::Unknown(Undecided::Skipped)
     }
 
     /// Its key in searches and traces.

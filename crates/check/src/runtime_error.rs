@@ -1,12 +1,15 @@
 //! Replays a failed search in the interpreter to report a model error with its source location and path.
 
 use fencepost_document::SpecError;
+use fencepost_language::pace::could_be_faster;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::interpreter::{Event, EventKind, ModelError, Product, StoppedTime};
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::{Trace, time};
+
+use crate::verdict_words::needed_pace;
 
 /// A model error found during the search, such as a value out of range or an ordering on `none`.
 #[derive(Clone, Debug)]
@@ -24,8 +27,20 @@ impl RuntimeError {
         if failure.cause != Cause::Model {
             return None;
         }
-        let product = Product::new(&model.program, CheckSet::selected_in(&model.program).into());
-        let (error, path) = match replay(&product, &failure.choices) {
+        let end_in = |model: &Model| {
+            let product =
+                Product::new(&model.program, CheckSet::selected_in(&model.program).into());
+            (replay(&product, &failure.choices), product)
+        };
+        let (end, product) = end_in(model);
+        // A path that leads to no error in lockstep comes from the search with faster steps.
+        if matches!(end, End::Unexplained) && could_be_faster(&model.program) {
+            let faster = fencepost_loader::without_lockstep(model);
+            if !matches!(end_in(&faster), (End::Unexplained, _)) {
+                return RuntimeError::of(failure, &faster);
+            }
+        }
+        let (error, path) = match end {
             End::Failed(event, error) => {
                 let trace = Trace::of_choices(&product, &failure.choices, None);
                 let (mut path, last) =
@@ -62,6 +77,7 @@ impl RuntimeError {
                 describe_path(&Trace::of_choices(&product, &failure.choices, None)),
             ),
         };
+        let error = error.help(needed_pace(&model.program));
         Some(RuntimeError { error, path })
     }
 

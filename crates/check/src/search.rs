@@ -10,7 +10,7 @@ use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
     Abort, Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Pass,
-    Stop, Task, Undecided, Until, Verdict, driver,
+    Steps, Stop, Task, Undecided, Until, Verdict, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -29,6 +29,7 @@ pub struct Query {
     pub properties: Vec<PropertyId>,
     pub(super) method: Method,
     pub(super) hints: Hints,
+    pub(super) steps: Steps,
 }
 
 /// How a [`Query`] is answered.
@@ -96,7 +97,7 @@ impl Query {
     ) -> Result<Search, Failure> {
         let begin = Instant::now();
         let views = on_process_0(engine.cluster(), || {
-            family.prove(self.checks(), limits, &self.hints.meter)
+            family.prove(self.checks(), self.steps, limits, &self.hints.meter)
         })??;
         let mut findings = Findings::default();
         findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
@@ -113,19 +114,19 @@ impl Query {
         engine: &dyn Engine,
         limits: &Limits,
     ) -> Result<Search, Failure> {
-        let Method::Refuting(hints) = &self.method else {
-            let (task, until) = (self.keyed_task(), Until::AllViolated);
-            let checked = driver::check_with(engine, &task, until, &self.hints, limits)?;
-            return self.confirmed(checked, engine.cluster(), limits);
-        };
-        let hints = Hints {
-            needs_fast_steps: self.hints.needs_fast_steps,
-            meter: self.hints.meter.clone(),
-            ..hints.clone()
-        };
-        let checked = driver::refute(engine, &self.keyed_task(), &hints, limits)?;
+        let (mut hints, mut until) = (self.hints.clone(), Until::AllViolated);
+        if let (Method::Refuting(own), Some(_)) = (&self.method, &self.model.program.timing) {
+            hints = Hints {
+                meter: hints.meter,
+                ..own.clone()
+            };
+            until = Until::AnyViolated;
+        }
+        let task = self.keyed_task();
+        let checked = driver::check_with(engine, &task, self.steps, until, &hints, limits)?;
         let mut search = self.confirmed(checked, engine.cluster(), limits)?;
-        if search.found.limit().is_none() && !search.found.violations.is_empty() {
+        let is_refuted = search.found.limit().is_none() && !search.found.violations.is_empty();
+        if until == Until::AnyViolated && is_refuted {
             let open = search.found.open();
             search
                 .query
@@ -188,6 +189,7 @@ pub impl Query {
             properties,
             method: Method::Ordinary,
             hints: Hints::default(),
+            steps: Steps::AsGiven,
         }
     }
 

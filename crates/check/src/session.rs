@@ -182,13 +182,16 @@ impl Session {
         })
     }
 
-    /// Checks one plan. `max_states` gets each query, its limits, and the states of the plan's
-    /// earlier searches. That limit must always stop a search at the same point, so a single
+    /// Checks one plan. `max_states` gets the limits of each query, and the states of the plan's
+    /// earlier searches. What holds in lockstep may get `after_lockstep` instead.
+    ///
+    /// That limit must always stop a search at the same point, so a single
     /// process gives a model in ticks one thread.
     pub(crate) fn check_repeatably(
         &mut self,
         plan: CheckPlan,
-        max_states: &dyn Fn(&Query, &Limits, usize) -> usize,
+        max_states: &dyn Fn(&Limits, usize) -> usize,
+        after_lockstep: Option<usize>,
     ) -> Result<CheckResult, SearchError> {
         let mut engine = match self.backend {
             Backend::Fast(engine) => engine,
@@ -199,8 +202,10 @@ impl Session {
         }
         let mut spent = 0;
         self.budget.run_one(plan, |query, limits| {
-            let limits = limited(limits, max_states(query, limits, spent));
             let mut query = query.clone();
+            query.hints.demand.limit_after_lockstep =
+                after_lockstep.and_then(|states| limited(limits, states).states);
+            let limits = limited(limits, max_states(limits, spent));
             query.hints.finishes_levels = true;
             query.hints.counts_comparisons = true;
             let answer = match &self.backend {
@@ -232,14 +237,17 @@ impl Session {
             options.deny_warnings,
             options.fixes,
             options.try_faults,
+            options.ends_after_failure,
         );
-        let (accept, deny_warnings, fixes, try_faults) = on_process_0(Some(cluster), || own)
-            .map_err(|failure| (failure, plans[0].model.clone()))?;
+        let (accept, deny_warnings, fixes, try_faults, ends_after_failure) =
+            on_process_0(Some(cluster), || own)
+                .map_err(|failure| (failure, plans[0].model.clone()))?;
         Ok(Some(Options {
             accept: accept.iter().map(|name| name.as_str().into()).collect(),
             deny_warnings,
             fixes,
             try_faults,
+            ends_after_failure,
             ..options.clone()
         }))
     }

@@ -4,6 +4,7 @@
 //! bug had been proved.
 
 use fencepost_document::wording::joined;
+use fencepost_language::pace;
 use fencepost_language::program::Program;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -78,4 +79,12 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
     let impossible = (!impossible.is_empty()).then(|| joined(impossible, "and") + IMPOSSIBLE);
     let others = (!others.is_empty()).then(|| joined(others, "and"));
     Vec::from_iter(impossible.into_iter().chain(others)).join(", and ")
+}
+
+/// For a counterexample or a model error that no search in lockstep has found.
+pub fn needed_pace(program: &Program) -> Option<&'static str> {
+    pace::has_fast_steps(program).then(|| match pace::measures_time(program) {
+        true => "This needs steps that take less than a tick, which is no fault.",
+        false => "This needs one client or thread to overtake another, which is no fault.",
+    })
 }

@@ -187,13 +187,12 @@ impl Content {
                     None => fencepost_report::annotations::obstacle(row),
                 },
             };
-            // A property that was searched at both paces belongs to the search that has decided it.
-            let product = match check.with_fast_steps() {
-                Some(_) => {
-                    let decided = CheckSet::from_iter(rows.clone().map(PropertyResult::check));
-                    Product::new(&search.query.model.program, decided.into())
-                }
-                None => search.product(),
+            // In ticks, a property belongs to the search that has its counterexample.
+            let program = &search.query.model.program;
+            let decided = CheckSet::from_iter(rows.clone().map(PropertyResult::check));
+            let product = match program.timing {
+                None => Product::new(program, decided.into()),
+                Some(_) => search.product(),
             };
             (product, rows.map(item).collect())
         });

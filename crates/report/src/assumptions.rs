@@ -41,9 +41,7 @@ impl Assumptions {
         let starvation = check.properties().get(&PropertyId::Starvation);
         let mut all =
             Assumptions::of(starvation.map_or(&check.plan().model, PropertyResult::model));
-        if let Some(second) = check.with_fast_steps() {
-            all.pace = paces(&second.plan().model.program);
-        }
+        all.pace = paces(&fencepost_search::Steps::Faster.of(&check.plan().model.program));
         if let Some(any) = check.any_clients() {
             all.clients_vary = true;
             all.rules.extend(any.views.assumptions.iter().cloned());

@@ -88,6 +88,9 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         assumed.extend(semantic_rules::annotated(&check.plan().model));
     } else if let Some(limit) = check.cut_off() {
         scope.push(format!("Other properties may fail too, beyond {limit}."));
+    } else if check.rows().any(PropertyResult::is_skipped) {
+        scope
+            .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
     }
     if check.plan().asked_by_name && check.conclusion() == Conclusion::Holds {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
@@ -121,6 +124,9 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         commands.extend(pass::commands(check, invocation));
     }
     commands.extend(fix::commands(check, None, invocation));
+    if check.rows().any(PropertyResult::is_skipped) {
+        commands.push(invocation.verbose(check.plan()));
+    }
     let shown = finding::first_drawn(check).map(|it| it.id);
     if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
         commands.push(format!("{} explain {id}", invocation.program));
@@ -210,14 +216,7 @@ pub(super) fn covered(check: &CheckResult) -> String {
     }
     let bounds = check.bounds();
     let findings = || check.searches().iter().map(|it| it.found());
-    let is_first_complete = findings().all(|it| it.limit().is_none());
-    let second = check.with_fast_steps().filter(|_| is_first_complete);
-    if let Some(limit) = second.and_then(CheckResult::cut_off) {
-        return format!(
-            "Every schedule in lockstep was explored, but the search with faster steps was CUT OFF by {limit}"
-        );
-    }
-    if let Some(error) = second.and_then(|it| it.model_error()) {
+    if let Some(error) = check.error_with_fast_steps() {
         return format!(
             "Every schedule in lockstep was explored, but the search with faster steps ends in a model error: {}",
             error.error.title()
@@ -237,6 +236,9 @@ pub(super) fn covered(check: &CheckResult) -> String {
 
         None if check.rows().next().is_none() => "No property was checked".to_string(),
 
+        None if check.rows().any(PropertyResult::is_skipped) => {
+            format!("The search stopped soon after the check had failed{within}")
+        }
         None if check
             .rows()
             .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>

@@ -22,6 +22,11 @@ impl Invocation {
         self.with_accepted("check", plan, plan.named_properties()) + " --try-faults"
     }
 
+    /// The same check, which decides every property.
+    pub(super) fn verbose(&self, plan: &CheckPlan) -> String {
+        self.with_accepted("check", plan, &[]) + " --verbose"
+    }
+
     /// The command that records the verdicts of the plan's variant.
     pub(super) fn save_expect(&self, plan: &CheckPlan) -> String {
         self.command("check", plan, &[]) + " --save-expect"

@@ -7,8 +7,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
-    let last = check.with_fast_steps().unwrap_or(check);
-    let Some(first) = last.searches().first().or(check.searches().first()) else {
+    let Some(first) = check.searches().first() else {
         return Vec::new();
     };
     let model = &first.query.model;

@@ -10,7 +10,6 @@ use fencepost_trace::timeline::View;
 
 use crate::annotations::advice;
 use crate::options::wrapped;
-use crate::pace;
 
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
     let view = View {
@@ -25,7 +24,7 @@ fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanatio
     });
     explanation
         .notes
-        .extend(pace::needed(trace.program()).map(String::from));
+        .extend(fencepost_check::verdict_words::needed_pace(trace.program()).map(String::from));
     explanation
 }
 

@@ -5,22 +5,16 @@ use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
-use fencepost_search::Verdict;
+use fencepost_search::{Steps, Undecided, Verdict};
 use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
 /// For a sweep of a model that asks for lockstep.
 pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per tick.";
 
-/// The program in which the properties were decided.
-fn searched(check: &CheckResult) -> &Program {
-    let last = check.with_fast_steps().unwrap_or(check);
-    &last.plan().model.program
-}
-
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
-    let program = searched(check);
+    let program = &Steps::Faster.of(&check.plan().model.program);
     let threads = || (0..).take(program.threads.len());
     let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
     let mut phrases = Vec::from_iter(bounds.iter().flatten().map(|bound| {
@@ -75,7 +69,7 @@ fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
 /// The warning for a verdict that passes only in lockstep, without a full stop. `obstacle` is why it is unknown.
 pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String {
     let reason = match &row.verdict {
-        _ if !pace::has_fast_steps(&row.model().program) => {
+        Verdict::Unknown(Undecided::NotSearched) => {
             " (that search ends in a model error)".to_owned()
         }
         Verdict::Unknown(why) => format!(" ({})", obstacle.unwrap_or(why.to_string())),
@@ -89,12 +83,4 @@ pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String 
         row.predicate(),
         row.plan.model.format.number,
     )
-}
-
-/// For a counterexample or a model error that no search in lockstep has found.
-pub(super) fn needed(program: &Program) -> Option<&'static str> {
-    pace::has_fast_steps(program).then(|| match pace::measures_time(program) {
-        true => "This needs steps that take less than a tick, which is no fault.",
-        false => "This needs one client or thread to overtake another, which is no fault.",
-    })
 }

@@ -34,6 +34,8 @@ pub struct Pass {
     /// The search may also end with the first cost at which it has more states, and is then
     /// [answered](crate::Stop::Answered).
     pub enough_states: Option<usize>,
+    /// If one of these properties is violated, and the states have doubled since, this many are enough.
+    pub urgent: (CheckSet, usize),
     /// Whether a violated liveness property gets its lasso. Otherwise it may stay [open](Findings::open).
     pub builds_lassos: bool,
     /// Whether a violation of safety gets its path. Otherwise it may stay
@@ -65,6 +67,7 @@ impl Pass {
             asked: carrier::resolve_all(&task.program, task.asked),
             until: Until::Complete,
             enough_states: None,
+            urgent: Default::default(),
             builds_lassos: true,
             builds_paths: true,
             derives_promises: true,
@@ -83,13 +86,6 @@ impl Pass {
             asked,
             ..self.clone()
         }
-    }
-
-    /// The same search of an over-approximation, whose violations are of no concern to the user.
-    pub(crate) fn widened(&self, program: Program, reason: &'static str) -> Pass {
-        let mut pass = self.clone().because(reason);
-        (pass.program, pass.hints.observer) = (Arc::new(program), None);
-        pass
     }
 
     /// The asked safety properties.
@@ -137,7 +133,7 @@ impl Pass {
 pub enum Until {
     /// Only when no state is left.
     Complete,
-    /// Once every asked property is violated. Only a complete search finds a lasso.
+    /// Once every asked property is violated.
     AllViolated,
     /// Once any property is violated.
     AnyViolated,

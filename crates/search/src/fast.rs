@@ -15,7 +15,7 @@ use web_time::Instant;
 use crate::cancel::{Deadline, GRACE};
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure, INTERNAL_ERROR};
-use crate::findings::{Findings, Stop};
+use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 use crate::parallel::cluster::{ClusterSession, on_process_0};
 use crate::parallel::{Goal, Model, ParallelSearch};
@@ -185,7 +185,10 @@ impl Fast {
         }
         let findings = findings.map_err(|failure| locate_error(pass, failure))?;
         let findings = findings.unwrap_or_default();
-        if pass.builds_lassos && findings.stop == Stop::Complete && !findings.open().is_empty() {
+        let mut doubts = findings.undecided.values();
+        let is_asymmetric = doubts.any(|why| *why == Undecided::Unconfirmed)
+            || findings.stop == Stop::Complete && !findings.open().is_empty();
+        if pass.builds_lassos && is_asymmetric {
             return Err(Restart::AsymmetricCycle.into());
         }
         Ok(with_observations(findings, pass, &compiled))
@@ -216,7 +219,7 @@ fn inexact_class(pass: &Pass, compiled: &Compiled) -> Option<ClassId> {
 /// Adds the cutoffs and the coverage, which the compiled model records while it runs.
 fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -> Findings {
     findings.cutoffs.extend(compiled.cutoffs().met());
-    if findings.stop == Stop::Complete {
+    if findings.limit().is_none() {
         let taken = compiled.coverage();
         findings.without_subject = compiled.without_subject().checks();
         findings.unfenced = compiled.system().monitors.subjects().unfenced();

@@ -36,12 +36,12 @@ pub struct Findings {
     /// Whether a timed search with every reduction has left progress open, so that repeating it
     /// for progress alone would be in vain.
     pub needs_fewer_reductions: bool,
+    /// Whether merged wake-ups have led a timed search to spurious violations of safety.
+    pub separates_wakeups: bool,
     /// Whether some counterexample may not have the fewest faults and steps.
     pub may_be_suboptimal: bool,
     /// The properties that a complete search found no violation of. Only these can be proved.
     pub unviolated: CheckSet,
-    /// Those of them for which that search had faster steps, although the program is in lockstep.
-    pub with_fast_steps: CheckSet,
     /// The properties whose searches had all ended before a limit stopped the rest.
     pub finished: CheckSet,
     /// The properties that are neither violated nor unviolated, where the cause is known.
@@ -52,9 +52,9 @@ pub struct Findings {
     pub bounds: Vec<Bound>,
     /// Why the search ended.
     pub stop: Stop,
-    /// Code coverage, after a complete search.
+    /// Code coverage. An engine may also report what an incomplete search has covered.
     pub coverage: Option<Coverage>,
-    /// The properties whose [subject](Subjects) never occurred in a complete search.
+    /// The properties whose [subject](Subjects) never occurred there.
     pub without_subject: CheckSet,
     /// Present if a complete search of `stale-overwrite` has shown no fence for blind writes.
     pub unfenced: Option<Unfenced>,
@@ -110,6 +110,8 @@ pub enum Undecided {
     NotSearched,
     /// It is proved for some numbers of clients, but all were asked for.
     AnyClients,
+    /// Another property is violated, which was answer enough.
+    Skipped,
 }
 
 impl Undecided {
@@ -150,6 +152,7 @@ impl Undecided {
                 "notices were merged; use `search::explore`, which confirms such proofs"
             }
             Undecided::AnyClients => "it is proved only for some numbers of clients",
+            Undecided::Skipped => "the search stopped, because the check has failed already",
             Undecided::NotSearched => "no complete search has checked this property",
         })
     }
@@ -231,9 +234,9 @@ impl Findings {
             sketch: _,
             longest_pause,
             needs_fewer_reductions,
+            separates_wakeups,
             may_be_suboptimal,
             unviolated,
-            with_fast_steps,
             finished,
             undecided,
             cutoffs,
@@ -251,9 +254,9 @@ impl Findings {
         self.sketches.extend(sketches);
         self.longest_pause = self.longest_pause.or(longest_pause);
         self.needs_fewer_reductions |= needs_fewer_reductions;
+        self.separates_wakeups |= separates_wakeups;
         self.may_be_suboptimal |= may_be_suboptimal;
         self.unviolated = self.unviolated.union(unviolated);
-        self.with_fast_steps = self.with_fast_steps.union(with_fast_steps);
         self.finished = self.finished.union(finished);
         self.undecided.extend(undecided);
         self.cutoffs.extend(cutoffs);
@@ -281,7 +284,6 @@ impl Findings {
                 .filter_map(|it| Some((key(*it.0)?, it.1.clone())))
                 .collect(),
             unviolated: set(self.unviolated),
-            with_fast_steps: set(self.with_fast_steps),
             finished: set(self.finished),
             undecided: undecided
                 .filter_map(|it| Some((key(*it.0)?, *it.1)))
@@ -297,6 +299,19 @@ impl Findings {
             statistics: Statistics::default(),
             coverage: None,
             ..self
+        }
+    }
+
+    /// What a search has learnt about its program, apart from its properties.
+    pub(crate) fn without_verdicts(&self) -> Findings {
+        Findings {
+            sketches: self.sketches.clone(),
+            longest_pause: self.longest_pause,
+            needs_fewer_reductions: self.needs_fewer_reductions,
+            separates_wakeups: self.separates_wakeups,
+            cutoffs: self.cutoffs.clone(),
+            bounds: self.bounds.clone(),
+            ..Findings::default()
         }
     }
 

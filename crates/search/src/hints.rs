@@ -1,4 +1,4 @@
-//! What a caller hands to a search, beside its task. None of it changes a verdict.
+//! What a caller hands to a search, beside its task. None of it can give a proof.
 
 use std::fmt;
 use std::panic::RefUnwindSafe;
@@ -20,9 +20,10 @@ pub struct Hints {
     pub sketch: Option<Arc<Sketch>>,
     /// The pauses to which a proof of safety is extended, as [`longest_pause`](crate::Findings::longest_pause).
     pub pauses: Option<PauseRange>,
-    /// Whether the caller needs the proofs for faster steps too. A large search then tries that
-    /// program first, and lists [what it has proved](crate::Findings::with_fast_steps).
-    pub needs_fast_steps: bool,
+    /// How complete the answer must be.
+    pub demand: Demand,
+    /// See [`Findings::separates_wakeups`](crate::Findings::separates_wakeups).
+    pub separates_wakeups: bool,
     /// See [`Findings::needs_fewer_reductions`](crate::Findings::needs_fewer_reductions).
     pub needs_fewer_reductions: bool,
     /// Whether the limit on states waits for the end of a level, so that any number of processes
@@ -34,6 +35,24 @@ pub struct Hints {
     pub observer: Option<Observer>,
     /// Where each search is listed.
     pub meter: Meter,
+}
+
+/// A zone takes about as long as this many states.
+pub const STATES_PER_ZONE: usize = 20;
+
+/// What may stay unknown. The default asks for every verdict.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Demand {
+    /// One violation among these is answer enough.
+    pub decisive: CheckSet,
+    /// What all other properties get after it.
+    pub states_after_failure: usize,
+    /// What is left of that, once there is such a violation.
+    pub states_left: Option<usize>,
+    /// These get only a limited search for a violation, if a bound has made them unprovable.
+    pub optional: CheckSet,
+    /// Replaces the limit on states for the properties that hold in lockstep.
+    pub limit_after_lockstep: Option<usize>,
 }
 
 /// Gets counterexamples that are not confirmed yet, with the program in which they replay.

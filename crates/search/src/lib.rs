@@ -38,13 +38,13 @@ mod zones;
 
 pub use confirmation::confirm_in_time;
 pub use counterexample::Counterexample;
-pub use driver::{Checked, check};
+pub use driver::{Checked, Steps, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};
 pub use failure::{Cause, Failure, INTERNAL_ERROR};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
 pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
-pub use hints::{Hints, LongestPause, Observer, PauseRange, Sketch};
+pub use hints::{Demand, Hints, LongestPause, Observer, PauseRange, STATES_PER_ZONE, Sketch};
 pub use limits::{Limit, Limits, PROGRESS_OBSERVER, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;

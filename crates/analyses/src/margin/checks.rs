@@ -53,7 +53,9 @@ impl<'a, E> Checks<'a, E> {
         plan: CheckPlan,
         pauses: Option<PauseRange>,
     ) -> Result<Option<CheckResult>, E> {
+        let mut earlier = self.results.values().flat_map(CheckResult::searches);
         let hints = Hints {
+            separates_wakeups: earlier.any(|search| search.found().separates_wakeups),
             sketch: self.sketch.clone(),
             pauses,
             ..Hints::default()

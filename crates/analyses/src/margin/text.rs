@@ -202,8 +202,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         .all_checks()
         .chain(margin.data.iter().flat_map(|it| it.all_checks()))
         .filter(|it| Probe::of(it) == Probe::Passed);
-    let paces = proofs.flat_map(|check| [check].into_iter().chain(check.with_fast_steps()));
-    let searches = paces.flat_map(CheckResult::searches);
+    let searches = proofs.flat_map(CheckResult::searches);
     let bounds: IndexSet<_> = searches.flat_map(|it| it.found().all_bounds(&[])).collect();
     if !bounds.is_empty() {
         let bounds = printable(&Vec::from_iter(bounds).join("; "));

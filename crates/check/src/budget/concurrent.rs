@@ -10,7 +10,7 @@ use std::time::Duration;
 use fencepost_document::collections::OrderBy;
 use fencepost_search::{Limit, Limits};
 
-use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot};
+use super::{Answer, Budget, CheckPlan, CheckResult, Query, Slot, follow_first};
 
 /// As much as a main thread usually has.
 const STACK_BYTES: usize = 8 << 20;
@@ -38,6 +38,14 @@ impl Budget {
         let mut checks = self.slots(plans);
         let threads = threads.min(checks.iter().map(Vec::len).sum());
         if threads > 1 && self.limits.states.is_none() && self.limits.memory.is_none() {
+            // The size of the other searches can depend on this one's answer.
+            for slots in &mut checks {
+                if !slots[0].query.hints.demand.decisive.is_empty() {
+                    self.release(1);
+                    self.attempt(&mut slots[0], self.allowance(0), &mut &search)?;
+                    (1..slots.len()).for_each(|index| follow_first(slots, index));
+                }
+            }
             Schedule::new(self, &mut checks).run(threads, &search)?;
         }
         self.complete(plans, checks, &search)
@@ -93,11 +101,9 @@ impl<'a, E: Send> Schedule<'a, E> {
         loop {
             let (check, index) = self.queue.pop().filter(|_| self.failures.is_empty())?;
             let slots = &self.checks[check];
-            if !slots[..index].iter().any(Slot::has_error) {
+            if slots[index].answer.is_none() && !slots[..index].iter().any(Slot::has_error) {
                 self.budget.waiting = self.budget.waiting.saturating_sub(1);
-                let limits = self
-                    .budget
-                    .limits_for(self.budget.first_allowance(&slots[index]), None);
+                let limits = self.budget.limits_for(self.budget.allowance(0), None);
                 return Some(((check, index), slots[index].query.clone(), limits));
             }
         }

@@ -1,17 +1,22 @@
 //! [`Assessor`]: the verdicts of candidates, without checking a configuration twice.
 
 use fencepost_loader::Settings;
+use fencepost_search::STATES_PER_ZONE;
 use fencepost_search::meter::{Meter, Purpose};
+use fencepost_semantics::property::PropertyId;
 
 use super::effect::Assessments;
 use super::trials::Trials;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::{CheckPlan, CheckPlanExt, EarlyEnd};
 use crate::result::CheckResult;
 use crate::session::SearchError;
 
-/// A zone takes about as long as 20 states.
 pub(super) fn weight(plan: &CheckPlan) -> usize {
-    plan.model.program.timing.as_ref().map_or(1, |_| 20)
+    plan.model
+        .program
+        .timing
+        .as_ref()
+        .map_or(1, |_| STATES_PER_ZONE)
 }
 
 pub(super) struct Assessor<'a> {
@@ -45,13 +50,25 @@ impl<'a> Assessor<'a> {
     }
 
     /// The results for the plan's properties. `settings` are those of its configuration.
-    pub(super) fn check(&mut self, plan: &CheckPlan, settings: &Settings) -> Assessments {
+    /// After a violation among `decisive`, the others may be unfinished.
+    pub(super) fn check(
+        &mut self,
+        plan: &CheckPlan,
+        settings: &Settings,
+        decisive: Vec<PropertyId>,
+    ) -> Assessments {
         let key = (settings.clone(), plan.has_any_clients());
-        let mut same = self.done.iter().filter(|(known, _)| *known == key);
-        if let Some(assessments) = same.find_map(|(_, it)| it.only(&plan.properties)) {
-            return assessments;
+        let same = self.done.iter().filter(|(known, _)| *known == key);
+        let mut same = same.filter_map(|(_, known)| known.only(&plan.properties));
+        let is_refuted = |known: &Assessments| known.violated().any(|id| decisive.contains(&id));
+        if let Some(known) = same.find(|known| !known.has_ended_early || is_refuted(known)) {
+            return known;
         }
-        let trial = plan.clone().metered(&self.meter, Some(Purpose::Fix));
+        let mut trial = plan.clone().metered(&self.meter, Some(Purpose::Fix));
+        trial.early_end = Some(EarlyEnd {
+            decisive,
+            states: 0,
+        });
         let assessments = match self.trials.check(trial, weight(plan)) {
             Ok(Some(check)) => Assessments::of(&check),
             _ => Assessments::unfinished(&plan.properties),

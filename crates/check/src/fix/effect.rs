@@ -15,7 +15,7 @@ use crate::{CheckResult, PropertyResult, Status, is_harmless};
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
         match (&row.verdict, row.info().is_goal()) {
-            (Verdict::Unknown(_), _) if is_cut_off => Assessment::Unfinished,
+            (Verdict::Unknown(_), _) if is_cut_off || row.is_skipped() => Assessment::Unfinished,
             (Verdict::Unknown(_), _) => Assessment::Undecided,
             (Verdict::Reached(_), true) => Assessment::Holds,
             (Verdict::Violated(_) | Verdict::Reached(_), _) | (_, true) => Assessment::Violated,
@@ -51,6 +51,7 @@ pub(super) struct Assessments {
     /// The note that fails the check because of blind writes.
     unfenced: Option<PropertyId>,
     failing: Vec<PropertyId>,
+    pub(super) has_ended_early: bool,
 }
 
 impl Assessments {
@@ -65,6 +66,7 @@ impl Assessments {
         Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
+            has_ended_early: check.rows().any(PropertyResult::is_skipped),
             failing: check
                 .rows()
                 .filter(|row| would_fail(check, row))
@@ -83,6 +85,7 @@ impl Assessments {
             only_for: Vec::new(),
             unfenced: None,
             failing: Vec::new(),
+            has_ended_early: false,
         }
     }
 

@@ -14,7 +14,6 @@ mod selection;
 mod switches;
 mod trials;
 
-use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{Model, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -79,10 +78,8 @@ pub fn advise(
     let mut search = |plan, states: usize| {
         session.check_repeatably(
             plan,
-            &|query, _, spent| match has_fast_steps(&query.model.program) {
-                true => MAX_STATES_WITH_FAST_STEPS,
-                false => states.saturating_sub(spent),
-            },
+            &|_, spent| states.saturating_sub(spent),
+            Some(MAX_STATES_WITH_FAST_STEPS),
         )
     };
     let mut assessor = Assessor::new(checks, Trials::new(&mut search, effort));

@@ -29,7 +29,11 @@ pub(super) fn assess(
     let variant = plan.variant.as_deref();
     let paused = Request::new(file, &overrides, &harms).plan(variant).ok()?;
     assessor.begin_pauses();
-    let results = assessor.check(&paused, &file.settings(variant, &overrides).ok()?);
+    let results = assessor.check(
+        &paused,
+        &file.settings(variant, &overrides).ok()?,
+        harms.clone(),
+    );
     if results.violated().next().is_some() {
         return Some(Assessment::Violated);
     }

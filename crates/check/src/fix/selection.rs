@@ -145,7 +145,7 @@ fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> 
     if !goal.needed().all(|id| plan.properties.contains(&id)) {
         return Trial::Refuted;
     }
-    let after = assessor.check(plan, &candidate.settings);
+    let after = assessor.check(plan, &candidate.settings, goal.needed().collect());
     let mut before = own.assessments.clone();
     if goal.is_refuted(&before, &after) {
         return Trial::Refuted;
@@ -158,7 +158,7 @@ fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> 
     earlier.properties = before.missing(&earlier.model, &after);
     if !earlier.properties.is_empty() {
         before.extend(
-            &assessor.check(&earlier, &own.settings),
+            &assessor.check(&earlier, &own.settings, Vec::new()),
             &earlier.properties,
         );
         if goal.is_refuted(&before, &after) {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{Model, threads};
 use fencepost_oracle::Witness;
 use fencepost_search::meter::Purpose;
@@ -90,6 +91,9 @@ impl Search {
         let written = &self.query.model;
         let mut properties: Vec<PropertyId> = self.properties().collect();
         properties.retain(|id| may_lack_annotation(written, *id, &self.verdict(*id)));
+        // The rule for lockstep forgives these.
+        let is_faster = |other: &Arc<Search>| has_fast_steps(&other.query.model.program);
+        properties.retain(|id| !self.earlier_with(*id).is_some_and(is_faster));
         let assumed = properties
             .first()
             .and_then(|_| written.with_assumed_annotations());
@@ -163,7 +167,9 @@ impl Search {
         if properties.is_empty() {
             return Ok(None);
         }
-        Query::new(threads::enforced(&self.query.model), properties)
+        let mut query = Query::new(threads::enforced(&self.query.model), properties);
+        query.steps = self.query.steps;
+        query
             .metered(&self.query.hints.meter, Some(Purpose::ThreadAtWork))
             .search_as_written(&Local(engine), limits)
             .map(Some)

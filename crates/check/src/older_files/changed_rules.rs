@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use fencepost_language::failed_calls;
 use fencepost_loader::Model;
-use fencepost_search::Verdict;
+use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::plan::CheckPlan;
@@ -48,7 +48,7 @@ pub(crate) fn waive<E>(
 /// The properties that do not pass, although no limit has stopped their search.
 fn failures(result: &CheckResult) -> Vec<PropertyId> {
     let failed = result.rows().filter(|row| {
-        !row.status.passes() && !matches!(row.verdict, Verdict::Unknown(why) if why.is_limit())
+        !row.status.passes() && !matches!(row.verdict, Verdict::Unknown(why) if why.is_limit() || why == Undecided::Skipped)
     });
     failed.map(|row| row.id).collect()
 }

@@ -34,13 +34,7 @@ impl Query {
     }
 
     fn search_both_ways(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
-        let mut search = self.search_as_written(engine, limits)?;
-        // A cutoff that only faster steps meet may be waived, which needs the verdict in lockstep.
-        if !search.found.with_fast_steps.is_empty() && !search.found.cutoffs.is_empty() {
-            let mut query = self.clone();
-            query.hints.needs_fast_steps = false;
-            search = query.search_as_written(engine, limits)?;
-        }
+        let search = self.search_as_written(engine, limits)?;
         let assumed = search
             .with_assumed_annotations(engine, limits)?
             .map(Arc::new);

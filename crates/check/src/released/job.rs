@@ -145,6 +145,8 @@ pub impl Job {
             any_clients: None,
             file: None,
             compare: None,
+            steps: fencepost_search::Steps::Faster,
+            early_end: None,
             method: Method::Ordinary,
             meter: Default::default(),
             name: self.name.clone(),

@@ -2,14 +2,18 @@
 
 use std::sync::Arc;
 
+use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_search::{Cause, Counterexample, Engine, Failure, Findings, Limits, Verdict};
 use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::property::Property;
+use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_trace::Trace;
 
+use crate::older_files::lockstep;
 use crate::result::CheckResultExt;
 use crate::search::{Local, QueryExt};
-use crate::{CheckResult, Query, pace};
+use crate::{CheckResult, PropertyResult, Query};
 
 /// If faster steps give a further counterexample, updates the check of one search, and returns the program without
 /// lockstep and the findings of both searches in it. Otherwise the check stays one in lockstep.
@@ -18,9 +22,13 @@ pub(super) fn add_counterexamples(
     engine: &dyn Engine,
     limits: &Limits,
 ) -> Result<Option<(Arc<Program>, Findings)>, Failure> {
-    let Some(plan) = pace::second_plan(check) else {
+    let open = Vec::from_iter(check.rows().filter(|row| is_open(row)).map(|row| row.id));
+    if open.is_empty() || !could_be_faster(&check.plan.model.program) {
         return Ok(None);
-    };
+    }
+    let plan = check
+        .plan
+        .rewritten(fencepost_loader::without_lockstep, open);
     let query = Query::new(plan.model.clone(), plan.properties.clone());
     let search = match query.search(&Local(engine), limits) {
         Ok(search) if !search.found.violations.is_empty() => search,
@@ -30,7 +38,17 @@ pub(super) fn add_counterexamples(
     let program = Arc::clone(&search.query.model.program);
     let mut found = check.searches[0].found.clone();
     let product = Product::new(&program, found.asked.into());
-    pace::merge(check, CheckResult::new(&Arc::new(plan), vec![search]));
+    let faster = CheckResult::new(&Arc::new(plan), vec![search]);
+    for mut fast in faster.rows().cloned() {
+        let row = &mut check.properties[&fast.id];
+        let is_refuted = fast.verdict.counterexample().is_some();
+        let is_same_overlap =
+            row.verdict.counterexample().is_some() && row.unfenced() == fast.unfenced();
+        if row.verdict.is_proof() || is_refuted && !is_same_overlap {
+            lockstep::waive(row, &mut fast, faster.was_interrupted());
+            *row = fast;
+        }
+    }
     for row in check.properties.values_mut() {
         let (key, trace) = (row.check(), row.trace());
         if let (Verdict::Violated(path) | Verdict::Reached(path), Some(trace)) =
@@ -51,6 +69,18 @@ pub(super) fn add_counterexamples(
     };
     found.unviolated = found.unviolated.filter(is_unviolated);
     Ok(Some((program, found)))
+}
+
+/// Whether a complete search has found no violation, or two holders whose harm depends on the
+/// blind writes that it has seen.
+fn is_open(row: &PropertyResult) -> bool {
+    match row.verdict {
+        Verdict::Unknown(why) => !why.is_limit(),
+        Verdict::Violated(_) => {
+            row.id == Property::BeliefOverlap.into() && has_blind_write(&row.model().program)
+        }
+        _ => row.verdict.is_proof(),
+    }
 }
 
 /// The same events in a program whose links may be larger.

@@ -18,7 +18,7 @@ use crate::notice::Notice;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::request::Request;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
-use crate::search::{Query, is_progress};
+use crate::search::is_progress;
 use crate::session::Session;
 use kinds::{Fault, Kind};
 
@@ -83,8 +83,7 @@ fn assessment(row: &PropertyResult) -> Assessment {
 fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
     let plan = &base.plan;
     let file = plan.file.as_ref().ok_or("the model has no file")?;
-    let faster = base.with_fast_steps().unwrap_or(base).statistics().states;
-    let states = base.statistics().states.max(faster).saturating_mul(GROWTH);
+    let states = base.statistics().states.saturating_mul(GROWTH);
     let (least, most) = plan.model.program.timing.as_ref().map_or(STATES, |_| ZONES);
     let states = states.clamp(least, most);
     let faults = kinds::all(&plan.model.program, file.is_short());
@@ -173,11 +172,16 @@ impl Searches<'_> {
         let mut check = CheckResult::new(&plan, Vec::new());
         let servers = fault.kind.servers(&program);
         let weight = if states > self.states { 1 } else { servers };
-        for (properties, states) in [(safety, states / weight), (progress, self.states / servers)] {
+        // Progress has no second round, and faster steps multiply its states.
+        let for_progress = self.states / servers;
+        for (properties, states, after_lockstep) in [
+            (safety, states / weight, None),
+            (progress, for_progress, Some(3 * for_progress)),
+        ] {
             if properties.is_empty() || check.error.is_some() {
                 continue;
             }
-            let max_states = |_: &Query, limits: &Limits, _| match limits.states {
+            let max_states = |limits: &Limits, _| match limits.states {
                 Some(most) => most.saturating_sub(limits.spent.states) / faults_left,
                 None => states,
             };
@@ -190,7 +194,10 @@ impl Searches<'_> {
                     .part(Some(Purpose::Fault(fault.name.clone()))),
                 ..CheckPlan::clone(&plan)
             };
-            match self.session.check_repeatably(part, &max_states) {
+            match self
+                .session
+                .check_repeatably(part, &max_states, after_lockstep)
+            {
                 Ok(part) if part.error.is_some() => check = part,
                 Ok(part) => check.extend(part),
                 Err(_) => return Err(undecided("the search had an internal error")),

@@ -1,7 +1,7 @@
 //! A proof that is extended to longer pauses agrees with a search that has them from the start.
 
 use fencepost_loader::{ModelFile, Override};
-use fencepost_search::driver::refute;
+use fencepost_search::driver::{Steps, check_with};
 use fencepost_search::{Hints, Limits, PauseRange, Reference, Task};
 use fencepost_semantics::property::Property;
 
@@ -35,7 +35,16 @@ fn longest(text: &str, count: u32, settings: &[&str]) -> Option<i64> {
             pauses,
             ..Hints::default()
         };
-        refute(&Reference, &task, &hints, &limits).unwrap().findings
+        check_with(
+            &Reference,
+            &task,
+            Steps::AsGiven,
+            fencepost_search::Until::AnyViolated,
+            &hints,
+            &limits,
+        )
+        .unwrap()
+        .findings
     };
     let longest = search(RANGE.resolution, Some(RANGE)).longest_pause;
     let length = longest.filter(|it| it.proved.contains(property))?.length;

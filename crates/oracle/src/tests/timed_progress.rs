@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use fencepost_loader::{Model, ModelFile, Override};
-use fencepost_search::driver::check_with;
-use fencepost_search::driver::refute;
+use fencepost_search::driver::{Steps, check_with};
 use fencepost_search::{Fast, Findings, Hints, Limits, PauseRange, Task, Until};
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -47,7 +46,15 @@ fn assert_proved_by_one_search(model: &Model, asked: CheckSet) {
         states: Some(150_000),
         ..Limits::default()
     };
-    let checked = check_with(&Fast::default(), &task, Until::AllViolated, &hints, &limits).unwrap();
+    let checked = check_with(
+        &Fast::default(),
+        &task,
+        Steps::AsGiven,
+        Until::AllViolated,
+        &hints,
+        &limits,
+    )
+    .unwrap();
     assert_eq!(confirm_all(&checked.program, &checked.findings), Ok(()));
     for property in [Property::GrantOverlap, Property::StuckLock] {
         assert_eq!(checked.findings.verdict(property, &[]).word(), "proved");
@@ -78,7 +85,15 @@ fn only_the_proofs_of_safety_extend_to_longer_pauses() {
         }),
         ..Hints::default()
     };
-    let checked = refute(&Fast::default(), &task, &hints, &Limits::default()).unwrap();
+    let checked = check_with(
+        &Fast::default(),
+        &task,
+        Steps::AsGiven,
+        Until::AnyViolated,
+        &hints,
+        &Limits::default(),
+    )
+    .unwrap();
     let extended = checked.findings.longest_pause.unwrap().proved;
     assert_eq!(
         Vec::from_iter(extended.iter()),

@@ -24,7 +24,7 @@ use crate::options::{ReportOptions, wrapped};
 use crate::outcome::tone_of_result;
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
-    changed_meaning, clients, closing, coverage, pace, property_table, searches, variant_list,
+    changed_meaning, clients, closing, coverage, property_table, searches, variant_list,
     variant_table, verdict, warning,
 };
 
@@ -266,12 +266,7 @@ fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOption
         }
         false => paint.bad(&format!("{}: MODEL ERROR", title(check))),
     };
-    let pace = pace::needed(&check.plan().model.program).map(|it| format!("  {it}\n"));
-    format!(
-        "{heading}\n\n{}\n{}",
-        error.render(options.color),
-        pace.unwrap_or_default()
-    )
+    format!("{heading}\n\n{}\n", error.render(options.color))
 }
 
 /// "study-guide, variant fenced".

@@ -3,34 +3,21 @@
 //! Every search of every command goes through [`check`].
 //!
 //! The driver uses the requested engine, with two exceptions: timed programs need zones, and snapshots of tables or
-//! replicas need the interpreter. It searches again when one of the abstractions is not enough:
+//! replicas need the interpreter.
 //!
-//! | Reason | Next search | Code |
-//! |---|---|---|
-//! | A `Restart`, such as inexact ranks | Without the assumption that failed | `mod.rs` |
-//! | A timed search fills a link or a notice queue | With larger links, or merged notices | `in_flight.rs` |
-//! | Compared clocks have a range of offsets, or jump | With any offset and any part of each jump | `clock_ranges.rs` |
-//! | A liveness violation is possible | With only the monitors that its lasso needs | `lassos.rs`, or `stages.rs` if timed |
-//! | The model is not small | With faster steps, and slow clients in place of pauses | `wider.rs` |
-//! | The model is large | One monitor at a time, or symbolically | `split.rs` |
-//!
-//! The search of an over-approximation yields `Proofs` (`proofs.rs`), which cannot hold a counterexample. `--verbose`
-//! prints each `Pass` with its reason. In a cluster, all processes get the findings of each pass,
-//! so they choose the same next one.
+//! `strategy` chooses each search among the `approximations` of the model, and the `board` records
+//! what it shows. All of that starts again after a [`Restart`], or with larger links (`in_flight`).
+//! In a cluster, all processes get the findings of each search, so they choose the same next one.
 
-mod clock_ranges;
+mod approximations;
+mod board;
+mod groups;
 pub(crate) mod in_flight;
-mod lassos;
 mod lost_calls;
-mod merged_notices;
 pub(crate) mod pauses;
-mod probe;
-mod proofs;
-mod split;
-mod stages;
+mod strategy;
 #[cfg(test)]
 mod tests;
-mod wider;
 
 use std::cell::Cell;
 use std::cmp::max_by_key;
@@ -44,15 +31,20 @@ use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property, check
 use fencepost_semantics::static_cutoffs::known_in_advance;
 use web_time::Instant;
 
+pub use self::approximations::Steps;
+use self::approximations::{Approximations, Width};
+use self::board::{Aim, Attempt, Board, Status};
+pub use self::strategy::AFTER_FAILURE;
+use self::strategy::{CHEAP_PROOF, Strategy};
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure, INTERNAL_ERROR};
-use crate::findings::{Bound, Findings, Statistics, Undecided};
+use crate::findings::{Bound, Findings, Statistics, Stop, Undecided};
 use crate::hints::Hints;
 use crate::limits::Limits;
+use crate::meter::Purpose;
 use crate::parallel::cluster::on_process_0;
 use crate::reference::Reference;
-use crate::zones::Zones;
-use lassos::lasso_passes;
+use crate::zones::{FIRST_PROBE, Zones};
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -65,8 +57,8 @@ pub struct Checked {
     pub program: Arc<Program>,
     /// What the searches of that program established.
     pub findings: Findings,
-    /// Counterexamples in other programs: from before a restart, if a limit kept them from being found again, or from
-    /// an incomplete search with larger links.
+    /// Counterexamples in other programs: with faster steps, from an incomplete search with larger
+    /// links, or from before a restart if a limit kept them from being found again.
     pub earlier: Vec<Checked>,
 }
 
@@ -88,33 +80,24 @@ pub fn check_until(
     until: Until,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
-    check_with(engine, task, until, &Hints::default(), limits)
-}
-
-/// Like [`check`], but a large search of a timed program ends at its first violation.
-///
-/// # Errors
-/// As [`check`].
-pub fn refute(
-    engine: &dyn Engine,
-    task: &Task,
-    hints: &Hints,
-    limits: &Limits,
-) -> Result<Checked, Failure> {
-    let until = match task.program.timing {
-        Some(_) => Until::AnyViolated,
-        None => Until::AllViolated,
-    };
-    check_with(engine, task, until, hints, limits)
+    check_with(
+        engine,
+        task,
+        Steps::AsGiven,
+        until,
+        &Hints::default(),
+        limits,
+    )
 }
 
 /// Like [`check_until`], with hints.
 ///
 /// # Errors
-/// As [`check`].
+/// As [`check`]. A path has faster steps only if the program as it is given has no error.
 pub fn check_with(
     engine: &dyn Engine,
     task: &Task,
+    steps: Steps,
     until: Until,
     hints: &Hints,
     limits: &Limits,
@@ -130,7 +113,7 @@ pub fn check_with(
             hints: hints.clone(),
             ..Pass::new(task)
         };
-        Driver::new(engine, pass, limits).run()
+        Driver::new(engine, pass, steps, limits).run()
     })
 }
 
@@ -139,9 +122,24 @@ pub fn check_with(
 /// # Errors
 /// As [`check`], or the reason for such a restart.
 pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-    let mut driver = Driver::new(engine, pass.clone(), limits);
-    let findings = driver.search_or_widen(pass)?;
-    let findings = driver.qualify(findings);
+    let mut driver = Driver::new(engine, pass.clone(), Steps::AsGiven, limits);
+    let program = &pass.program;
+    let merges_notices = program.without_merged_notices().is_some();
+    if program.timing.is_some() || pass.liveness().is_empty() && !merges_notices {
+        let findings = driver.decide(pass.asked, &mut driver.strategy());
+        if !matches!(findings, Err(Abort::Restart(Restart::MergedNotices))) {
+            return Ok(driver.finish(findings?).findings);
+        }
+    }
+    let mut findings = driver.search(pass, &driver.limits.clone())?;
+    findings
+        .cutoffs
+        .extend(known_in_advance(program, pass.asked));
+    let mut findings = driver.qualify(program, findings);
+    let doubtful = findings.unviolated.iter().filter(|_| merges_notices);
+    findings
+        .undecided
+        .extend(doubtful.map(|id| (id, Undecided::MergedNotices)));
     Ok(driver.finish(findings).findings)
 }
 
@@ -153,6 +151,7 @@ struct Driver<'a> {
     begin: Instant,
     /// The current program and options, with all asked properties.
     task: Pass,
+    steps: Steps,
     /// The bounds that restarts have put on the program.
     bounds: Vec<Bound>,
     /// Whether a restart has replaced the program by one without merged notices.
@@ -161,12 +160,14 @@ struct Driver<'a> {
     counterexamples: Findings,
     /// The same for earlier programs.
     earlier: Vec<Checked>,
+    /// The counterexamples that need faster steps.
+    faster: Vec<Checked>,
     /// The size of the largest search so far, for the case that a limit stops a later one at its start.
     largest: Statistics,
 }
 
 impl<'a> Driver<'a> {
-    fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
+    fn new(engine: &'a dyn Engine, task: Pass, steps: Steps, limits: &Limits) -> Driver<'a> {
         let zones = Zones {
             threads: engine.threads(),
         };
@@ -176,6 +177,8 @@ impl<'a> Driver<'a> {
             limits: limits.begun(),
             begin: Instant::now(),
             task,
+            steps,
+            faster: Vec::new(),
             bounds: Vec::new(),
             is_unmerged: false,
             counterexamples: Findings::default(),
@@ -210,6 +213,9 @@ impl<'a> Driver<'a> {
         loop {
             let keyed = self.task.program.keyed_classes().next();
             match self.all_properties() {
+                Ok(findings) if findings.cutoffs.contains(&Cutoff::ForgottenGrant) => {
+                    self.restart(Restart::ForgottenGrant)?;
+                }
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
@@ -231,22 +237,21 @@ impl<'a> Driver<'a> {
 
     /// Searches for leaks separately if their facts leave no room for those of the other liveness properties.
     fn all_properties(&mut self) -> Result<Findings, Abort> {
-        let asked = self.task.asked;
+        let (asked, strategy) = (self.task.asked, &mut self.strategy());
+        self.faster.clear();
         let others = asked.filter(|it| it != CheckId::LeakedLock);
         if others == asked
             || others.is_empty()
             || !Monitors::new(&self.task.program, asked.into()).lacks_loops()
         {
-            return self.all_stages();
+            return self.decide(asked, strategy);
         }
-        let mut search = |part| {
-            self.task.asked = part;
-            let findings = self.all_stages();
-            self.task.asked = asked;
-            findings
+        let mut all = self.decide(others, strategy)?;
+        let leaks = CheckSet::from_iter([CheckId::LeakedLock]);
+        let mut leaks = match all.limit().filter(|_| !strategy.has_blind_peers) {
+            Some(limit) => Findings::stopped(leaks, limit),
+            None => self.decide(leaks, strategy)?,
         };
-        let mut all = search(others)?;
-        let mut leaks = search([CheckId::LeakedLock].into_iter().collect())?;
         // A lack of room concerns only the properties of its own search.
         for part in [&mut all, &mut leaks] {
             if part.cutoffs.remove(&Cutoff::Progress) {
@@ -260,83 +265,166 @@ impl<'a> Driver<'a> {
         Ok(all)
     }
 
-    /// The confirmed findings about some of the properties.
-    fn stage(&mut self, asked: CheckSet) -> Result<Findings, Abort> {
-        let findings = match self.search_with_repeated_handlers(asked)? {
-            Some(findings) => findings,
-            None => {
-                let findings = self.all_passes(&self.task.asking(asked))?;
-                self.qualify(findings)
-            }
-        };
-        match findings.cutoffs.contains(&Cutoff::ForgottenGrant) {
-            true => Err(Restart::ForgottenGrant.into()),
-            false => self.confirm_merged_notices(findings),
+    fn strategy(&self) -> Strategy {
+        let (engine, program) = (self.engine(), &self.task.program);
+        // Even without reductions, a proof about merged notices takes only one complete search.
+        let repeats_first = program.timing.is_none()
+            && !engine.is_custom()
+            && self.task.until != Until::Complete
+            && Arc::ptr_eq(&self.steps.of(program), program)
+            && program.without_merged_notices().is_some();
+        Strategy {
+            takes_shortcuts: engine.allows_splitting() || repeats_first,
+            splits: engine.allows_splitting() && self.limits.states.is_none(),
+            has_blind_peers: engine.is_custom(),
+            demand: self.task.hints.demand,
         }
     }
 
-    /// One pass with all monitors, then further ones for the liveness properties that it leaves open. Only the states
-    /// of the first pass are counted.
-    fn all_passes(&mut self, task: &Pass) -> Result<Findings, Abort> {
-        let (safety, liveness) = (task.safety(), task.liveness());
-        if task.program.timing.is_some() || liveness.is_empty() {
-            return self.search_or_widen(&Pass {
-                builds_lassos: task.builds_lassos && (safety.is_empty() || liveness.is_empty()),
-                ..task.clone()
+    /// Runs the searches that the strategy chooses.
+    fn decide(&mut self, asked: CheckSet, strategy: &mut Strategy) -> Result<Findings, Abort> {
+        let reduced = asked.filter(|_| self.engine().allows_splitting());
+        let programs = Approximations::new(&self.task.program, self.steps, reduced);
+        let model = programs.program(Width::Model);
+        let cutoffs = known_in_advance(model, asked).into_iter().collect();
+        let mut board = Board::new(
+            &programs,
+            Findings {
+                asked,
+                cutoffs,
+                ..Findings::default()
+            },
+        );
+        while let Some(attempt) = strategy.next(&board) {
+            let Some(found) = self.attempt(attempt, &board, strategy)? else {
+                board.has_failed_shortcut = true;
+                continue;
+            };
+            let is_answered = self.task.until == Until::AnyViolated
+                && attempt.can_refute()
+                && !found.violations.is_empty()
+                && found.statistics.states >= FIRST_PROBE;
+            board.record(attempt, found)?;
+            strategy.charge(&board);
+            let is_void = board.common.cutoffs.contains(&Cutoff::ForgottenGrant);
+            if is_answered || is_void && !strategy.has_blind_peers {
+                break;
+            }
+        }
+        let rest = (strategy.demand.states_left == Some(0)).then_some(Undecided::Skipped);
+        let [given, faster] = [programs.narrowest, Width::Model]
+            .map(|width| self.qualify(model, board.findings(width, rest)));
+        if programs.narrowest != Width::Model && !faster.violations.is_empty() {
+            let program = Arc::clone(model);
+            self.faster.push(Checked {
+                program,
+                findings: faster,
+                earlier: Vec::new(),
             });
         }
-        let (mut all, mut open, mut are_suspected) = (None, liveness, false);
-        if !safety.is_empty() {
-            let first = self.search_or_widen(&Pass {
-                builds_lassos: false,
-                ..task.clone()
-            })?;
-            open = open.filter(|it| !first.unviolated.contains(it));
-            // A custom engine may leave every liveness property open, and a symbolic search may
-            // give up on one.
-            are_suspected = first.statistics.is_reduced && !self.engine().is_custom();
-            all = Some(first);
-        }
-        for pass in lasso_passes(
-            &task.asking(open).because("a search for a loop"),
-            are_suspected,
-        ) {
-            let next = if safety.is_empty() {
-                self.search_or_widen(&pass)?
-            } else {
-                self.search_or_split(&pass)?
-            };
-            match &mut all {
-                Some(all) => {
-                    all.mark_finished();
-                    all.merge(next.uncounted());
-                }
-                None => all = Some(next),
-            }
-        }
-        Ok(all.unwrap_or_default())
+        Ok(given)
     }
 
-    /// Searches the current program, and keeps its counterexamples.
-    fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let findings = self.call_engine(pass, limits)?;
-        let findings =
-            clock_ranges::cover(pass, findings, &|wider| self.run_engine(wider, limits))?;
+    /// `None` if a shortcut has a model error or needs a restart that the model may not need.
+    fn attempt(
+        &mut self,
+        attempt: Attempt,
+        board: &Board,
+        strategy: &Strategy,
+    ) -> Result<Option<Findings>, Abort> {
+        let mut limits = self.limits.clone();
+        let follows_lockstep = |id| board.rows[&id].holds_at.is_some();
+        if board.programs.narrowest == Width::Lockstep && attempt.asked.iter().any(follows_lockstep)
+        {
+            limits.states = strategy.demand.limit_after_lockstep.or(limits.states);
+        }
+        let pass = self.pass(attempt, board, strategy);
+        let found = match self.search(&pass, &limits) {
+            Ok(found) => found,
+            Err(Abort::Failure(failure)) if failure.cause != Cause::Model => {
+                return Err(failure.into());
+            }
+            Err(restart @ Abort::Restart(_)) if attempt.width <= Width::ClockRanges => {
+                return Err(restart);
+            }
+            Err(_) if attempt.aim == Aim::Shortcut => return Ok(None),
+            Err(error) if attempt.can_refute() => return Err(error),
+            // An over-approximation with an error proves nothing.
+            Err(_) => Findings {
+                stop: Stop::Complete,
+                ..Findings::default()
+            },
+        };
         if let Some(observer) = &pass.hints.observer {
-            for (property, found) in &findings.violations {
-                (observer.notify)(&pass.program, *property, found);
+            for (property, path) in &found.violations {
+                (observer.notify)(&pass.program, *property, path);
             }
         }
-        self.counterexamples.merge(Findings {
-            violations: findings.violations.clone(),
-            may_be_suboptimal: true,
-            ..Findings::default()
-        });
-        Ok(findings)
+        if attempt.width == board.programs.narrowest {
+            self.counterexamples.merge(Findings {
+                violations: found.violations.clone(),
+                may_be_suboptimal: true,
+                ..Findings::default()
+            });
+        }
+        Ok(Some(found))
+    }
+
+    /// What the engine gets for an attempt.
+    fn pass(&self, attempt: Attempt, board: &Board, strategy: &Strategy) -> Pass {
+        let (
+            Attempt {
+                aim, width, asked, ..
+            },
+            programs,
+        ) = (attempt, board.programs);
+        let (mut pass, program) = (self.task.asking(asked), programs.program(width));
+        (pass.program, pass.enough_states) = (Arc::clone(program), attempt.states);
+        pass.builds_lassos &= attempt.builds_lassos || pass.liveness().is_empty();
+        pass.builds_paths = aim != Aim::Shortcut;
+        pass.is_local |= width > programs.narrowest;
+        let may_prove = aim == Aim::Shortcut || strategy.splits && attempt.states.is_none();
+        pass.tries_symbolically = may_prove
+            && self.engine().allows_splitting()
+            && program.network.links.iter().any(|link| link.server > 0);
+        // A large proof is smaller without a violated monitor. A shortcut is rarely so much smaller,
+        // but its suspects must not wait if they can end the check, or if time may run out.
+        let urgent = match aim {
+            Aim::Shortcut if self.limits.time.is_none() => strategy.demand.decisive,
+            Aim::Shortcut | Aim::Proof if strategy.takes_shortcuts => asked,
+            _ => CheckSet::EMPTY,
+        };
+        pass.urgent = (urgent, CHEAP_PROOF);
+        let is_suspected =
+            |id: CheckId| id.is_liveness() && board.rows[&id].status == Status::Suspected;
+        if !programs.is_timed() && asked.iter().any(is_suspected) {
+            pass.renames_clients &= !groups::needs_names(program, asked);
+        }
+        let hints = &mut pass.hints;
+        hints.needs_fewer_reductions = board.common.needs_fewer_reductions && attempt.builds_lassos;
+        if !attempt.can_refute() {
+            (hints.observer, hints.pauses, hints.demand) = Default::default();
+        } else if width > programs.narrowest {
+            hints.meter = hints.meter.part(Some(Purpose::FasterSteps));
+        }
+        pass.reason = match (aim, width) {
+            _ if board.searches.is_empty() => pass.reason,
+            (_, Width::ClockRanges) => "a proof for all clock offsets and partial jumps",
+            (_, Width::RepeatedHandlers) => "a proof with repeated handlers",
+            (_, Width::WithoutTimeouts) => "a proof with pauses in place of timeouts",
+            (_, Width::WithoutPauses) => "a proof with clients at any pace",
+            _ if programs.is_timed() => "progress, after safety",
+            (Aim::Shortcut, _) => "a proof with faster steps",
+            (Aim::Size, _) => "the size of the model without monitors",
+            _ if attempt.builds_lassos => "a search for a loop",
+            (Aim::Counterexample, _) => "a search for counterexamples",
+            (Aim::Probe | Aim::Proof, _) => "a further search",
+        };
+        pass
     }
 
     /// Calls the engine. It handles the restarts that concern just this pass.
-    fn call_engine(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+    fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         loop {
             pass.derives_promises = self.task.derives_promises;
@@ -400,15 +488,15 @@ impl<'a> Driver<'a> {
         Some(program)
     }
 
-    /// Adds what follows from the program itself: its bounds and cutoffs, and the doubt about merged notices.
-    fn qualify(&self, mut findings: Findings) -> Findings {
-        let Pass { program, asked, .. } = &self.task;
-        findings.asked = *asked;
+    /// Adds the bounds and cutoffs that follow from the program and the findings together.
+    fn qualify(&self, program: &Program, mut findings: Findings) -> Findings {
+        if findings.stop != Stop::Complete && findings.unviolated.is_empty() {
+            findings.coverage = None;
+        }
         findings.bounds.extend(self.bounds.iter().cloned());
         let in_flight = in_flight::bound(program, &findings);
         let in_flight = in_flight.filter(|bound| !findings.bounds.contains(bound));
         findings.bounds.extend(in_flight);
-        findings.cutoffs.extend(known_in_advance(program, *asked));
         if findings.unviolated.contains(Property::BeliefOverlap)
             && let Some(coverage) = &findings.coverage
             && coverage.pruned(program).instant_section().is_some()
@@ -429,11 +517,6 @@ impl<'a> Driver<'a> {
         {
             longest.proved = CheckSet::EMPTY;
         }
-        if merges_notices {
-            let doubtful = findings.unviolated.iter();
-            let doubtful = doubtful.map(|it| (it, Undecided::MergedNotices));
-            findings.undecided.extend(doubtful);
-        }
         findings
     }
 
@@ -448,6 +531,7 @@ impl<'a> Driver<'a> {
         } else {
             self.earlier.clear();
         }
+        self.earlier.append(&mut self.faster);
         if findings.cutoffs.contains(&Cutoff::ClockDrift) {
             // These paths were found as if `now` did not drift.
             findings.violations.clear();

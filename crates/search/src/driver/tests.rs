@@ -262,7 +262,7 @@ fn counted(task: &Task) -> (Findings, usize) {
 }
 
 #[test]
-fn a_proof_about_merged_notices_takes_one_search_and_keeps_the_places_of_unused_code() {
+fn a_proof_about_merged_notices_takes_a_probe_and_one_search_and_keeps_the_places_of_unused_code() {
     let text = "name = 'bell'
 [service.bell]
 code = '''
@@ -295,7 +295,7 @@ thread main
     assert_eq!(merged.verdict(Property::DuplicateEffect, &[]), doubt);
     let (found, searches) = counted(&task);
     let verdict = found.verdict(Property::DuplicateEffect, &[]);
-    assert_eq!((verdict, searches), (Verdict::Proved, 1));
+    assert_eq!((verdict, searches), (Verdict::Proved, 2));
     assert_eq!(found.coverage, merged.coverage);
 }
 
@@ -367,4 +367,35 @@ thread renewer, stopped
         counted(&Task { program, asked }).0.statistics.states
     };
     assert_eq!(states(""), states("stop lease"));
+}
+
+#[test]
+fn a_search_for_a_loop_ends_with_its_number_of_faults_and_has_the_same_lasso() {
+    let file = ModelFile::parse("test.toml", catalogue::text("no-expiry")).unwrap();
+    let task = Task {
+        program: file.program(None, &[]).unwrap(),
+        asked: [Property::StuckLock].into_iter().collect(),
+    };
+    let search = |threads, until| {
+        let pass = Pass {
+            until,
+            renames_clients: false,
+            ..Pass::new(&task)
+        };
+        Fast {
+            threads,
+            ..Fast::default()
+        }
+        .search(&pass, &Limits::default())
+        .unwrap()
+    };
+    let complete = search(1, Until::Complete);
+    for threads in [1, 3] {
+        let early = search(threads, Until::AllViolated);
+        assert_eq!(
+            (early.stop, &early.violations),
+            (Stop::Answered, &complete.violations)
+        );
+        assert!(early.statistics.states < complete.statistics.states);
+    }
 }

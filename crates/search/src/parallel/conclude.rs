@@ -30,8 +30,10 @@ impl Job {
         store: Store,
         summary: &Summary,
         edges: Option<EdgeLog>,
+        loops: Findings,
     ) -> Result<Findings, Failure> {
         let mut findings = self.sum_up(summary);
+        findings.merge(loops);
         crate::meter::count(findings.statistics.states as u64, summary.transitions);
         if !self.is_void() {
             let build = || self.build_counterexamples(store, summary, edges, &mut findings);
@@ -75,7 +77,7 @@ impl Job {
 
     fn build_counterexamples(
         self: &Arc<Job>,
-        store: Store,
+        mut store: Store,
         summary: &Summary,
         edges: Option<EdgeLog>,
         findings: &mut Findings,
@@ -89,13 +91,17 @@ impl Job {
                 paths::to_error(&space, &summary.failed_states, self.threads)
                     .map_or(Ok(()), Err)?;
                 if self.goal.builds_paths {
-                    findings.violations = paths::to_violations(&space, first, self.threads);
+                    findings.violations.append(&mut paths::to_violations(
+                        &space,
+                        first,
+                        self.threads,
+                    ));
                 }
                 Ok(space)
             })
         };
         let too_many = Limit::States(findings.statistics.states);
-        let space = Space::new(self, store).map_or(Err(too_many), build);
+        let space = Space::new(self, &mut store).map_or(Err(too_many), build);
         let violated: CheckSet = first
             .keys()
             .map(|bit| self.violations.properties[*bit])
@@ -111,39 +117,85 @@ impl Job {
             }
         }
         if let Some(space) = space.filter(|_| findings.stop == Stop::Complete) {
-            let deadline = self.budget.deadline().with_grace(GRACE);
-            match deadline.run(|| self.find_lassos(&space, edges, findings)) {
-                Ok(result) => result?,
-                Err(limit) => findings.stop = Stop::Limit(limit),
+            let open = self.find_lassos_in_time(&space, edges, findings)?;
+            if findings.limit().is_none() {
+                findings.complete(open);
             }
         }
         Ok(())
     }
 
-    /// Finds the best lasso of each liveness property, with one family of loops per thread, and completes the search.
+    /// Whether it looks for lassos after each number of faults. A loop has no fault, so the
+    /// cheapest lasso lies among the first such states that have one.
+    pub(super) fn looks_for_loops_early(&self) -> bool {
+        let checks = self.system.checks();
+        self.goal.mode == LivenessMode::FindLassos
+            && self.goal.until != Until::Complete
+            && self.reductions.servers
+            && checks.safety.is_empty()
+            && !checks.acceptance.is_empty()
+    }
+
+    /// Adds the lassos of a suspended search, and returns whether that can end.
+    pub(super) fn find_early_lassos(
+        self: &Arc<Job>,
+        store: &mut Store,
+        edges: Option<EdgeLog>,
+        loops: &mut Findings,
+    ) -> Result<bool, Failure> {
+        let Some(space) = Space::new(self, store) else {
+            return Ok(false);
+        };
+        let open = guarded(|| self.find_lassos_in_time(&space, edges, loops), Vec::new);
+        space.restore(store);
+        let open = open.map_err(|panicked| Failure::new(INTERNAL_ERROR, panicked.message))??;
+        loops
+            .undecided
+            .extend(open.iter().map(|id| (id, Undecided::Unconfirmed)));
+        let violated = loops.violations.keys().copied().collect();
+        let is_answered = self.goal.until.is_met(self.system.checks().asked, violated);
+        Ok(is_answered || !open.is_empty() || loops.limit().is_some())
+    }
+
+    fn find_lassos_in_time(
+        &self,
+        space: &Space,
+        edges: Option<EdgeLog>,
+        findings: &mut Findings,
+    ) -> Result<CheckSet, Failure> {
+        let deadline = self.budget.deadline().with_grace(GRACE);
+        deadline
+            .run(|| self.find_lassos(space, edges, findings))
+            .unwrap_or_else(|limit| {
+                findings.stop = Stop::Limit(limit);
+                Ok(CheckSet::EMPTY)
+            })
+    }
+
+    /// Finds the best lasso of each liveness property that has none, with one family of loops per
+    /// thread. Returns the properties that it cannot decide.
     fn find_lassos(
         &self,
         space: &Space,
         edges: Option<EdgeLog>,
         findings: &mut Findings,
-    ) -> Result<(), Failure> {
+    ) -> Result<CheckSet, Failure> {
         let (threads, mode) = (self.threads, self.goal.mode);
         let checks = self.system.checks();
         let mut families = Family::all(&checks.acceptance);
+        families.retain(|family| !findings.violations.contains_key(&family.property()));
         if mode == LivenessMode::LeaveOpen {
-            findings.complete(findings.asked.filter(CheckId::is_liveness));
-            return Ok(());
+            return Ok(findings.asked.filter(CheckId::is_liveness));
         }
         if families.is_empty() {
-            findings.complete(CheckSet::EMPTY);
-            return Ok(());
+            return Ok(CheckSet::EMPTY);
         }
         let recurrent = graph::recurrent_states(space, edges);
         let recurrent = match recurrent.and_then(|groups| Recurrent::new(space, groups)) {
             Ok(recurrent) => recurrent,
             Err(limit) => {
                 findings.stop = Stop::Limit(limit);
-                return Ok(());
+                return Ok(CheckSet::EMPTY);
             }
         };
         let (mut lassos, mut open) = (Vec::new(), CheckSet::EMPTY);
@@ -188,10 +240,7 @@ impl Job {
         for (property, lasso) in lassos {
             findings.violations.entry(property).or_insert(lasso.into());
         }
-        if findings.limit().is_none() {
-            findings.complete(open);
-        }
-        Ok(())
+        Ok(open)
     }
 
     /// A violation without a counterexample is an internal error, unless the search is void anyway.

@@ -1,5 +1,7 @@
 //! When a search ends, and what it does about cycles.
 
+use fencepost_semantics::property::CheckSet;
+
 use crate::engine::{Pass, Until};
 
 /// What a search is looking for.
@@ -9,6 +11,8 @@ pub(crate) struct Goal {
     pub(super) until: Until,
     /// It ends with the first level after which more states are stored.
     pub(super) enough_states: Option<usize>,
+    /// See [`Pass::urgent`].
+    pub(super) urgent: (CheckSet, usize),
     pub(super) builds_paths: bool,
     pub(super) finishes_levels: bool,
     pub(super) mode: LivenessMode,
@@ -19,6 +23,7 @@ impl Goal {
         Goal {
             until: pass.until,
             enough_states: pass.enough_states,
+            urgent: pass.urgent,
             builds_paths: pass.builds_paths,
             finishes_levels: pass.hints.finishes_levels,
             mode: match pass.builds_lassos {
@@ -40,6 +45,7 @@ impl Goal {
         Goal {
             until: Until::Complete,
             enough_states: None,
+            urgent: Default::default(),
             builds_paths: true,
             finishes_levels: false,
             mode,

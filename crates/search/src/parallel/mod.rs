@@ -149,8 +149,17 @@ impl ParallelSearch {
     ) -> Result<Findings, Failure> {
         let job = Job::new(model, limits, *self, goal)?;
         threads::check(job.threads)?;
-        let explored = explore::explore(&job, None, None, is_proved)?;
-        job.conclude(explored.store, &explored.summary, explored.edges)
+        let (mut loops, mut result, mut examined) = (Findings::default(), Ok(false), 0);
+        let explored = explore::explore(&job, None, None, is_proved, &mut |store, edges| {
+            // Without the log, each look covers all states again.
+            if edges.is_some() || store.len() >= 2 * examined {
+                examined = store.len();
+                result = job.find_early_lassos(store, edges, &mut loops);
+            }
+            result != Ok(false)
+        })?;
+        result?;
+        job.conclude(explored.store, &explored.summary, explored.edges, loops)
     }
 }
 

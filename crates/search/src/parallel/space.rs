@@ -1,6 +1,6 @@
-//! Read-only view of the store after exploration. Every state has a unique number; the numbering has gaps.
+//! Read-only view of the store while nothing is explored. Every state has a unique number; the numbering has gaps.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use super::Job;
 use super::shard::{Shard, Sharding};
@@ -10,7 +10,7 @@ use super::tree::{Root, Scratch, States, Tree};
 #[derive(Debug)]
 pub(super) struct Space {
     pub(super) job: Arc<Job>,
-    pub(super) tree: Tree,
+    pub(super) tree: Arc<Tree>,
     sharding: Sharding,
     shards: Vec<Shard>,
     /// The first number of each shard, then the end of the last.
@@ -18,24 +18,29 @@ pub(super) struct Space {
 }
 
 impl Space {
-    /// `None` if the state numbers overflow.
-    pub(super) fn new(job: &Arc<Job>, store: Store) -> Option<Space> {
-        let shards = store.shards.into_iter().map(std::sync::Mutex::into_inner);
-        let shards: Vec<_> = shards
-            .map(|it| it.unwrap_or_else(PoisonError::into_inner))
-            .collect();
+    /// Takes the shards, unless the state numbers overflow.
+    pub(super) fn new(job: &Arc<Job>, store: &mut Store) -> Option<Space> {
         let (mut bases, mut end) = (vec![0], 0);
-        for shard in &shards {
-            end += shard.positions();
+        for shard in &store.shards {
+            end += crate::threads::lock(shard).positions();
             bases.push(u32::try_from(end).ok()?);
         }
+        let shards = store.shards.drain(..).map(Mutex::into_inner);
+        let shards = shards
+            .map(|shard| shard.unwrap_or_else(PoisonError::into_inner))
+            .collect();
         Some(Space {
             job: Arc::clone(job),
-            tree: store.tree,
+            tree: Arc::clone(&store.tree),
             sharding: store.sharding,
             shards,
             bases,
         })
+    }
+
+    /// Returns the shards, so that the exploration can go on.
+    pub(super) fn restore(self, store: &mut Store) {
+        store.shards.extend(self.shards.into_iter().map(Mutex::new));
     }
 
     /// Exclusive upper bound of the state numbers.

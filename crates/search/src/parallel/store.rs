@@ -3,8 +3,8 @@
 //!
 //! Storage is exact. Parents and costs are not stored; [`super::paths`] recomputes them.
 
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 use super::Job;
 use super::shard::{Shard, Sharding};
@@ -13,7 +13,7 @@ use crate::{Limit, threads};
 
 #[derive(Debug)]
 pub(super) struct Store {
-    pub(super) tree: Tree,
+    pub(super) tree: Arc<Tree>,
     pub(super) sharding: Sharding,
     pub(super) shards: Vec<Mutex<Shard>>,
     len: AtomicU64,
@@ -26,7 +26,7 @@ impl Store {
         let shard = |index| Mutex::new(Shard::new(sharding, index, tree.root_bits(), &job.budget));
         Store {
             shards: (0..sharding.shards()).map(shard).collect(),
-            tree,
+            tree: Arc::new(tree),
             sharding,
             len: AtomicU64::new(0),
         }

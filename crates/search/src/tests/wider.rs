@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::all;
-use fencepost_language::pace::{could_be_faster, without_lockstep};
+use fencepost_language::pace::without_lockstep;
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_test_support::random_model;
@@ -12,7 +12,7 @@ use fencepost_test_support::rng::seeds;
 use super::findings;
 use crate::driver::check_with;
 use crate::fast::{Fast, Reductions};
-use crate::{Hints, Limits, Task, Until};
+use crate::{Hints, Limits, Steps, Task, Until};
 
 /// Whether a wider program has proved anything, or how the verdicts differ.
 fn compare(program: Arc<Program>) -> Result<bool, String> {
@@ -35,10 +35,7 @@ fn compare(program: Arc<Program>) -> Result<bool, String> {
     let Some(lockstep) = complete(&program) else {
         return Ok(false);
     };
-    let hints = Hints {
-        needs_fast_steps: could_be_faster(&program),
-        ..Hints::default()
-    };
+    let hints = Hints::default();
     let task = Task {
         program,
         asked: all(),
@@ -46,33 +43,29 @@ fn compare(program: Arc<Program>) -> Result<bool, String> {
     let found = check_with(
         &Fast::default(),
         &task,
+        Steps::Faster,
         Until::AllViolated,
         &hints,
         &Limits::default(),
     );
-    let found = found.map_err(|failure| failure.message)?.findings;
-    if found.violations != lockstep.violations {
-        return Err(format!(
-            "{:?} instead of {:?}",
-            found.violations, lockstep.violations
-        ));
-    }
-    for id in found.asked.iter() {
-        let [verdict, faster, lockstep] =
-            [&found, &faster, &lockstep].map(|all| all.verdict(id, &[]));
-        // A cutoff of the wider program also weakens the verdicts that it has not supplied.
-        let is_right = if found.with_fast_steps.contains(id) {
-            verdict == faster
-        } else {
-            verdict == lockstep || verdict == faster || faster.counterexample().is_some()
-        };
-        if !is_right {
-            return Err(format!(
-                "{id:?} is {verdict:?}, against {lockstep:?} and {faster:?}"
-            ));
+    let checked = found.map_err(|failure| failure.message)?;
+    for id in checked.findings.asked.iter() {
+        let mut others = checked.earlier.iter().map(|other| &other.findings);
+        let other = others.find(|other| other.violations.contains_key(&id));
+        // Only a loop may have faster steps although there is one in lockstep.
+        let is_slow =
+            lockstep.violations.contains_key(&id) && !(id.is_liveness() && other.is_some());
+        let expected = if is_slow { &lockstep } else { &faster };
+        let [found, expected] = [other.unwrap_or(&checked.findings), expected].map(|all| {
+            let verdict = all.verdict(id, &[]);
+            (all.vacuity(id).filter(|_| verdict.is_proof()), verdict)
+        });
+        if found != expected {
+            return Err(format!("{id:?} is {found:?} instead of {expected:?}"));
         }
     }
-    Ok(!found.with_fast_steps.is_empty())
+    let mut searches = hints.meter.entries().into_iter();
+    Ok(searches.any(|search| search.reason.starts_with("a proof with")))
 }
 
 #[test]

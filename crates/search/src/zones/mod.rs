@@ -123,6 +123,7 @@ impl Engine for Zones {
             // If a limit stops this or the extension below, the next search meets it again.
             let is_intact =
                 matches!(result, Ok(Ok(()))) && deadline.run(|| round.decide_incidental()).is_ok();
+            let has_enough = round.zones_left() == 0;
             let Round {
                 mut automaton,
                 reach,
@@ -145,7 +146,7 @@ impl Engine for Zones {
                         .extend(open.map(|it| (it, Undecided::Confirming)));
                 }
             }
-            let is_answered = strategy.needs_one && !findings.violations.is_empty();
+            let is_answered = has_enough || strategy.needs_one && !findings.violations.is_empty();
             if findings.open().is_empty() || findings.limit().is_some() || is_answered {
                 findings.asked = pass.asked;
                 findings.cutoffs.extend(automaton.product.cutoffs.met());

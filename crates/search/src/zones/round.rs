@@ -30,7 +30,7 @@ use super::{Answer, rates, shrink};
 use crate::counterexample::Counterexample;
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Undecided};
-use crate::hints::{Loops, Sketch};
+use crate::hints::{Loops, STATES_PER_ZONE, Sketch};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;
@@ -108,12 +108,14 @@ impl<'a> Round<'a> {
         Ok(())
     }
 
-    /// Prepares another round, after the reductions have left a property undecided. Progress gives up one at a time.
+    /// Prepares another round, after the reductions have left a property undecided. It gives up one at a time.
     fn reduce_less(&mut self) {
         let has_liveness = self.asked.iter().any(CheckId::is_liveness);
         let strategy = &mut *self.strategy;
         if has_liveness && strategy.merges_wakeups && self.automaton.symmetry.is_some() {
             strategy.drop_one_reduction();
+        } else if !has_liveness && strategy.merges_wakeups {
+            (strategy.merges_wakeups, self.findings.separates_wakeups) = (false, true);
         } else {
             (strategy.symmetric, strategy.merges_wakeups) = (Interchangeable::default(), false);
         }
@@ -136,6 +138,16 @@ impl<'a> Round<'a> {
         asked
             .filter(|it| self.findings.violations.contains_key(it))
             .collect()
+    }
+
+    /// The zones of all rounds so far.
+    fn zones(&self) -> usize {
+        self.findings.statistics.states + self.reach.zones
+    }
+
+    pub(super) fn zones_left(&self) -> usize {
+        let enough = self.strategy.enough_zones;
+        enough.map_or(usize::MAX, |enough| enough.saturating_sub(self.zones()))
     }
 
     fn is_large(&self) -> bool {
@@ -249,7 +261,7 @@ impl<'a> Round<'a> {
         };
         // With bounded pauses, the automaton with merged wake-ups is the smaller one.
         let unpaced = (is_pace_free && is_settled).then_some(usize::MAX);
-        let renamed = self.strategy.symmetric.clone();
+        let (renamed, left) = (self.strategy.symmetric.clone(), self.zones_left());
         for (relaxation, budget) in [
             (Relaxation::Untimed, untimed),
             (Relaxation::Unpaced, unpaced),
@@ -269,7 +281,7 @@ impl<'a> Round<'a> {
             };
             search.automaton.options.threads = self.strategy.threads;
             let expected = (is_unpaced && fills_links).then_some(Cutoff::InFlightBound);
-            match search.advance(budget, expected.as_slice()) {
+            match search.advance(budget.min(left), expected.as_slice()) {
                 Ok(true) => {
                     self.findings.statistics.states += self.reach.zones;
                     self.findings.statistics.transitions += self.reach.taken().count();
@@ -306,7 +318,10 @@ impl<'a> Round<'a> {
                 if self.suspects.len() > suspected {
                     next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
                 }
-                if self.automaton.inexact_ranks.is_some() || crate::cancel::is_pending() {
+                if self.automaton.inexact_ranks.is_some()
+                    || crate::cancel::is_pending()
+                    || self.zones_left() == 0
+                {
                     return Ok(Break(()));
                 }
                 if self.reach.zones >= next_probe {
@@ -448,6 +463,11 @@ impl<'a> Round<'a> {
                 property,
                 &counterexample,
             );
+        }
+        let demand = self.strategy.demand;
+        if demand.decisive.contains(property) {
+            let enough = self.zones() + demand.states_after_failure / STATES_PER_ZONE;
+            self.strategy.enough_zones.get_or_insert(enough);
         }
         self.suspects.remove(&Some(property));
         self.findings.violations.insert(property, counterexample);

@@ -99,6 +99,10 @@ impl Goal<'_> {
                 Answer::Undecided => {}
                 answer => return answer,
             }
+            // Merged wake-ups are the usual cause, and the cheapest to remove.
+            if loops == Loops::All && automaton.options.merges_wakeups && automaton.is_reduced() {
+                return Answer::Undecided;
+            }
             // A path may need one clock at two rates, or a part of a jump. Fixed rates can refute the property, but
             // not prove it.
             let can_jump = !automaton.program().adversary.clocks.jumps.is_empty();

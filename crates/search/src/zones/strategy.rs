@@ -12,7 +12,7 @@ use super::conditions::Condition;
 use super::relaxed::Relaxation;
 use super::symmetry;
 use crate::engine::{Pass, Until};
-use crate::hints::{Observer, Sketch};
+use crate::hints::{Demand, Observer, STATES_PER_ZONE, Sketch};
 
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
@@ -25,6 +25,9 @@ pub(super) struct Strategy {
     pub(super) fills_links: bool,
     /// Whether one violation is answer enough.
     pub(super) needs_one: bool,
+    /// The search ends when all rounds together have this many.
+    pub(super) enough_zones: Option<usize>,
+    pub(super) demand: Demand,
     /// A counterexample to try at the first probe.
     pub(super) sketch: Option<Arc<Sketch>>,
     /// Whether it comes from a large search, so that this one is probably large too.
@@ -43,7 +46,9 @@ impl Strategy {
         symmetric.clients.retain(|_| pass.renames_clients);
         let mut strategy = Strategy {
             symmetric,
-            merges_wakeups: reduces,
+            merges_wakeups: reduces && !pass.hints.separates_wakeups,
+            enough_zones: pass.enough_states.map(|states| states / STATES_PER_ZONE),
+            demand: pass.hints.demand,
             fills_links: false,
             needs_one: pass.until == Until::AnyViolated,
             sketch: pass.hints.sketch.clone(),

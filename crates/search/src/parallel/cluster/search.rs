@@ -76,7 +76,8 @@ impl ParallelSearch {
         // After a failure, the others must not wait for this process.
         let explored = explore_all(&job, &mut threads::lock(&session.channel))
             .map_err(|failure| session.peers.fail(failure))?;
-        let conclude = || job.conclude(explored.store, &explored.summary, None);
+        let conclude =
+            || job.conclude(explored.store, &explored.summary, None, Findings::default());
         session.reports().then(conclude).transpose()
     }
 }
@@ -107,7 +108,7 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
 
 /// The summary is that of all processes.
 fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Explored, Failure> {
-    let mut explored = explore(job, Some(channel), last, &mut |_| false)?;
+    let mut explored = explore(job, Some(channel), last, &mut |_| false, &mut |_, _| false)?;
     let system = &job.system;
     let own = (
         std::mem::take(&mut explored.summary),

@@ -5,6 +5,7 @@ use std::sync::MutexGuard;
 use std::sync::mpsc::{self, Receiver, Sender, TryRecvError};
 use std::thread::{self, Scope};
 
+use fencepost_semantics::property::CheckSet;
 use serde::{Deserialize, Serialize};
 
 use super::Shared;
@@ -41,9 +42,21 @@ pub(super) struct Leader<'scope, 'env> {
     has_all_states: bool,
     /// Wakes each of the other threads. They end when these are dropped.
     helpers: Vec<Sender<()>>,
+    at: &'env mut Position,
+}
+
+/// How far a search has come.
+#[derive(Default)]
+pub(super) struct Position {
     round: Round,
-    summary: Summary,
-    levels: Vec<(Cost, Queue)>,
+    /// What the workers do not know of the summary.
+    pub(super) summary: Summary,
+    /// The levels that a cluster keeps.
+    pub(super) levels: Vec<(Cost, Queue)>,
+    /// The number of states at the first urgent violation.
+    violated_at: Option<u64>,
+    /// The cost at which the search was last suspended.
+    suspended_at: Option<Cost>,
 }
 
 type Workers<'a> = [MutexGuard<'a, Worker>];
@@ -85,6 +98,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         scope: &'scope Scope<'scope, 'env>,
         channel: Option<&'env mut Channel>,
         last: Option<Cost>,
+        at: &'env mut Position,
     ) -> Self {
         Leader {
             shared,
@@ -93,20 +107,17 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             last,
             has_all_states: false,
             helpers: Vec::new(),
-            round: Round::default(),
-            summary: Summary::default(),
-            levels: Vec::new(),
+            at,
         }
     }
 
-    /// Returns what the workers do not know of the summary, and the levels that a cluster keeps.
-    pub(super) fn run(
-        mut self,
-        is_proved: &mut dyn FnMut(u64) -> bool,
-    ) -> Result<(Summary, Vec<(Cost, Queue)>), Failure> {
+    /// Returns whether the search is only suspended, before the first state with more faults.
+    pub(super) fn run(mut self, is_proved: &mut dyn FnMut(u64) -> bool) -> Result<bool, Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
-        if job.locality.owner_of(&job.initial.canonical, processes) == process {
+        if self.at.suspended_at.is_none()
+            && job.locality.owner_of(&job.initial.canonical, processes) == process
+        {
             let received = &mut threads::lock(&shared.lanes[0]).received;
             received.push((0, job.initial.canonical.clone()));
         }
@@ -127,24 +138,27 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                     self.scan_frontier(&mut workers);
                     break;
                 }
+                if self.suspends(status) {
+                    return Ok(true);
+                }
                 if self.is_last(status) || !self.open(status, &mut workers) {
                     break;
                 }
                 let progress = Progress {
                     states: usize::try_from(status.states).unwrap_or(usize::MAX),
-                    depth: self.round.open.steps as usize,
+                    depth: self.at.round.open.steps as usize,
                     waiting: self.unfinished(),
                 };
                 if let Some(limit @ Limit::States(_)) = job.budget.exceeded(progress) {
                     self.cut_off(limit);
                 } else if status.violated == 0 && is_proved(status.states) {
-                    self.summary.is_answered = true;
+                    self.at.summary.is_answered = true;
                     break;
                 }
             }
             self.begin_round(workers)?;
         }
-        Ok((self.summary, self.levels))
+        Ok(false)
     }
 
     /// In a cluster, first sends the states that others own, and hands theirs to the lanes.
@@ -199,7 +213,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             .broadcast(&own)?
             .into_iter()
             .fold(Status::default(), Status::merge);
-        self.round.foreign = all.states - own.states;
+        self.at.round.foreign = all.states - own.states;
         Ok(all)
     }
 
@@ -208,33 +222,47 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         lanes.map(|lane| threads::lock(lane).len()).sum()
     }
 
+    fn suspends(&mut self, status: Status) -> bool {
+        let cost = self.at.round.filled;
+        !(status.has_next || status.has_error || status.is_void)
+            && status
+                .first_pending
+                .is_some_and(|next| next.faults > cost.faults)
+            && self.shared.job.looks_for_loops_early()
+            && self.at.suspended_at.replace(cost) != Some(cost)
+    }
+
     /// Whether the search ends with the level that was expanded. Ending only there makes its result deterministic.
     fn is_last(&mut self, status: Status) -> bool {
         let job = self.shared.job;
         let violable = job.violations.properties.iter().enumerate();
         let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
-        let violated = violated.map(|(_, property)| *property).collect();
-        self.summary.is_answered = status.is_void
+        let violated: CheckSet = violated.map(|(_, property)| *property).collect();
+        let (urgent, enough) = job.goal.urgent;
+        let is_past_violation = violated.iter().any(|id| urgent.contains(id))
+            && status.states >= 2 * *self.at.violated_at.get_or_insert(status.states);
+        self.at.summary.is_answered = status.is_void
+            || is_past_violation && status.states > enough as u64
             || job.goal.until.is_met(job.system.checks().asked, violated)
             || job
                 .goal
                 .enough_states
                 .is_some_and(|it| status.states > it as u64);
-        self.summary.is_answered
+        self.at.summary.is_answered
             || status.has_error
-            || self.last.is_some_and(|last| self.round.filled >= last)
+            || self.last.is_some_and(|last| self.at.round.filled >= last)
     }
 
     /// Opens the level that was filled, and chooses the next. Returns false if there is none.
     fn open(&mut self, status: Status, workers: &mut Workers<'_>) -> bool {
-        let next = status.has_next.then(|| self.round.filled.after(false));
+        let next = status.has_next.then(|| self.at.round.filled.after(false));
         let Some(filled) = next.or(status.first_pending) else {
             return false;
         };
         if status.has_next {
-            self.summary.depth = self.summary.depth.max(self.round.filled.steps);
+            self.at.summary.depth = self.at.summary.depth.max(self.at.round.filled.steps);
         }
-        (self.round.open, self.round.filled) = (self.round.filled, filled);
+        (self.at.round.open, self.at.round.filled) = (self.at.round.filled, filled);
         for (worker, lane) in workers.iter_mut().zip(&self.shared.lanes) {
             let mut lane = threads::lock(lane);
             lane.open = mem::take(&mut worker.sink.next);
@@ -253,11 +281,11 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         if let Err(limit) = roots.try_for_each(|root| level.extend(&[root], budget)) {
             self.cut_off(limit);
         }
-        self.levels.push((self.round.filled, level));
+        self.at.levels.push((self.at.round.filled, level));
     }
 
     fn cut_off(&mut self, limit: Limit) {
-        self.summary.cut_off.get_or_insert(limit);
+        self.at.summary.cut_off.get_or_insert(limit);
         self.shared.halt();
     }
 
@@ -265,8 +293,8 @@ impl<'scope, 'env> Leader<'scope, 'env> {
     fn scan_frontier(&mut self, workers: &mut Workers<'_>) {
         let (shared, mut roots) = (self.shared, Vec::new());
         for (worker, lane) in workers.iter_mut().zip(&shared.lanes) {
-            let open = (self.round.open, mem::take(&mut threads::lock(lane).open));
-            let filled = (self.round.filled, mem::take(&mut worker.sink.next));
+            let open = (self.at.round.open, mem::take(&mut threads::lock(lane).open));
+            let filled = (self.at.round.filled, mem::take(&mut worker.sink.next));
             for (cost, mut queue) in [open, filled] {
                 while queue.take(&mut roots, &shared.job.budget) {
                     worker.load(shared, &roots, cost);
@@ -277,17 +305,22 @@ impl<'scope, 'env> Leader<'scope, 'env> {
 
     /// Lets the workers go on, and wakes the other threads if the round is large.
     fn begin_round(&mut self, mut workers: Vec<MutexGuard<'env, Worker>>) -> Result<(), Failure> {
-        self.round.waiting = self.unfinished();
-        self.round.batches = match self.channel {
+        self.at.round.waiting = self.unfinished();
+        self.at.round.batches = match self.channel {
             Some(_) => CLUSTER_ROUND,
             None => usize::MAX,
         };
-        let wanted = (2 * (self.round.waiting / MIN_SHARED_ROUND)).min(self.shared.workers.len());
+        let wanted =
+            (2 * (self.at.round.waiting / MIN_SHARED_ROUND)).min(self.shared.workers.len());
         for index in workers.len()..wanted {
             workers.push(threads::lock(self.shared.worker(index)));
+        }
+        for index in self.helpers.len() + 1..wanted {
             self.start_helper(index)?;
         }
-        workers.into_iter().for_each(|mut it| it.begin(self.round));
+        workers
+            .into_iter()
+            .for_each(|mut it| it.begin(self.at.round));
         for helper in self.helpers.iter().take(wanted.saturating_sub(1)) {
             // A helper ends only after its sender is dropped.
             let _ = helper.send(());

@@ -20,7 +20,7 @@ use std::sync::{Mutex, OnceLock};
 use std::thread;
 
 use self::lane::Lane;
-use self::leader::Leader;
+use self::leader::{Leader, Position};
 pub(super) use self::summary::{FailedState, Summary};
 use self::worker::Worker;
 use super::Job;
@@ -28,8 +28,8 @@ use super::cluster::Channel;
 use super::edge_log::EdgeLog;
 use super::queue::Queue;
 use super::store::Store;
-use crate::Failure;
 use crate::sequential::Cost;
+use crate::{Failure, threads};
 
 /// What one process knows after the exploration.
 pub(super) struct Explored {
@@ -72,13 +72,16 @@ impl Shared<'_> {
 }
 
 /// Explores this process's states. With `last`, it ends at that cost, and keeps every level.
+///
+/// `has_loops` gets the transitions with each number of faults, and can end the search.
 pub(super) fn explore(
     job: &Job,
-    channel: Option<&mut Channel>,
+    mut channel: Option<&mut Channel>,
     last: Option<Cost>,
     is_proved: &mut dyn FnMut(u64) -> bool,
+    has_loops: &mut dyn FnMut(&mut Store, Option<EdgeLog>) -> bool,
 ) -> Result<Explored, Failure> {
-    let shared = Shared {
+    let mut shared = Shared {
         job,
         store: Store::new(job),
         process: channel.as_deref().map_or((0, 1), Channel::process),
@@ -88,8 +91,22 @@ pub(super) fn explore(
         is_halted: AtomicBool::new(false),
     };
     let _deadline = job.budget.deadline().enter();
-    let (mut summary, levels) =
-        thread::scope(|scope| Leader::new(&shared, scope, channel, last).run(is_proved))?;
+    let mut position = Position::default();
+    loop {
+        let (team, channel, at) = (&shared, channel.as_deref_mut(), &mut position);
+        if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run(is_proved))? {
+            break;
+        }
+        let workers = shared.workers.iter().filter_map(OnceLock::get);
+        let logs = workers
+            .map(|worker| threads::lock(worker).take_log(job))
+            .collect();
+        if has_loops(&mut shared.store, EdgeLog::join(logs)) {
+            position.summary.is_answered = true;
+            break;
+        }
+    }
+    let (mut summary, levels) = (position.summary, position.levels);
     let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
     let logs: Vec<_> = workers
         .filter_map(|worker| worker.into_inner().ok())

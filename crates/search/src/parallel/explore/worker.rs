@@ -6,6 +6,7 @@ use super::Shared;
 use super::lane::Task;
 use super::sink::Sink;
 use super::summary::{FailedState, Summary};
+use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
@@ -186,6 +187,13 @@ impl Worker {
         let recorder = self.recorder.take();
         self.recorder = recorder.and_then(|it| it.end(job, self.round.open, sources));
         stored
+    }
+
+    /// The transitions since the last call. A log that was given up stays so.
+    pub(super) fn take_log(&mut self, job: &Job) -> Option<EdgeLog> {
+        let log = self.recorder.take()?.into_log();
+        self.recorder = Recorder::new(job);
+        Some(log)
     }
 
     pub(super) fn finish(self, summary: &mut Summary) -> Option<EdgeLog> {

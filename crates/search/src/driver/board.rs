@@ -1,0 +1,269 @@
+//! [`Board`]: what the searches so far have shown about each property.
+
+use std::collections::BTreeMap;
+
+use fencepost_semantics::property::blind_writes::Unfenced;
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
+
+use super::approximations::{Approximations, Width};
+use crate::engine::Restart;
+use crate::findings::{Findings, Statistics, Stop, Undecided};
+
+/// What a search is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Aim {
+    /// It decides a small model, and finds the early violations of a large one.
+    Probe,
+    /// It measures the model without monitors.
+    Size,
+    /// It expects no violation.
+    Proof,
+    /// Likewise, but ahead of a narrower program. So it only proves, and builds no path.
+    Shortcut,
+    /// It expects a violation.
+    Counterexample,
+}
+
+/// One search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Attempt {
+    pub(super) aim: Aim,
+    pub(super) width: Width,
+    pub(super) asked: CheckSet,
+    /// It may end soon after this many states.
+    pub(super) states: Option<usize>,
+    pub(super) builds_lassos: bool,
+}
+
+impl Attempt {
+    pub(super) fn can_refute(&self) -> bool {
+        self.width.can_refute() && self.aim != Aim::Shortcut
+    }
+}
+
+/// Numbers refer to [`Board::searches`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Status {
+    Open,
+    /// A search has seen a possible violation.
+    Suspected,
+    /// A wider program has no violation, but no real execution has exercised the property yet.
+    Unexercised(usize),
+    /// It is proved, unless a cutoff affects it.
+    Unviolated(usize),
+    Refuted(usize),
+    Undecided(Undecided),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Row {
+    pub(super) status: Status,
+    /// The first search that has begun with this status.
+    pub(super) since: usize,
+    /// The widest program so far that has no violation, but is too narrow for a proof.
+    pub(super) holds_at: Option<Width>,
+}
+
+pub(super) struct Board<'a> {
+    pub(super) programs: &'a Approximations,
+    pub(super) rows: BTreeMap<CheckId, Row>,
+    pub(super) searches: Vec<(Attempt, Findings)>,
+    /// The cutoffs and bounds that the verdicts are subject to.
+    pub(super) common: Findings,
+    /// Whether a shortcut has met a model error or needs a restart. Either may be spurious.
+    pub(super) has_failed_shortcut: bool,
+}
+
+impl<'a> Board<'a> {
+    pub(super) fn new(programs: &'a Approximations, common: Findings) -> Board<'a> {
+        let open = Row {
+            status: Status::Open,
+            since: 0,
+            holds_at: None,
+        };
+        Board {
+            programs,
+            rows: common.asked.iter().map(|id| (id, open)).collect(),
+            searches: Vec::new(),
+            common,
+            has_failed_shortcut: false,
+        }
+    }
+
+    /// # Errors
+    /// If only exact queues of notices can decide a property.
+    pub(super) fn record(&mut self, attempt: Attempt, found: Findings) -> Result<(), Restart> {
+        if attempt.width.can_refute() {
+            self.common.merge(found.without_verdicts());
+        }
+        self.searches.push((attempt, found));
+        for (id, mut row) in self.rows.clone() {
+            let before = row.status;
+            if attempt.asked.contains(id) {
+                self.update(id, &mut row)?;
+            }
+            if let Status::Unexercised(proof) = row.status {
+                row.status = self.confirm(id, proof)?;
+            }
+            if row.status != before {
+                row.since = self.searches.len();
+            }
+            self.rows.insert(id, row);
+        }
+        Ok(())
+    }
+
+    /// Applies the last search.
+    fn update(&self, id: CheckId, row: &mut Row) -> Result<(), Restart> {
+        let last = self.searches.len() - 1;
+        let (attempt, found) = &self.searches[last];
+        let (width, is_violated) = (attempt.width, found.violations.contains_key(&id));
+        let doubt = found.undecided.get(&id).copied();
+        row.status = if holds(found, id) {
+            // No wider program can remove a cutoff.
+            let is_obstructed = width >= Width::Model && self.common.obstacle(id).is_some();
+            if width < self.programs.covering && !is_obstructed {
+                row.holds_at = Some(width);
+                row.status
+            } else if width.can_refute() {
+                Status::Unviolated(last)
+            } else {
+                Status::Unexercised(last)
+            }
+        } else if is_violated && attempt.can_refute() {
+            Status::Refuted(last)
+        } else if !is_violated && doubt.is_none() && found.stop != Stop::Complete {
+            row.status
+        } else if attempt.aim == Aim::Shortcut || id.is_liveness() && !attempt.builds_lassos {
+            Status::Suspected
+        } else if width.can_refute() || found.limit().is_some() {
+            Status::Undecided(doubt.unwrap_or(Undecided::NotSearched))
+        } else if width == Width::ClockRanges {
+            Status::Undecided(self.programs.doubt_about_clocks())
+        } else {
+            return Err(Restart::MergedNotices);
+        };
+        Ok(())
+    }
+
+    /// Compares the proof on a wider program with the real executions so far.
+    fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
+        let (attempt, wider) = &self.searches[proof];
+        let real = || {
+            let searches = self.searches.iter();
+            searches.filter(|(real, _)| real.width.can_refute() && real.asked.contains(id))
+        };
+        let is_real = |shows: &dyn Fn(&Findings) -> bool| {
+            !shows(wider) || real().any(|(_, found)| found.coverage.is_some() && shows(found))
+        };
+        let is_exercised = is_real(&|found| found.vacuity(id).is_none())
+            && (id != Property::StaleOverwrite.into()
+                || is_real(&|found| found.unfenced != Some(Unfenced::NeverRefused)));
+        // Repeated handlers can reach bounds that the model does not.
+        let has_real_cutoffs = self.programs.covering != Width::RepeatedHandlers
+            || wider.cutoffs.is_subset(&self.common.cutoffs);
+        let of_model = (self.searches.iter())
+            .position(|(real, found)| real.width == Width::Model && holds(found, id));
+        if has_real_cutoffs && (is_exercised || of_model.is_some()) {
+            self.common.cutoffs.extend(&wider.cutoffs);
+            return Ok(Status::Unviolated(of_model.unwrap_or(proof)));
+        }
+        match (of_model, attempt.width) {
+            (None, _) => Ok(Status::Unexercised(proof)),
+            (Some(_), Width::RepeatedHandlers) => Err(Restart::MergedNotices),
+            (Some(_), _) => Ok(Status::Suspected),
+        }
+    }
+
+    /// The verdicts, with the counterexamples that replay at one width. `rest` is why the strategy
+    /// has left properties open, if no limit has.
+    pub(super) fn findings(&self, width: Width, rest: Option<Undecided>) -> Findings {
+        let mut all = self.common.clone();
+        let mut proofs = Vec::new();
+        for (&id, row) in &self.rows {
+            match row.status {
+                Status::Refuted(search) => {
+                    let (attempt, found) = &self.searches[search];
+                    if attempt.width == width {
+                        all.violations.insert(id, found.violations[&id].clone());
+                        all.may_be_suboptimal |= found.may_be_suboptimal;
+                    }
+                }
+                Status::Unviolated(search) => {
+                    let (_, found) = &self.searches[search];
+                    all.unviolated.insert(id);
+                    if found.without_subject.contains(id) {
+                        all.without_subject.insert(id);
+                    }
+                    all.unfenced = all.unfenced.max(found.unfenced);
+                    proofs.push(search);
+                }
+                Status::Undecided(why) => _ = all.undecided.insert(id, why),
+                _ if all.obstacle(id).is_some() => {}
+                _ => all.undecided.extend(rest.map(|why| (id, why))),
+            }
+        }
+        let complete = || {
+            self.searches
+                .iter()
+                .filter(|(_, found)| found.stop == Stop::Complete)
+        };
+        // The last, because a timed search for safety may have covered a relaxation.
+        let of_model = complete().rfind(|(attempt, _)| attempt.width == Width::Model);
+        if let Some((attempt, found)) = of_model.or(proofs.first().map(|at| &self.searches[*at])) {
+            all.coverage.clone_from(&found.coverage);
+            if !attempt.width.can_refute()
+                && let Some(coverage) = &mut all.coverage
+            {
+                self.programs.translate(coverage);
+            }
+        }
+        let is_decided =
+            |row: &Row| matches!(row.status, Status::Refuted(_) | Status::Unviolated(_));
+        let relevant = if self.rows.values().all(is_decided) {
+            1
+        } else {
+            usize::MAX
+        };
+        let mut latest = self.searches.iter().rev().take(relevant);
+        if let Some(limit) = latest.find_map(|(_, found)| found.limit()) {
+            (all.stop, all.finished) = (Stop::Limit(limit), all.unviolated);
+        } else if complete().next().is_some() {
+            all.stop = Stop::Complete;
+        }
+        all.statistics = self.statistics(&proofs);
+        all
+    }
+
+    /// In ticks, the size of the first search if that is complete, and otherwise that of the
+    /// proofs or of the last search.
+    fn statistics(&self, proofs: &[usize]) -> Statistics {
+        let is_small = self
+            .searches
+            .first()
+            .is_some_and(|(_, found)| found.stop == Stop::Complete);
+        let mut sum = Statistics::default();
+        for (number, (attempt, found)) in self.searches.iter().enumerate() {
+            let counts = match proofs {
+                _ if self.programs.is_timed() => attempt.width < Width::RepeatedHandlers,
+                _ if is_small => number == 0,
+                [] => number + 1 == self.searches.len(),
+                [first, ..] => {
+                    number == *first || proofs.contains(&number) && !attempt.builds_lassos
+                }
+            };
+            if counts {
+                sum = sum.plus(found.statistics);
+            }
+        }
+        sum
+    }
+}
+
+/// Whether a search has visited every state of its program without a violation.
+fn holds(found: &Findings, id: CheckId) -> bool {
+    found.unviolated.contains(id)
+        && !found.violations.contains_key(&id)
+        && !found.undecided.contains_key(&id)
+        && (found.limit().is_none() || found.finished.contains(id))
+}

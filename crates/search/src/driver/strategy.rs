@@ -1,0 +1,321 @@
+//! Chooses the next search.
+//!
+//! Probe the narrowest program. Search the widest for what is open. Look for each suspected
+//! violation from the narrowest upwards. If a turn ends undecided, repeat it with more states.
+//! Without shortcuts, as in a timed model, every property goes upwards.
+//!
+//! All thresholds count states, so every choice is deterministic.
+
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{CheckId, CheckSet};
+
+use super::approximations::Width;
+use super::board::{Aim, Attempt, Board, Status};
+use super::groups;
+use crate::findings::{Stop, Undecided};
+use crate::hints::{Demand, STATES_PER_ZONE};
+use crate::limits::Limit;
+
+/// A search with more states may be split by monitor. Smaller in the crate's tests.
+const LARGE: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
+/// It is split if the model without monitors has at most this many.
+const SMALL_MODEL: usize = LARGE / 4;
+/// A probe before a shortcut.
+const PROBE: usize = LARGE / 32;
+/// A proof without pauses can be as small as that, so its probe gets only this much per property.
+const PROBE_PER_PROPERTY: usize = PROBE / 8;
+/// A smaller proof goes on after an [urgent](crate::Pass::urgent) violation.
+pub(super) const CHEAP_PROOF: usize = LARGE / 2;
+/// The first turn of a shortcut. After each, the narrowest program gets a quarter as much.
+const FIRST_TURN: usize = 8 * LARGE;
+/// The ratio of one turn to the last.
+const GROWTH: usize = 32;
+/// Each search for a property that a bound has made unprovable.
+const UNPROVABLE: usize = LARGE;
+/// All that follows a violation, if [one is enough](Demand::decisive) for a report.
+pub const AFTER_FAILURE: usize = LARGE;
+
+/// What the engine and the caller allow.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Strategy {
+    pub(super) takes_shortcuts: bool,
+    pub(super) splits: bool,
+    /// The peers of a custom engine lack the findings, and look for every loop.
+    pub(super) has_blind_peers: bool,
+    pub(super) demand: Demand,
+}
+
+/// The search that one property needs next.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Need {
+    aim: Aim,
+    width: Width,
+    states: Option<usize>,
+}
+
+fn need(aim: Aim, width: Width, states: Option<usize>) -> Option<Need> {
+    Some(Need { aim, width, states })
+}
+
+impl Strategy {
+    /// `None` if nothing is left to try.
+    pub(super) fn next(&self, board: &Board) -> Option<Attempt> {
+        let (programs, all) = (board.programs, board.common.asked);
+        let bare = |width, states| Attempt {
+            aim: Aim::Size,
+            width,
+            asked: CheckSet::EMPTY,
+            states,
+            builds_lassos: true,
+        };
+        if all.is_empty() {
+            return board
+                .searches
+                .is_empty()
+                .then(|| bare(programs.narrowest, None));
+        }
+        let needs = all
+            .iter()
+            .filter_map(|id| Some((id, self.need(board, id)?)));
+        let (first, need) = needs.min_by_key(|(id, need)| urgency(board, *id, need))?;
+        let Need { aim, width, states } = need;
+        let mut asked = all.filter(|id| {
+            self.need(board, id) == Some(need)
+                && (aim != Aim::Counterexample || id.is_liveness() == first.is_liveness())
+        });
+        let builds_lassos = first.is_liveness()
+            && aim != Aim::Shortcut
+            && (aim == Aim::Counterexample || programs.is_timed() || !has_safety(all));
+        if builds_lassos && !programs.is_timed() {
+            asked = groups::with_same_lassos(programs.program(width), first, asked);
+        } else if aim == Aim::Proof && self.splits && tried(board, first, width) >= LARGE {
+            let group = groups::with_one_monitor(programs.program(width), asked);
+            match board
+                .searches
+                .iter()
+                .find(|(done, _)| done.aim == Aim::Size)
+            {
+                None if group != asked && self.demand.states_left.is_none() => {
+                    return Some(bare(width, Some(SMALL_MODEL)));
+                }
+                Some((_, size)) if size.stop == Stop::Complete => asked = group,
+                _ => {}
+            }
+        }
+        let is_unprovable = asked.iter().all(|id| self.is_unprovable(board, id));
+        let limits = [
+            states,
+            is_unprovable.then_some(UNPROVABLE),
+            self.demand.states_left,
+        ];
+        let states = limits.into_iter().flatten().min();
+        let attempt = Attempt {
+            aim,
+            width,
+            asked,
+            states,
+            builds_lassos,
+        };
+        let is_new = board
+            .searches
+            .last()
+            .is_none_or(|(last, _)| *last != attempt);
+        (is_new && states != Some(0)).then_some(attempt)
+    }
+
+    fn need(&self, board: &Board, id: CheckId) -> Option<Need> {
+        let (programs, row) = (board.programs, board.rows[&id]);
+        let (low, widest) = (programs.after(row.holds_at), programs.widest(id));
+        let tried = |width| tried(board, id, width);
+        let upwards = |aim| need(aim, low, None);
+        let (is_stopped, may_fall_back) = limits(board);
+        let is_given_up = |width| self.is_unprovable(board, id) && tried(width) >= UNPROVABLE;
+        match row.status {
+            Status::Unviolated(_) | Status::Refuted(_) | Status::Undecided(_) => None,
+            _ if is_stopped && !may_fall_back => {
+                let mut searches = board.searches.iter();
+                let has_run =
+                    searches.any(|(done, _)| done.builds_lassos && done.asked.contains(id));
+                let is_awaited = id.is_liveness() && row.holds_at.is_none() && !has_run;
+                upwards(Aim::Counterexample).filter(|_| self.has_blind_peers && is_awaited)
+            }
+            _ if is_given_up(low) => None,
+            Status::Suspected => {
+                // A loop that needs faster steps should not wait for a large search in lockstep.
+                let probes =
+                    id.is_liveness() && low == Width::Lockstep && is_from_shortcut(board, id);
+                match [low, Width::Model]
+                    .into_iter()
+                    .find(|width| tried(*width) == 0)
+                {
+                    Some(width) if probes => need(Aim::Counterexample, width, Some(PROBE)),
+                    _ => upwards(Aim::Counterexample),
+                }
+            }
+            _ if is_stopped && row.holds_at.is_none() => upwards(Aim::Probe),
+            _ if is_stopped && self.demand.limit_after_lockstep.is_none() => None,
+            Status::Unexercised(_) => need(Aim::Probe, low, Some(8 * tried(low).max(PROBE / 4))),
+            Status::Open if !self.takes_shortcuts || board.has_failed_shortcut => {
+                upwards(Aim::Proof)
+            }
+            Status::Open
+                if self.is_unprovable(board, id)
+                    && largest(board) > SMALL_MODEL
+                    && row.holds_at.is_some() =>
+            {
+                None
+            }
+            Status::Open if is_given_up(widest) => upwards(Aim::Counterexample),
+            Status::Open => {
+                let probe = self.probe(board, low).max(tried(widest) / 4);
+                if low.can_refute() && tried(low) < probe {
+                    need(Aim::Probe, low, Some(probe))
+                } else if low == widest {
+                    upwards(Aim::Proof)
+                } else {
+                    let turn = FIRST_TURN.max(tried(widest).saturating_mul(GROWTH));
+                    need(Aim::Shortcut, widest, Some(turn))
+                }
+            }
+        }
+    }
+
+    /// The states of the first search at a width, or 0 if it would be thrown away.
+    fn probe(&self, board: &Board, width: Width) -> usize {
+        let asked = board.common.asked;
+        let count = asked.iter().count();
+        let states = match asked.iter().map(|id| board.programs.widest(id)).max() {
+            Some(Width::WithoutPauses) => PROBE.min(count * PROBE_PER_PROPERTY),
+            // Faster steps multiply the values of real counters.
+            _ if width == Width::Lockstep
+                && board.common.cutoffs.contains(&Cutoff::CounterBound) =>
+            {
+                LARGE
+            }
+            widest if widest > Some(width) => PROBE,
+            _ if self.splits && count > 1 && has_safety(asked) => LARGE,
+            _ => 0,
+        };
+        let is_in_vain =
+            width > board.programs.narrowest && 2 * largest(board) > states.min(LARGE / 2);
+        if is_in_vain { 0 } else { states }
+    }
+
+    fn is_unprovable(&self, board: &Board, id: CheckId) -> bool {
+        let is_at_bound = matches!(
+            board.common.obstacle(id),
+            Some(Undecided::Cutoff(
+                Cutoff::CounterBound | Cutoff::InFlightBound
+            ))
+        );
+        is_at_bound && self.demand.optional.contains(id) && !self.has_blind_peers
+    }
+
+    /// Charges the last search to the states that may follow a decisive violation.
+    pub(super) fn charge(&mut self, board: &Board) {
+        let (demand, Some((attempt, found))) = (&mut self.demand, board.searches.last()) else {
+            return;
+        };
+        let is_timed = board.programs.is_timed();
+        let has_failed = found
+            .violations
+            .keys()
+            .any(|id| demand.decisive.contains(*id));
+        let is_unfinished = found.stop == Stop::Answered && has_safety(found.open());
+        if let Some(left) = &mut demand.states_left {
+            let spent = found.statistics.states * if is_timed { STATES_PER_ZONE } else { 1 };
+            let is_spent = attempt.states == Some(*left) && !has_changed(board);
+            *left = if is_spent {
+                0
+            } else {
+                left.saturating_sub(spent)
+            };
+        } else if has_failed && attempt.can_refute() {
+            // The zone engine goes on by itself.
+            let is_spent = is_timed && is_unfinished;
+            demand.states_left = Some(if is_spent {
+                0
+            } else {
+                demand.states_after_failure
+            });
+        }
+    }
+}
+
+/// The size of the largest search of the narrowest program.
+fn largest(board: &Board) -> usize {
+    let searches = board.searches.iter();
+    let narrow = searches.filter(|(attempt, _)| attempt.width == board.programs.narrowest);
+    narrow
+        .map(|(_, found)| found.statistics.states)
+        .max()
+        .unwrap_or(0)
+}
+
+fn has_safety(asked: CheckSet) -> bool {
+    asked.iter().any(|id| !id.is_liveness())
+}
+
+/// Whether the last search was complete, or has changed a status.
+fn has_changed(board: &Board) -> bool {
+    board
+        .searches
+        .last()
+        .is_some_and(|(_, found)| found.stop == Stop::Complete)
+        || board
+            .rows
+            .values()
+            .any(|row| row.since == board.searches.len())
+}
+
+/// Suspects go first, except for loops that are expensive. So the verdicts on safety stand if a
+/// limit stops the search for those.
+fn urgency(board: &Board, id: CheckId, need: &Need) -> impl Ord + use<> {
+    let is_cheap = !id.is_liveness()
+        || !board.programs.is_timed()
+            && (need.width == board.programs.narrowest || need.states.is_some());
+    let is_suspect = need.aim == Aim::Counterexample;
+    (
+        !(is_suspect && is_cheap),
+        id.is_liveness(),
+        is_suspect,
+        need.width,
+    )
+}
+
+/// The most states that have not been enough for a property, since it got its status.
+fn tried(board: &Board, id: CheckId, width: Width) -> usize {
+    let searches = board.searches[board.rows[&id].since..].iter();
+    let used_up = searches.filter(|(attempt, found)| {
+        let is_early =
+            matches!(attempt.aim, Aim::Proof | Aim::Shortcut) && found.open() != attempt.asked;
+        attempt.width == width && attempt.asked.contains(id) && !is_early && found.limit().is_none()
+    });
+    used_up
+        .filter_map(|(attempt, _)| attempt.states)
+        .max()
+        .unwrap_or(0)
+}
+
+fn is_from_shortcut(board: &Board, id: CheckId) -> bool {
+    let earlier = &board.searches[..board.rows[&id].since];
+    earlier
+        .last()
+        .is_some_and(|(attempt, _)| attempt.aim == Aim::Shortcut)
+}
+
+/// Whether a limit has stopped a search, and whether a narrower program may still fit within it.
+fn limits(board: &Board) -> (bool, bool) {
+    let stopped = board
+        .searches
+        .iter()
+        .filter_map(|(attempt, found)| Some((attempt.aim, found.limit()?)));
+    match Vec::from_iter(stopped)[..] {
+        [] => (false, false),
+        [(Aim::Shortcut, Limit::States(_) | Limit::Memory(_) | Limit::NoMemory)] => (true, true),
+        _ => (true, false),
+    }
+}
+
+#[cfg(test)]
+mod tests;
