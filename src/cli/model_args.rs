@@ -6,7 +6,8 @@ use fencepost_check::arguments::fencing_rules;
 use fencepost_document::{Location, SourceText};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
-    CLIENT_COUNT, FENCING, Model, ModelFile, Override, STORAGE, Storage, broken_limits,
+    CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,
+    broken_limits,
 };
 use fencepost_report::warning;
 use fencepost_trace::escape::printable;
@@ -67,6 +68,18 @@ fn client_count(text: &str) -> Result<String, String> {
 }
 
 impl ModelArgs {
+    /// The overrides of a command that varies a key, after a warning about each that loses to
+    /// another key. One that nothing reads may still matter at another value.
+    pub(super) fn fixed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
+        let overrides = self.overrides()?;
+        for option in IgnoredOption::all(file, self.variant.as_deref(), &overrides) {
+            if !option.winners.is_empty() {
+                super::output::emit_stderr(&format!("warning: {}", option.summary()));
+            }
+        }
+        Ok(overrides)
+    }
+
     pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {
         self.changes.overrides()
     }

@@ -1,7 +1,7 @@
 //! `fencepost study`: prints the computed sections of the study guide.
 
 use clap::Args;
-use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary};
+use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary, work};
 use fencepost_check::Conclusion;
 use fencepost_report::sanitise::Sanitised;
 use fencepost_search::Limit;
@@ -27,6 +27,10 @@ pub(super) struct Study {
     /// A section of the guide: 5.1, 5.2, 6.1, 6.2, 6.3, 6.4, 6.5, 6.6, 7.2, 7.3, 7.5, 8 or 9
     #[arg(value_name = "SECTION")]
     section: Option<String>,
+
+    /// End with the work of all searches
+    #[arg(short, long)]
+    verbose: bool,
 
     #[command(flatten)]
     search: SearchArgs,
@@ -68,6 +72,10 @@ impl Study {
         if self.section.is_none() {
             emit("\n\n")?;
             emit_report(|| painted(|options| summary.render(options)))?;
+        }
+        if self.verbose {
+            let total = fencepost_report::searches::total(work(&searches));
+            emit_report(|| Sanitised::plain(&format!("\n{total}")))?;
         }
         Ok(code)
     }

@@ -163,7 +163,7 @@ impl Sweep {
             .check_files(others.into_iter().flatten().chain([&file.origin]))?;
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
-        let overrides = self.model_args.overrides()?;
+        let overrides = self.model_args.fixed_overrides(&file)?;
         let variant = self.model_args.variant.as_deref();
         Plan::for_properties(&file, variant, &overrides, axes, &self.property, limits)
             .map_err(plan_error)

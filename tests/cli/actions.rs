@@ -7,7 +7,7 @@ use crate::server::{browse, request};
 /// A service with this code, whose `n` must stay below 2.
 fn with_code(code: &str, tables: &str) -> String {
     format!(
-        "format = 8\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..2\n{code}\n'''\n\
+        "format = 9\nname = 'm'\n[service.s]\ncode = '''\nstate\n  n: 0..2\n{code}\n'''\n\
          [property.small]\nalways = 's.n < 2'\n{tables}\n"
     )
 }

@@ -55,7 +55,7 @@ fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
             "add `under` before `table.release(mine)`",
         ),
     ] {
-        let (code, text) = check(&current.replace("format  = 8", "").replace(annotation, ""));
+        let (code, text) = check(&current.replace("format  = 9", "").replace(annotation, ""));
         assert_eq!(code, 0, "{text}");
         assert!(
             text.contains("warning: ") && text.contains(advice),
@@ -132,7 +132,7 @@ fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
 fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
     let current = include_str!("../../models/consul.toml");
     let older = current
-        .replace("format  = 8", "")
+        .replace("format  = 9", "")
         .replace("\nkind    =", "\n# kind =")
         .replace(" indefinitely", "");
     let output = check_text(

@@ -98,7 +98,7 @@ fn a_pass_over_a_defect_is_not_green() {
 
 #[test]
 fn a_tolerated_loss_names_the_flag_that_fails_on_it() {
-    let reason = "only claims to stop stale writes; `--property lost-update` requires more.";
+    let reason = "the model accepts lost-update; `--property lost-update` requires more.";
     shows(
         &run("check --fencing on"),
         0,

@@ -109,8 +109,8 @@ fn a_summary_leaves_out_historical_and_hypothetical_variants() {
 #[test]
 fn a_kind_is_one_of_four_words_and_needs_format_4() {
     let parse = |format: u16, kind: &str| {
-        let text = catalogue::text("study-guide").unwrap();
-        let text = text.replace("format  = 8", &format!("format = {format}"));
+        let text = catalogue::text("get-then-del").unwrap();
+        let text = text.replace("format  = 9", &format!("format = {format}"));
         let text = format!("{text}\n[[variant]]\nname = \"new\"\nkind = \"{kind}\"\n");
         let file = ModelFile::parse("my.toml", &text).map_err(|errors| errors[0].to_string())?;
         Ok::<_, String>(file.variant("new").unwrap().kind)

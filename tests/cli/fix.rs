@@ -345,7 +345,7 @@ fn a_fix_accepts_the_price_that_its_variant_does_not_require() {
         "tests/cli/released/format-7/models/redis-single.toml --variant as-documented",
         &format!("{SQL_FENCE} --accept false-rejection"),
     );
-    // Since format 8, that price is a note.
+    // The current model accepts that price.
     assert_repaired("shedlock --variant pauses", SQL_FENCE);
 }
 
@@ -359,7 +359,9 @@ fn the_fix_of_a_named_property_can_be_added_to_the_command() {
 
 #[test]
 fn an_unchecked_candidate_accepts_the_price_that_its_variant_expects() {
-    let output = run("check redis-single --variant as-documented --max-states 5000");
+    let output = run(
+        "check tests/cli/released/format-7/models/redis-single.toml --variant as-documented --max-states 5000",
+    );
     shows(
         &output,
         1,

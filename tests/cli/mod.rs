@@ -32,6 +32,7 @@ mod fix;
 mod format_5;
 mod format_6;
 mod format_8;
+mod format_9;
 mod hints;
 mod informational;
 mod laws;

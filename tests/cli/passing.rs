@@ -97,13 +97,13 @@ fn a_parameter_called_fencing_matters_only_in_older_files() {
         )
         .replace("if fenced", "if fencing is on");
     assert_all_agree(&model, false);
-    let (code, text) = run(&model.replace("format  = 8", "format = 3"), "check");
+    let (code, text) = run(&model.replace("format  = 9", "format = 3"), "check");
     assert_eq!(code, 0, "{text}");
 }
 
 #[test]
 fn an_older_file_keeps_its_exit_code_and_learns_why() {
-    let model = fenced("").replace("format  = 8", "");
+    let model = fenced("").replace("format  = 9", "");
     for (line, expected) in [
         ("check", 1),
         ("margin ttl --to 3", 0),
@@ -122,7 +122,7 @@ fn a_note_needs_no_verdict_and_a_requirement_that_does_not_apply_is_named() {
     assert_eq!(run(&model("require = ['lost-update']"), "check").0, 0);
     let unchecked = model("require = ['lost-update', 'stale-read']");
     assert_eq!(run(&unchecked, "check").0, 2);
-    let (code, text) = run(&unchecked.replace("format  = 8", "format = 7"), "check");
+    let (code, text) = run(&unchecked.replace("format  = 9", "format = 7"), "check");
     assert_eq!(code, 0, "{text}");
     assert!(
         text.contains("stale-read not asked required, but no client"),
@@ -165,7 +165,7 @@ fn an_invalid_require_is_one_located_error() {
         (fenced("require = []"), "no required property applies"),
         (fenced("require = ['stale-read']"), "has a `serve`"),
         (
-            fenced("require = ['lost-update']").replace("format  = 8", ""),
+            fenced("require = ['lost-update']").replace("format  = 9", ""),
             "needs format 4",
         ),
     ] {

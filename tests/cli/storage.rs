@@ -15,7 +15,7 @@ const RULES: [(&str, &[&str]); 3] = [
 ];
 
 /// A lease, and a row of the library.
-const OWN_MODEL: &str = "format = 8\nname = 'm'\n[parameter]\nversion = 3\n\
+const OWN_MODEL: &str = "format = 9\nname = 'm'\n[parameter]\nversion = 3\n\
     [service.lock]\nuse = 'library/lock'\nttl = 'version'\n\
     [service.db]\nuse = 'library/sql'\nfencing = 'off'\n\
     [client.app]\ncopies = 2\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \

@@ -108,7 +108,7 @@ fn verbose_and_named_properties_show_every_counterexample() {
 #[test]
 fn lost_data_comes_before_overlapping_beliefs() {
     let model = template::text("t");
-    let older = model.replace("format  = 8", "format = 3");
+    let older = model.replace("format  = 9", "format = 3");
     let printed = stdout(&check_text(&older, &["--variant", "unfenced"]));
     assert!(
         printed.contains("(violated: stale-overwrite, lost-update,"),

@@ -89,12 +89,30 @@ fn table() -> Vec<Row> {
 
 /// Runs a command and returns its report. Adds to `failures` if its rows have moved.
 pub(super) fn run(group: Group, command: &str, failures: &mut String) -> Value {
-    let words = shlex::split(&format!("{command} --threads 1 --format json")).unwrap();
+    let is_study = command == "study";
+    let format = if is_study {
+        "--verbose"
+    } else {
+        "--format json"
+    };
+    let words = shlex::split(&format!("{command} --threads 1 {format}")).unwrap();
     let output = fencepost(&Vec::from_iter(words.iter().map(String::as_str)));
-    let report: Value = serde_json::from_slice(&output.stdout)
-        .unwrap_or_else(|_| panic!("{command}: {}", stderr(&output)));
+    let report: Value = if is_study {
+        let text = String::from_utf8_lossy(&output.stdout).replace(',', "");
+        let (_, total) = text.split_once("Total work:").unwrap();
+        let counts = Vec::from_iter(total.split(' ').flat_map(str::parse::<u64>));
+        let [searches, states, transitions] = counts[..] else {
+            panic!("{total}")
+        };
+        serde_json::json!({ "work": {
+            "searches": searches, "states": states, "transitions": transitions, "comparisons": 0
+        } })
+    } else {
+        serde_json::from_slice(&output.stdout)
+            .unwrap_or_else(|_| panic!("{command}: {}", stderr(&output)))
+    };
     let recorded = Vec::from_iter(table().into_iter().filter(|row| row.command == command));
-    // The report of `margin` has no runs.
+    // Only the report of `check` has runs.
     let runs = report["runs"]
         .as_array()
         .map_or(std::slice::from_ref(&report), Vec::as_slice);

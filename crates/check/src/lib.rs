@@ -9,6 +9,7 @@
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
+mod acceptable;
 mod advice;
 mod any_clients;
 pub mod arguments;
@@ -22,7 +23,6 @@ pub mod expectations;
 mod fault_table;
 pub mod faults;
 pub mod fix;
-mod harmless;
 mod named_properties;
 mod notice;
 mod older_files;
@@ -43,14 +43,15 @@ mod try_faults;
 pub mod verdict_words;
 mod warnings;
 
+pub use acceptable::acceptable;
 pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub use budget::Budget;
 pub use clients::{AbstractionFailure, ClientScope};
 pub use compared::check_compared;
 pub use fault_table::{FaultOutcome, FaultRow};
 pub use fix::advise;
-pub use harmless::is_harmless;
 pub use notice::Notice;
+pub use older_files::harmless::is_harmless;
 pub use options::{Mode, Options, Plans, WantedFixes};
 pub use place::place;
 pub use plan::CheckPlan;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use fencepost_loader::{ModelFile, Override};
+use fencepost_loader::{IgnoredOption, ModelFile, Override};
 use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 
@@ -96,11 +96,39 @@ impl Options {
                 )))),
             });
         let compared = compared.transpose().map_err(|it| in_file(files[0], it))?;
+        self.warn_of_ignored(&mut all, compared.as_ref().map(|plan| (files[0], plan)));
         Ok(Plans {
             all,
             compared,
             notes,
         })
+    }
+
+    /// Warns of each option that affects no configuration.
+    fn warn_of_ignored(
+        &self,
+        plans: &mut [Arc<CheckPlan>],
+        compared: Option<(&ModelFile, &CheckPlan)>,
+    ) {
+        let own = plans
+            .iter()
+            .filter_map(|plan| Some((plan.file()?, &**plan)));
+        let ignored = |(file, plan): (_, &CheckPlan)| {
+            IgnoredOption::all(file, plan.variant.as_deref(), &self.set)
+        };
+        let each = Vec::from_iter(own.chain(compared).map(ignored));
+        for (plan, options) in plans.iter_mut().zip(&each) {
+            for option in options {
+                if each
+                    .iter()
+                    .all(|others| others.iter().any(|other| other.key == option.key))
+                {
+                    let plan = Arc::make_mut(plan);
+                    option.warn(&plan.origin, &mut plan.model);
+                    plan.ignored_options.push(option.clone());
+                }
+            }
+        }
     }
 
     fn plans(

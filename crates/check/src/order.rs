@@ -9,12 +9,12 @@ use std::sync::Arc;
 use fencepost_search::Limits;
 use fencepost_search::meter::Purpose;
 
+use crate::any_clients;
 use crate::budget::Budget;
-use crate::older_files::{changed_rules, lockstep};
+use crate::older_files::{changed_rules, harmless, lockstep};
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
-use crate::{any_clients, harmless};
 
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
@@ -26,15 +26,13 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     let spent_before = budget.spent_states();
     let mut results = or_in_lockstep(budget, plans, round)?;
     for (plan, result) in plans.iter().zip(&mut results) {
-        if plan.predates_format_8() {
-            changed_rules::waive(plan, result, |older| {
-                let plans = [Arc::new(
-                    older.metered(&plan.meter, Some(Purpose::OlderRules)),
-                )];
-                let again = |budget: &mut Budget| or_in_lockstep(budget, &plans, round);
-                Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
-            })?;
-        }
+        changed_rules::waive(plan, result, |older| {
+            let plans = [Arc::new(
+                older.metered(&plan.meter, Some(Purpose::OlderRules)),
+            )];
+            let again = |budget: &mut Budget| or_in_lockstep(budget, &plans, round);
+            Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
+        })?;
         harmless::turn_into_notes(result);
     }
     Ok(results)

@@ -243,7 +243,7 @@ impl PropertyResult {
         };
         is_violated
             && (self.status == Status::Violated
-                || !self.plan.model.is_note(self.id)
+                || !self.plan.model.is_note(self.id) && !self.plan.accepts(self.id)
                 || self.evidence().unexcused_overlap().is_some())
     }
 

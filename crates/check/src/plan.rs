@@ -7,7 +7,8 @@ use fencepost_document::SpecError;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, Model, ModelFile, Settings, VariantKind, described,
+    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, VariantKind,
+    accepted_by, described,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -56,6 +57,8 @@ pub struct CheckPlan {
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
     pub(crate) accepted: Vec<PropertyId>,
+    /// The options that affect no check of the command.
+    pub(crate) ignored_options: Vec<IgnoredOption>,
     /// Whether a warning fails the check.
     pub(crate) denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
@@ -127,6 +130,7 @@ impl CheckPlan {
             self.requires(*id)
                 && !id.is_goal(&self.model.program)
                 && self.harmless_if(*id).is_none()
+                && !(*id == Property::WorkDone.into() && self.may_pool_values())
         });
         let states = AFTER_FAILURE;
         self.early_end = (!self.asked_by_name && !self.predates_format_8())
@@ -138,6 +142,11 @@ impl CheckPlan {
         self.predates_format_8()
             && self.steps == Steps::Faster
             && could_be_faster(&self.model.program)
+    }
+
+    /// Whether `work-done` may fail only by a rule that is newer than the file.
+    pub(super) fn may_pool_values(&self) -> bool {
+        self.model.format.number < 9 && self.model.program.data.len() > 1
     }
 
     pub(super) fn predates_format_8(&self) -> bool {
@@ -187,25 +196,9 @@ impl CheckPlan {
     /// Whether the property is `belief-overlap`, and only the checks of the data can excuse it.
     pub(super) fn excuses_by_data(&self, id: PropertyId) -> bool {
         id == Property::BeliefOverlap.into()
-            && !self.accepted.contains(&id)
+            && !self.accepts(id)
             && self.model.listed_requirements().is_empty()
             && !self.model.format.predates_contenders()
-    }
-
-    /// Whether neither the file nor the command says which properties must hold.
-    pub(super) fn has_default_requirements(&self) -> bool {
-        !self.asked_by_name && self.model.listed_requirements().is_empty()
-    }
-
-    /// The property whose proof makes a violation of this one [harmless](crate::harmless).
-    pub(super) fn harmless_if(&self, id: PropertyId) -> Option<PropertyId> {
-        match id.built_in().filter(|_| self.model.format.number >= 8)? {
-            Property::StaleOverwrite if !has_blind_write(&self.model.program) => {
-                Some(Property::LostUpdate.into())
-            }
-            Property::FalseRejection => Some(Property::WorkDone.into()),
-            _ => None,
-        }
     }
 
     /// Whether the check needs a proof of a property that a variant need not mention.
@@ -258,6 +251,15 @@ pub impl CheckPlan {
 
     fn accepted(&self) -> &[PropertyId] {
         &self.accepted
+    }
+
+    /// Whether `--accept` or the model accepts a violation.
+    fn accepts(&self, id: PropertyId) -> bool {
+        self.accepted.contains(&id) || !self.requires(id) && accepted_by(&self.model).contains(&id)
+    }
+
+    fn ignored_options(&self) -> &[IgnoredOption] {
+        &self.ignored_options
     }
 
     fn compare(&self) -> Option<&str> {
@@ -322,8 +324,7 @@ pub impl CheckPlan {
     /// The properties that are enough to tell whether the check fails.
     fn deciding_properties(&self) -> Vec<PropertyId> {
         let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
-        let fails_with_another =
-            |id| self.has_default_requirements() && self.harmless_if(id).is_some_and(decides);
+        let fails_with_another = |id| self.harmless_if(id).is_some_and(decides);
         let all = self.properties.iter().copied();
         all.filter(|id| decides(*id) && !fails_with_another(*id))
             .collect()

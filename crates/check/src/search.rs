@@ -60,12 +60,6 @@ impl Query {
         first.into_iter().chain(others).collect()
     }
 
-    /// The same query, whose searches this meter lists.
-    pub(crate) fn metered(mut self, meter: &Meter, purpose: Option<Purpose>) -> Query {
-        self.hints.meter = meter.part(purpose);
-        self
-    }
-
     /// The key of a property in this search.
     pub(crate) fn check(&self, id: PropertyId) -> CheckId {
         CheckId::of(&self.model.program, id)
@@ -191,6 +185,13 @@ pub impl Query {
             hints: Hints::default(),
             steps: Steps::AsGiven,
         }
+    }
+
+    /// The same query, whose searches this meter lists.
+    fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> Query {
+        let mut query = self;
+        query.hints.meter = meter.part(purpose);
+        query
     }
 
     fn checks(&self) -> CheckSet {

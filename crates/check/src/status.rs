@@ -9,7 +9,7 @@ pub enum Status {
     Good,
     /// A required property is violated, or a required goal is unreachable.
     Violated,
-    /// A violation outside the fencing rule's guarantees: reported, but not a failure.
+    /// An accepted violation: reported, but not a failure.
     Finding,
     /// A note, or a warning about a rule that is newer than the model file: reported, but not a failure.
     Note,
@@ -95,6 +95,8 @@ pub enum Waiver {
     LostCalls,
     /// `work-done` passes if only failing writes at a mark count, as before format 8.
     Refusals,
+    /// `work-done` passes if work on any value counts for all, as before format 9.
+    EachValue,
 }
 
 impl Waiver {
@@ -102,7 +104,7 @@ impl Waiver {
     pub fn is_changed_meaning(self) -> bool {
         matches!(
             self,
-            Waiver::Lockstep | Waiver::LostCalls | Waiver::Refusals
+            Waiver::Lockstep | Waiver::LostCalls | Waiver::Refusals | Waiver::EachValue
         )
     }
 

@@ -1,5 +1,6 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
+use crate::older_files::harmless::repeats_excused_refusal;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::status::Status;
 
@@ -40,7 +41,11 @@ impl PropertyResult {
 pub impl CheckResult {
     /// Whether it has warnings, and the plan denies them.
     fn has_denied_warnings(&self) -> bool {
-        self.plan.denies_warnings && self.warnings().next().is_some()
+        let is_excused = |row| repeats_excused_refusal(self, row);
+        self.plan.denies_warnings
+            && self
+                .warnings()
+                .any(|warning| !warning.row().is_some_and(is_excused))
     }
 
     /// Those about the code first. A vacuous proof that fails the check anyway has none.

@@ -4,7 +4,9 @@
 //! any time up to its `within`. Without one, it fails at once on the instant network, and at any
 //! time or never on a network with a delay.
 
-use crate::program::{Call, Code, Instruction, LossKind, Machine, Program};
+use std::collections::BTreeMap;
+
+use crate::program::{Call, Code, DataId, Instruction, LossKind, Machine, Program};
 
 /// Applies the rule of formats up to 7: a lost call fails at once on the instant network, and
 /// otherwise exactly at its timeout.
@@ -15,6 +17,29 @@ pub fn fix_failure_times(program: &mut Program) {
 /// Applies the rule of formats up to 7: only a write that fails at a mark is failing work.
 pub fn ignore_refusals(program: &mut Program) {
     program.properties.annotations.ignores_refusals = true;
+}
+
+/// Applies the rule of formats up to 8: work on one value excuses failing work on another.
+pub fn pool_values(program: &mut Program) {
+    program.properties.annotations.pools_values = true;
+}
+
+/// The groups of a lock's values for which a holder's calls must not all fail: all together, and
+/// each by itself. Values with the same operations stay together, as the rows of a table do,
+/// because a call is refused as a whole.
+#[must_use]
+pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for &data in &values {
+        groups
+            .entry(program.operations_with(data))
+            .or_default()
+            .push(data);
+    }
+    if groups.len() < 2 || program.annotations().pools_values {
+        groups.clear();
+    }
+    [values].into_iter().chain(groups.into_values()).collect()
 }
 
 /// Whether a leader's failing calls violate `work-done` even if they keep it from its mark.

@@ -48,10 +48,11 @@ impl ModelBuilder {
         super::threads::check(&model)?;
         model.check_handlers().map_err(|error| vec![error])?;
         let model = model.with_requirements(root).map_err(|error| vec![error])?;
+        let model = model.with_accepted(root).map_err(|error| vec![error])?;
         Ok(self.with_printed_lines(model, root))
     }
 
-    /// The printed expansion of a short form can have a `require` line, which follows from the model. The code must
+    /// The printed expansion of a short form can have a `require` or `accept` line, which follows from the model. The code must
     /// have the line numbers of that text.
     fn with_printed_lines(&self, mut model: Model, root: &Node) -> Model {
         if let Some(short) = &model.short {
@@ -91,7 +92,7 @@ impl ModelBuilder {
         let model = self.long(&long, None, true)?;
         Ok(Model {
             fencing: Some(short.fencing),
-            required: Required::Default(Some(short.fencing)),
+            required: Required::Default((self.format.number < 9).then_some(short.fencing)),
             line: short::line(&short, &model.environment),
             rounded: [&short.times.rounded[..], &model.rounded].concat(),
             short: Some(Arc::new(short)),
@@ -165,6 +166,7 @@ impl ModelBuilder {
                     _ => None,
                 }),
                 storage: None,
+                accepted: Vec::new(),
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),

@@ -32,6 +32,22 @@ pub(super) const REQUIRE: Key = key("require", r#"["stale-overwrite", "lost-upda
     )
     .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 }));
 
+pub(super) const ACCEPT: Key = key("accept", r#"["stale-overwrite", "false-rejection"]"#)
+    .about("The properties whose violation does not fail a check. Needs `format = 9`.")
+    .takes(|| {
+        let conditional = table(ACCEPT_WHEN, &["properties", "when"]);
+        json!({ "type": "array", "items": { "anyOf": [words(), conditional] } })
+    });
+
+pub(super) const ACCEPT_WHEN: &[Key] = &[
+    key("properties", r#"["stale-overwrite"]"#)
+        .about("The properties that are accepted.")
+        .takes(|| json!({ "type": "array", "items": words() })),
+    key("when", r#"{ fencing = "cas" }"#)
+        .about("The settings that the configuration must have, with the keys of `--set`.")
+        .takes(|| json!({ "type": "object" })),
+];
+
 pub(super) const TIME: Key = key("time", "[time]")
     .about("Makes the model timed: times are durations with units instead of ticks.")
     .takes(|| table(times::KEYS, &["step"]));

@@ -38,7 +38,7 @@ pub struct FileFormat {
 
 impl FileFormat {
     /// The format that `new` writes.
-    pub const CURRENT: u16 = 8;
+    pub const CURRENT: u16 = 9;
 
     /// Whether the format is older than `background`, and than the rule for threads at work.
     #[must_use]

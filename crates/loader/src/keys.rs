@@ -43,6 +43,7 @@ pub(super) const TOP: &[Key] = &[
         .about("The bounds that qualify every proof, one phrase each.")
         .takes(|| array(words())),
     common::REQUIRE,
+    common::ACCEPT,
     key("fair-polling", "true")
         .about("For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.")
         .takes(boolean),

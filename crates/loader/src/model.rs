@@ -27,6 +27,8 @@ pub struct Model {
     pub(super) fencing: Option<Fencing>,
     pub(super) storage: Option<Storage>,
     pub(super) required: Required,
+    /// The `accept` key, as far as it applies to this configuration.
+    pub(super) accepted: Vec<PropertyId>,
     pub(super) line: String,
     /// The phrases of that line that describe crashes, clocks and the network.
     pub(super) environment: Vec<String>,
@@ -51,7 +53,7 @@ pub struct Model {
 pub(super) enum Required {
     /// The `require` key.
     Listed(Vec<PropertyId>),
-    /// Every property, except notes and what this fencing rule does not guarantee.
+    /// Every property, except notes and, in an older file, what this fencing rule does not guarantee.
     Default(Option<Fencing>),
 }
 

@@ -46,7 +46,9 @@ pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     let mut leaves = Vec::new();
     let entries = root.entries().iter();
     // These change no verdict.
-    for entry in entries.filter(|entry| !["require", "limit", "storage"].contains(&&*entry.key)) {
+    for entry in
+        entries.filter(|entry| !["accept", "require", "limit", "storage"].contains(&&*entry.key))
+    {
         collect(vec![&entry.key], &entry.node, &mut leaves);
     }
     leaves
@@ -135,7 +137,7 @@ impl Change {
     }
 }
 
-fn is_fault(key: &str) -> bool {
+pub(super) fn is_fault(key: &str) -> bool {
     let table = key.split('.').next().unwrap_or_default();
     FAULTS.contains(&table)
 }

@@ -3,9 +3,11 @@
 mod minorities;
 mod starvation;
 
-use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads};
+use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads, value_groups};
 use fencepost_language::program::work::Change;
-use fencepost_language::program::{ClientId, DataField, DataId, Instruction, LockId, Pc, ThreadId};
+use fencepost_language::program::{
+    ClientId, DataField, DataId, Instruction, LockId, Pc, ServiceId, ThreadId,
+};
 use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -126,15 +128,28 @@ impl<'a> Cycle<'a> {
     /// A client keeps asking and is not excused, and no write is accepted to the data that the lock guards.
     pub(super) fn no_work_done(&self) -> Option<Witness> {
         let program = self.history.program;
-        let is_idle = |lock: &LockId| {
+        let is_idle = |values: &Vec<DataId>| {
             let mut seen = self.steps.iter().flat_map(|step| &step.seen);
-            !program.sharing.is_read_lock(*lock)
-                && !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if self.is_work(*lock, *data)))
+            !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if values.contains(data)))
         };
-        self.locks().filter(is_idle).find_map(|it| {
-            self.contention(it)
-                .map(Witness::NoWorkDone)
-                .or_else(|| self.failing_leader(it))
+        let mut locks = self
+            .locks()
+            .filter(|lock| !program.sharing.is_read_lock(*lock));
+        locks.find_map(|lock| {
+            let all = Vec::from_iter(
+                (0..)
+                    .take(program.data.len())
+                    .filter(|data| self.is_work(lock, *data)),
+            );
+            if is_idle(&all)
+                && let Some(contention) = self.contention(lock)
+            {
+                return Some(Witness::NoWorkDone(contention));
+            }
+            let mut idle = value_groups(program, all.clone())
+                .into_iter()
+                .filter(is_idle);
+            idle.find_map(|values| self.failing_leader(lock, &values, &all))
         })
     }
 
@@ -144,8 +159,8 @@ impl<'a> Cycle<'a> {
         guards(&all[usize::from(data)]) || !all.iter().any(guards)
     }
 
-    /// A leader issues a write or waits for it, or its reads are refused.
-    fn failing_leader(&self, lock: LockId) -> Option<Witness> {
+    /// A leader issues a write to some of `all` its values or waits for it, or its reads are refused.
+    fn failing_leader(&self, lock: LockId, values: &[DataId], all: &[DataId]) -> Option<Witness> {
         let (history, program) = (self.history, self.history.program);
         let stays = history
             .clients()
@@ -153,10 +168,18 @@ impl<'a> Cycle<'a> {
         if !(stays || counts_refusals(program)) || program.annotations().assumes_idle_leaders {
             return None;
         }
-        let values = (0..)
-            .take(program.data.len())
-            .filter(|it| self.is_work(lock, *it));
-        let operations: Vec<_> = values.flat_map(|it| program.operations_with(it)).collect();
+        let operations = Vec::from_iter(
+            values
+                .iter()
+                .flat_map(|data| program.operations_with(*data)),
+        );
+        let others = all.iter().filter(|data| !values.contains(data));
+        let writes_another =
+            others
+                .flat_map(|data| program.operations_with(*data))
+                .any(|(called, writes)| {
+                    writes && operations.contains(&(called, true)) && self.succeeds(lock, called)
+                });
         let writes = |service, operation| operations.contains(&((service, operation), true));
         let client = history.clients().find(|client| {
             let issues = self.signals().filter(|it| match *it.1 {
@@ -176,40 +199,46 @@ impl<'a> Cycle<'a> {
                 history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
             })
         });
-        let client = client.or_else(|| self.refused_reader(lock))?;
+        let client = client
+            .filter(|_| !writes_another)
+            .or_else(|| self.refused_reader(lock, values))?;
         let belief = |at| history.last_belief(client, lock, at);
         belief(self.begin)
             .or_else(|| belief(history.records.len()))
             .map(Witness::FailingLeader)
     }
 
-    /// A holder whose read is refused, while no holder's call to the data succeeds.
-    fn refused_reader(&self, lock: LockId) -> Option<ClientId> {
-        let (history, program) = (self.history, self.history.program);
-        let holder = |thread, at| {
-            Some(program.client_of(thread)).filter(|client| {
-                history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
-            })
-        };
-        let values = (0..)
-            .take(program.data.len())
-            .filter(|data| self.is_work(lock, *data));
-        let operations =
-            Vec::from_iter(values.flat_map(|data| program.operations_with(data).into_keys()));
-        let succeeds = self.signals().any(|(at, signal)| match signal {
+    /// The thread's client, if that acts as holder with a quorum.
+    fn holder(&self, lock: LockId, thread: ThreadId, at: usize) -> Option<ClientId> {
+        Some(self.history.program.client_of(thread)).filter(|client| {
+            self.history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
+        })
+    }
+
+    /// Whether a holder's call of this operation succeeds.
+    fn succeeds(&self, lock: LockId, called: (ServiceId, u8)) -> bool {
+        self.signals().any(|(at, signal)| match signal {
             Signal::Acknowledged(call) => {
-                operations.contains(&(call.service, call.operation))
-                    && holder(call.thread, at).is_some()
+                (call.service, call.operation) == called
+                    && self.holder(lock, call.thread, at).is_some()
             }
             _ => false,
-        });
-        if succeeds || !counts_refused_reads(program) {
+        })
+    }
+
+    /// A holder whose read is refused, while no holder's call to these values succeeds.
+    fn refused_reader(&self, lock: LockId, values: &[DataId]) -> Option<ClientId> {
+        let (history, program) = (self.history, self.history.program);
+        let mut operations = values
+            .iter()
+            .flat_map(|data| program.operations_with(*data).into_keys());
+        if operations.any(|called| self.succeeds(lock, called)) || !counts_refused_reads(program) {
             return None;
         }
         let mut repeated = history.seen().filter(|(at, _)| *at >= self.begin);
         repeated.find_map(|(at, seen)| match *seen {
-            Observation::ReadRefused(thread, data) if self.is_work(lock, data) => {
-                holder(thread, at)
+            Observation::ReadRefused(thread, data) if values.contains(&data) => {
+                self.holder(lock, thread, at)
             }
             _ => None,
         })

@@ -7,6 +7,16 @@ use indexmap::{IndexMap, IndexSet};
 
 pub(super) const LOST_CALLS: &str = "if a lost call can fail early or late";
 pub(super) const REFUSALS: &str = "if all refused calls count";
+pub(super) const EACH_VALUE: &str = "if each value is judged by itself";
+
+/// The format that enforces the newer rule.
+pub(super) fn format_for(row: &PropertyResult) -> u16 {
+    if row.waiver == Some(Waiver::EachValue) {
+        9
+    } else {
+        8
+    }
+}
 
 /// The verdict with the newer rule: "VIOLATED with faster steps".
 pub(super) fn label(row: &PropertyResult) -> Option<String> {
@@ -17,6 +27,7 @@ pub(super) fn label(row: &PropertyResult) -> Option<String> {
         Waiver::Lockstep => "with faster steps",
         Waiver::LostCalls => LOST_CALLS,
         Waiver::Refusals => REFUSALS,
+        Waiver::EachValue => EACH_VALUE,
         _ => return None,
     };
     Some(format!("{} {rule}", row.word().to_uppercase()))
@@ -44,5 +55,10 @@ pub(super) fn summary(checks: &[&CheckResult]) -> Option<String> {
         .into_iter()
         .map(|(label, names)| format!("{label}: {}; ", Vec::from_iter(names).join(", ")));
     let rules = String::from_iter(rules);
-    (!rules.is_empty()).then(|| format!("{rules}`format = 8` enforces this"))
+    let format = checks
+        .iter()
+        .flat_map(|check| check.rows())
+        .map(format_for)
+        .fold(8, u16::max);
+    (!rules.is_empty()).then(|| format!("{rules}`format = {format}` enforces this"))
 }

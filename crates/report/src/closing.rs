@@ -9,8 +9,8 @@ use indexmap::IndexSet;
 use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
 use crate::{
-    assumptions, explanation, finding, fix, harm, outcome, pace, pass, semantic_rules, verdict,
-    warning,
+    accept, assumptions, explanation, finding, fix, harm, outcome, pace, pass, semantic_rules,
+    verdict, warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -52,15 +52,20 @@ fn without_commands(
     medium: Medium,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> Block {
-    let mut block = Block::new(check.conclusion(), result(check));
+    let (result, acceptance) =
+        accept::proposal(check).unwrap_or_else(|| (result(check), Vec::new()));
+    let mut block = Block::new(check.conclusion(), result);
     if check.model_error().is_some() {
         return block;
     }
     block.tone = outcome::tone_of_result(check);
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, medium);
+    block.fix = acceptance;
     fix::add_to(&mut block, check, None);
-    block.fix.extend(fix::missing(check));
+    if block.fix.is_empty() {
+        block.fix = fix::missing(check);
+    }
     match finding::first_drawn(check) {
         Some(row) => {
             block.cause.extend(explanation::cause(row));

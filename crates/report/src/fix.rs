@@ -65,8 +65,8 @@ fn still_failing(check: &CheckResult, id: PropertyId) -> String {
 
 /// Whether a search for a fix has found none. A violation that the user accepts needs none.
 pub(super) fn is_missing(check: &CheckResult) -> bool {
-    let (advice, accepted) = (check.advice(), check.plan().accepted());
-    advice.fix.is_none() && advice.violated.iter().any(|it| !accepted.contains(it))
+    let advice = check.advice();
+    advice.fix.is_none() && advice.violated.iter().any(|id| !check.plan().accepts(*id))
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.

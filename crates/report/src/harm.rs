@@ -26,6 +26,15 @@ pub(super) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'
     violated.map(|(row, words)| (row.id, words))
 }
 
+/// Likewise, without stale writes that are accepted and lose no update.
+pub(super) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
+    found(check).filter(|(id, _)| {
+        !(*id == Property::StaleOverwrite.into()
+            && check.plan().accepts(*id)
+            && loses_no_update(check))
+    })
+}
+
 /// The harms that have a proof which is not vacuous.
 pub(super) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
     let proved = rows(check).filter(|(row, _)| row.verdict.is_proof() && row.vacuity().is_none());

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
+mod accept;
 pub mod address;
 mod advice;
 pub mod annotations;

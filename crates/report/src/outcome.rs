@@ -21,7 +21,7 @@ pub(crate) enum Severity {
 
 impl Severity {
     pub(crate) fn of(check: &CheckResult) -> Severity {
-        if harm::found(check).next().is_some() {
+        if harm::unwanted(check).next().is_some() {
             Severity::Harm
         } else if check.rows().any(PropertyResult::is_defect) {
             Severity::Defect
@@ -57,7 +57,7 @@ impl VariantOutcome<'_> {
     pub fn of(check: &CheckResult) -> VariantOutcome<'_> {
         let severity = Severity::of(check);
         let worst = worst_row(check);
-        let text = match (harm::found(check).next(), worst) {
+        let text = match (harm::unwanted(check).next(), worst) {
             (Some((_, harm)), Some(row)) => harm.to_uppercase() + &trigger(row),
             (_, Some(row)) if row.info().is_goal() => format!("{} is {}", row.id, row.word()),
             (_, Some(row)) => format!("violates {}{}", row.id, trigger(row)),
@@ -124,7 +124,7 @@ fn is_unknown(row: &PropertyResult) -> bool {
 
 /// The worst harm, or else the first defect.
 pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
-    let harm = harm::found(check).next();
+    let harm = harm::unwanted(check).next();
     let harm = harm.map(|(id, _)| &check.properties()[&id]);
     harm.or_else(|| check.rows_by_weight().find(|it| it.is_defect()))
 }
@@ -133,6 +133,9 @@ pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
 fn sound(check: &CheckResult) -> String {
     if harm::is_ruled_out(check) {
         return "safe".to_owned();
+    }
+    if harm::found(check).next().is_some() {
+        return "safe from lost updates".to_owned();
     }
     let mut rows = check.rows();
     let text = match rows.any(|it| matches!(it.verdict, Verdict::Violated(_))) {

@@ -12,7 +12,7 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
 use crate::command::{Invocation, InvocationExt};
-use crate::{changed_meaning, harm};
+use crate::{accept, changed_meaning, harm};
 
 /// "Stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(super) fn result(check: &CheckResult) -> String {
@@ -29,6 +29,17 @@ pub(super) fn result(check: &CheckResult) -> String {
             .min_by_key(|row| row.id != Property::LostUpdate.into())
             .and_then(|row| why_it_passes(check, row)),
     );
+    let is_inferred = |row: &&PropertyResult| {
+        !row.plan.accepts(row.id) && (row.status == Status::Finding || is_harmless(check, row.id))
+    };
+    let inferred = tolerated(check).into_iter().filter(is_inferred);
+    let inferred = Vec::from_iter(inferred.map(|row| row.id));
+    if !inferred.is_empty() {
+        let line = accept::line(check, &inferred);
+        sentences.push(format!(
+            "Format 9 would fail this check, unless the file had `{line}`."
+        ));
+    }
     let undecided = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
@@ -145,6 +156,7 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     }
     let reason = match (row.status, model.fencing()) {
         _ if row.status == Status::Good || row.waiver.is_some() => return None,
+        _ if row.plan.accepts(id) => format!("the model accepts {id}"),
         (Status::Finding, Some(Fencing::Cas)) => {
             "`--fencing cas` only claims to stop lost updates".to_owned()
         }
@@ -152,10 +164,7 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
             "`--fencing {}` only claims to stop stale writes",
             rule.name()
         ),
-        _ if id == Property::StaleOverwrite.into() && is_harmless(check, id) => {
-            "each write builds on the one before".to_owned()
-        }
-        _ if is_harmless(check, id) => "the work still gets done".to_owned(),
+        _ if is_harmless(check, id) => "format 8 lets another proof excuse it".to_owned(),
         _ => format!("the model does not require {id}"),
     };
     Some(format!(

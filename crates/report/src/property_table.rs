@@ -170,6 +170,7 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
         Verdict::Violated(_) if row.status == Status::Finding => {
             let reason = match row.plan.accepted().contains(&row.id) {
                 true => "tolerated by --accept",
+                false if row.plan.accepts(row.id) => "the model accepts this",
                 false => "beyond what this rule promises",
             };
             format!("{} ({reason})", row.info().violation())

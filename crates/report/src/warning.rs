@@ -117,7 +117,8 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
     let changed = |rule| {
         format!(
             "{name} is {word} {rule}. That does not fail a file of format {format}: put \
-             `format = 8` at the top to enforce it"
+             `format = {}` at the top to enforce it",
+            changed_meaning::format_for(row)
         )
     };
     Some(match row.waiver? {
@@ -129,6 +130,7 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
         Waiver::Lockstep => pace::warning(row, annotations::obstacle(row)),
         Waiver::LostCalls => changed(changed_meaning::LOST_CALLS),
         Waiver::Refusals => changed(changed_meaning::REFUSALS),
+        Waiver::EachValue => changed(changed_meaning::EACH_VALUE),
         Waiver::NewProof => outdated("no thread is at work without the lock"),
         Waiver::BeliefWithGaps => {
             outdated("since format 5 it covers acting as holder again and again")

@@ -24,6 +24,8 @@ pub(super) struct Checks<'a, E> {
     /// That of the latest timed counterexample.
     sketch: Option<Arc<Sketch>>,
     extension: Option<Extension>,
+    /// Whether merged wake-ups have led to a spurious violation.
+    separates_wakeups: bool,
     pub results: BTreeMap<i64, CheckResult>,
     /// The values to which the proof of a shorter pause extends.
     pub extended: BTreeSet<i64>,
@@ -42,6 +44,7 @@ impl<'a, E> Checks<'a, E> {
             extends_proofs,
             sketch: None,
             extension: None,
+            separates_wakeups: false,
             results: BTreeMap::new(),
             extended: BTreeSet::new(),
             is_stopped: false,
@@ -53,9 +56,8 @@ impl<'a, E> Checks<'a, E> {
         plan: CheckPlan,
         pauses: Option<PauseRange>,
     ) -> Result<Option<CheckResult>, E> {
-        let mut earlier = self.results.values().flat_map(CheckResult::searches);
         let hints = Hints {
-            separates_wakeups: earlier.any(|search| search.found().separates_wakeups),
+            separates_wakeups: self.separates_wakeups,
             sketch: self.sketch.clone(),
             pauses,
             ..Hints::default()
@@ -67,6 +69,9 @@ impl<'a, E> Checks<'a, E> {
             self.extension = Extension::of(&check);
         }
         let mut searches = check.searches().iter();
+        self.separates_wakeups |= searches
+            .clone()
+            .any(|search| search.found().separates_wakeups);
         if let Some(latest) = searches.find_map(|it| it.found().sketches.first()) {
             self.sketch = Some(Arc::clone(latest));
         }
@@ -105,6 +110,9 @@ impl<E> Checker for Checks<'_, E> {
             self.extended.insert(value);
             return Ok(Probe::Passed);
         }
+        // The extension has reached a violation here, but no execution confirms that.
+        let is_beyond = self.likely_edge().is_some_and(|(safe, _)| value > safe);
+        self.separates_wakeups |= is_beyond && self.sketch.is_some() && !self.seems_violated(value);
         let pauses = self.longer_pauses();
         let Some(check) = self.search(plan, pauses).map_err(Some)? else {
             return Ok(Probe::Passed);

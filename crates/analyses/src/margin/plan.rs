@@ -6,7 +6,7 @@ use fencepost_document::SpecError;
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
-use fencepost_loader::{ModelFile, Override, Tunable};
+use fencepost_loader::{IgnoredOption, ModelFile, Override, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
@@ -93,7 +93,7 @@ impl<'a> Plan<'a> {
     /// Parses `--from`, `--to` and `--resolution`.
     ///
     /// # Errors
-    /// If one does not suit the key, or the range is empty.
+    /// If one does not suit the key, the range is empty, or the key has no effect.
     pub fn range(
         &self,
         from: Option<&str>,
@@ -109,6 +109,8 @@ impl<'a> Plan<'a> {
         let start = key.configured.unwrap_or(from);
         let scale = key.scale.max(start).max(from).max(4 * resolution);
         let to = self.value("--to", to, from)?.unwrap_or(max.min(4 * scale));
+        let ends = [from, to].map(|value| key.overrides(value));
+        IgnoredOption::refuse(self.file, self.variant, &[ends])?;
         // Longer durations cost no more to check, but more ticks do.
         let stride = if key.is_duration || key.is_fraction {
             resolution.max(to / 16)

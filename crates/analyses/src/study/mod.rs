@@ -27,6 +27,6 @@ mod vanishing;
 pub use body::Body;
 pub use error::StudyError;
 pub use released::{Section, heading, tell};
-pub use search::SearchOptions;
+pub use search::{SearchOptions, work};
 pub use section::{GuideSection, UnknownSection};
 pub use summary::Summary;

@@ -11,6 +11,7 @@ use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{self as check, Search, verdict_words};
 use fencepost_language::settings::Override;
 use fencepost_loader::{Model, ModelFile};
+use fencepost_search::meter::{Meter, Work};
 use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
@@ -59,6 +60,13 @@ pub struct SearchOptions<'a> {
     limits: Limits,
     /// States counted by finished searches.
     found: Cell<usize>,
+    meter: Meter,
+}
+
+/// The work of all searches so far.
+#[must_use]
+pub fn work(searches: &SearchOptions<'_>) -> Work {
+    searches.meter.total()
 }
 
 impl<'a> SearchOptions<'a> {
@@ -69,6 +77,7 @@ impl<'a> SearchOptions<'a> {
             engine,
             limits: limits.begun(),
             found: Cell::new(0),
+            meter: Meter::default(),
         }
     }
 
@@ -83,7 +92,8 @@ impl<'a> SearchOptions<'a> {
         let query = check::Query::new(
             query.model()?,
             asked.iter().map(|it| (*it).into()).collect(),
-        );
+        )
+        .metered(&self.meter, None);
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(StudyError::CutOff(limit));
         }

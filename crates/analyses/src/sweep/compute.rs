@@ -14,6 +14,7 @@ use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, RuntimeError, Status};
 use fencepost_loader::Model;
 use fencepost_report::warning;
+use fencepost_search::meter::Meter;
 use fencepost_search::{Failure, Limit, Limits, Verdict};
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
@@ -55,6 +56,7 @@ impl Plan {
             options,
             limits: options.limits.begun(),
             stopped: OnceLock::new(),
+            meter: Meter::default(),
             next: AtomicUsize::new(0),
             found: AtomicUsize::new(0),
             done: (0..self.cells()).map(|_| OnceLock::new()).collect(),
@@ -74,7 +76,9 @@ impl Plan {
         let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok((never_begun, Vec::new()))));
         let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
         count_in_order(&mut cells, &options.limits);
-        Ok(Grid::new(self, cells))
+        let mut grid = Grid::new(self, cells);
+        grid.work = pool.meter.total();
+        Ok(grid)
     }
 }
 
@@ -109,6 +113,7 @@ struct Pool<'a> {
     limits: Limits,
     stopped: OnceLock<Limit>,
     next: AtomicUsize,
+    meter: Meter,
     /// States counted by finished searches.
     found: AtomicUsize,
     done: Vec<OnceLock<Result<CellResult, CellFailure>>>,
@@ -163,7 +168,7 @@ impl Pool<'_> {
                 Ok(Err(error))
             })
         };
-        let check = Budget::new(&self.limits).run_one(plan, search)?;
+        let check = Budget::new(&self.limits).run_one(plan.metered(&self.meter, None), search)?;
         if let Some(error) = first_error.filter(|_| check.model_error().is_some()) {
             return Err(error);
         }

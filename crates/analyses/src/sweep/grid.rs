@@ -4,6 +4,7 @@ use fencepost_document::wording::{counted, grouped};
 use fencepost_language::pace::states_lockstep;
 use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;
+use fencepost_search::meter::Work;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
 use indexmap::IndexMap;
 
@@ -149,6 +150,7 @@ pub struct Grid {
     pub(super) assumes_lockstep: bool,
     /// See [`Plan::left_out`].
     pub(super) left_out: Vec<PropertyId>,
+    pub(super) work: Work,
 }
 
 impl Grid {
@@ -209,6 +211,7 @@ impl Grid {
             tolerated: tolerated.map(|it| it.id).collect(),
             left_out: plan.left_out.iter().copied().collect(),
             series,
+            work: Work::default(),
             warnings,
             rounded,
             assumes_lockstep: !plan.is_timed()

@@ -29,6 +29,7 @@ pub fn json(result: &SweepReport) -> Result<String, serde_json::Error> {
         set: &subject.set,
         fencing: grid.fencing.map(fencepost_loader::Fencing::name),
         axes: grid.axes().iter().map(AxisView::of).collect(),
+        work: grid.work,
         complete: grid.is_complete(),
         cut_off: grid.cut_off().map(|limit| limit.to_string()),
         warnings: grid.warnings.keys().map(String::as_str).collect(),
@@ -55,6 +56,7 @@ struct SweepView<'a> {
     fencing: Option<&'static str>,
     axes: Vec<AxisView<'a>>,
     complete: bool,
+    work: fencepost_search::meter::Work,
     cut_off: Option<String>,
     warnings: Vec<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]

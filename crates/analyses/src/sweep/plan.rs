@@ -6,6 +6,7 @@ use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
 use fencepost_document::SpecError;
 use fencepost_language::settings::{Override, Quantity};
+use fencepost_loader::IgnoredOption;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::Limits;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
@@ -43,6 +44,28 @@ struct Recipe {
 }
 
 impl Recipe {
+    /// Refuses an axis whose ends give the same model, at both ends of the other axis.
+    fn check_effects(&self, axes: &[Axis]) -> Result<(), SpecError> {
+        let cells = combinations(axes);
+        let ends = [&cells[0], &cells[cells.len() - 1]];
+        (0..axes.len()).try_for_each(|varied| {
+            let pairs = ends.map(|fixed| {
+                ends.map(|end| {
+                    let others = (0..axes.len()).filter(|other| *other != varied);
+                    let others = others.map(|other| axes[other].setting(fixed[other]));
+                    let own = axes[varied].setting(end[varied]);
+                    self.overrides
+                        .iter()
+                        .cloned()
+                        .chain(others)
+                        .chain([own])
+                        .collect()
+                })
+            });
+            IgnoredOption::refuse(&self.file, self.variant.as_deref(), &pairs)
+        })
+    }
+
     fn check(&self, axes: &[Axis], values: &[u16]) -> Result<CheckPlan, RequestError> {
         let axes = axes.iter().zip(values);
         let settings = axes.map(|(axis, value)| axis.setting(*value));
@@ -102,6 +125,7 @@ impl Plan {
             overrides: overrides.to_vec(),
             by_name: by_name.to_vec(),
         };
+        recipe.check_effects(&axes).map_err(RequestError::from)?;
         let mut asked = PropertySet::EMPTY;
         let mut selected = IndexSet::new();
         let mut left_out = IndexSet::new();

@@ -10,7 +10,7 @@ use super::is_harm;
 use crate::advice::{Assessment, Effect};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
-use crate::{CheckResult, PropertyResult, Status, is_harmless};
+use crate::{CheckResult, PropertyResult, Status, acceptable, is_harmless};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -35,7 +35,7 @@ impl Assessment {
 
 /// Whether it fails a check of this configuration alone, even if a variant expects it.
 fn would_fail(check: &CheckResult, row: &PropertyResult) -> bool {
-    let is_note = check.plan.has_default_requirements() && is_harmless(check, row.id);
+    let is_note = is_harmless(check, row.id);
     row.status == Status::Violated
         || check.plan.checks_expectations() && row.is_defect() && !is_note
 }
@@ -52,6 +52,7 @@ pub(super) struct Assessments {
     unfenced: Option<PropertyId>,
     failing: Vec<PropertyId>,
     pub(super) has_ended_early: bool,
+    pub(super) acceptable: Vec<PropertyId>,
 }
 
 impl Assessments {
@@ -66,6 +67,7 @@ impl Assessments {
         Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
+            acceptable: acceptable(check),
             has_ended_early: check.rows().any(PropertyResult::is_skipped),
             failing: check
                 .rows()
@@ -86,6 +88,7 @@ impl Assessments {
             unfenced: None,
             failing: Vec::new(),
             has_ended_early: false,
+            acceptable: Vec::new(),
         }
     }
 

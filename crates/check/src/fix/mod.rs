@@ -143,7 +143,11 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
     let has_harm = variants.iter().any(has_harm);
     let is_meant = |row: &PropertyResult| match has_harm {
         true => is_harm(row.id),
-        false => row.status == Status::Good && !row.plan.model.is_note(row.id),
+        false => {
+            row.status == Status::Good
+                && !row.plan.model.is_note(row.id)
+                && !row.plan.accepts(row.id)
+        }
     };
     variants.iter().map(|it| violations(it, is_meant)).collect()
 }

@@ -2,6 +2,7 @@
 
 use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
+use fencepost_semantics::property::blind_writes::has_blind_write;
 
 use super::assessor::Assessor;
 use super::is_harm;
@@ -19,8 +20,8 @@ pub(super) fn assess(
 ) -> Option<Assessment> {
     let (plan, file) = (&fix.candidate.plan, own.file()?);
     let mut harms = Vec::from_iter(fix.effect.proved.iter().copied().filter(|id| is_harm(*id)));
-    if harms.contains(&Property::LostUpdate.into()) {
-        harms.retain(|id| plan.harmless_if(*id).is_none());
+    if harms.contains(&Property::LostUpdate.into()) && !has_blind_write(&plan.model.program) {
+        harms.retain(|id| *id != Property::StaleOverwrite.into());
     }
     if harms.is_empty() || own.checks_expectations() || !plan.lacks_pauses() {
         return None;

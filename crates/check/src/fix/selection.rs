@@ -1,5 +1,7 @@
 //! [`Selection`]: checks the candidates in turn, and keeps the best fix.
 
+use std::sync::Arc;
+
 use fencepost_loader::Change;
 
 use super::assessor::Assessor;
@@ -140,7 +142,7 @@ fn without_needless_settings(
     fix
 }
 
-fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> Trial {
+fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor) -> Trial {
     let (plan, goal) = (&candidate.plan, &own.goal);
     if !goal.needed().all(|id| plan.properties.contains(&id)) {
         return Trial::Refuted;
@@ -172,6 +174,12 @@ fn trial(own: &Configuration, candidate: Candidate, assessor: &mut Assessor) -> 
     effect.failing.retain(|id| !asked.accepted.contains(id));
     if asked.asked_by_name {
         effect.failing = after.violated().filter(|id| asked.requires(*id)).collect();
+    } else if effect
+        .failing
+        .iter()
+        .all(|id| after.acceptable.contains(id))
+    {
+        Arc::make_mut(&mut candidate.plan).accept(&std::mem::take(&mut effect.failing));
     }
     Trial::Fixes(Box::new(CheckedFix {
         candidate,

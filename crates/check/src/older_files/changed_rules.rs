@@ -1,4 +1,4 @@
-//! The rules for calls that came with format 8 only warn in an older file.
+//! The rules for calls that came with formats 8 and 9 only warn in an older file.
 //!
 //! Every file is searched by the current rules. What fails is checked again without them, and is a
 //! warning if it then passes.
@@ -21,6 +21,13 @@ pub(crate) fn waive<E>(
     mut check: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
 ) -> Result<(), E> {
     let (program, work) = (&plan.model.program, Property::WorkDone.into());
+    if plan.may_pool_values() && failures(result).contains(&work) {
+        let older = check(plan.rewritten(with_pooled_values, vec![work]))?;
+        waive_passing(result, &older, Waiver::EachValue);
+    }
+    if !plan.predates_format_8() {
+        return Ok(());
+    }
     if failures(result).contains(&work) {
         let older = check(plan.rewritten(without_refusals, vec![work]))?;
         waive_passing(result, &older, Waiver::Refusals);
@@ -77,8 +84,14 @@ fn without_proofs(mut older: CheckResult) -> CheckResult {
     older
 }
 
-fn without_refusals(model: &Model) -> Model {
+fn with_pooled_values(model: &Model) -> Model {
     let mut model = model.clone();
+    failed_calls::pool_values(Arc::make_mut(&mut model.program));
+    model
+}
+
+fn without_refusals(model: &Model) -> Model {
+    let mut model = with_pooled_values(model);
     failed_calls::ignore_refusals(Arc::make_mut(&mut model.program));
     model
 }

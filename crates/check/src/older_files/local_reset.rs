@@ -7,7 +7,7 @@ use fencepost_search::meter::Purpose;
 use fencepost_search::{Cause, Engine, Failure, Limits, Verdict};
 
 use crate::search::SearchExt;
-use crate::search::{Local, Query, Search};
+use crate::search::{Local, Query, QueryExt, Search};
 
 impl Search {
     /// Finds out whether the verdict of such a property depends on the reset.

@@ -5,6 +5,7 @@
 
 mod annotations;
 pub(crate) mod changed_rules;
+pub(crate) mod harmless;
 mod local_reset;
 pub(crate) mod lockstep;
 pub(crate) mod waivers;

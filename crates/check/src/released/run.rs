@@ -76,12 +76,9 @@ impl Run {
             (job.model.program, found) = both;
         }
         let plan = Arc::clone(&result.plan);
-        if plan.predates_format_8() {
-            changed_rules::waive(&plan, &mut result, |older| {
-                Budget::new(limits)
-                    .run_one(older, |query, limits| query.search(engine, limits).map(Ok))
-            })?;
-        }
+        changed_rules::waive(&plan, &mut result, |older| {
+            Budget::new(limits).run_one(older, |query, limits| query.search(engine, limits).map(Ok))
+        })?;
         let outcome = Outcome::of(&found);
         let row = |it: &PropertyResult| Row {
             property: it.search.query.carrier(it.id),

@@ -13,8 +13,8 @@ use fencepost_semantics::property::PropertyId;
 
 use crate::advice::Assessment;
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
-use crate::harmless;
 use crate::notice::Notice;
+use crate::older_files::harmless;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::request::Request;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
@@ -66,9 +66,9 @@ fn why_not_passing(check: &CheckResult) -> Option<String> {
         true => plan.asked_by_name || plan.model.requires(id),
         false => plan.requires(id),
     };
-    let mut required = check
-        .rows_by_weight()
-        .filter(|it| is_required(it.id) || it.unfenced().is_some());
+    let mut required = check.rows_by_weight().filter(|it| {
+        is_required(it.id) && !harmless::is_harmless(check, it.id) || it.unfenced().is_some()
+    });
     let row = required.find(|it| match assessment(it) {
         Assessment::Undecided => it.waiver.is_none(),
         other => other == Assessment::Violated,

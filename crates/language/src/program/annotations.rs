@@ -53,6 +53,8 @@ pub struct Annotations {
     pub(crate) forgets_timeouts: bool,
     /// See [`crate::failed_calls::ignore_refusals`].
     pub(crate) ignores_refusals: bool,
+    /// See [`pool_values`](crate::failed_calls::pool_values).
+    pub(crate) pools_values: bool,
     /// The body of each `action`. See [`crate::actions`].
     pub(crate) optional_actions: BTreeSet<CodeId>,
 }

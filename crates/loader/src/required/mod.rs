@@ -1,18 +1,17 @@
-//! Which properties a model requires, by its `require` key or by default.
-//!
-//! A property that is not required is a *note*, or is *tolerated* because the chosen fencing rule does not promise it.
+//! Which properties a model requires: by its keys `require` and `accept`, or by default.
 
+pub(crate) mod accepted;
 mod older_files;
 mod released;
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
 use fencepost_document::help::{Change, Help};
-use fencepost_document::node::Node;
+use fencepost_document::node::{Entry, Node};
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::Model;
 use crate::model::Required;
-use crate::{Fencing, Model};
 
 impl Model {
     /// The properties that show whether data or effects come to harm.
@@ -25,21 +24,11 @@ impl Model {
 
     /// Whether a violation, or an unreachable goal, fails a check in which no property is selected by name.
     ///
-    /// Without `require`, that is so for all but [notes](Model::is_note) and what a built-in fencing rule does not
-    /// guarantee: `on` and `strict` allow lost updates, and `cas` allows stale overwrites and false rejections.
+    /// That is so for all but [notes](Model::is_note) and what the model accepts. In an older file,
+    /// a built-in fencing rule accepts what it does not guarantee.
     #[must_use]
     pub fn requires(&self, id: PropertyId) -> bool {
-        let is_beyond_rule = matches!(
-            (&self.required, id.built_in()),
-            (
-                Required::Default(Some(Fencing::On | Fencing::Strict)),
-                Some(Property::LostUpdate)
-            ) | (
-                Required::Default(Some(Fencing::Cas)),
-                Some(Property::StaleOverwrite | Property::FalseRejection)
-            )
-        );
-        !self.is_note(id) && !is_beyond_rule
+        !self.is_note(id) && !self.accepted.contains(&id) && !self.is_beyond_rule(id)
     }
 
     /// Whether a violation is only informational in this model.
@@ -74,6 +63,7 @@ impl Model {
     pub fn requiring(mut self, properties: &[PropertyId]) -> Model {
         let can_decide = |id: &PropertyId| !id.built_in().is_some_and(Property::is_note);
         self.required = Required::Listed(properties.iter().copied().filter(can_decide).collect());
+        self.accepted.clear();
         self
     }
 
@@ -95,19 +85,23 @@ impl Model {
             || checks.all(|it| self.not_asked(it).is_some())
     }
 
-    /// The `require` list that keeps the meaning of a short form when it is expanded; empty if none is needed.
-    pub(super) fn requirements_when_expanded(&self) -> Vec<PropertyId> {
+    /// The lists that keep the meaning of a short form when it is expanded.
+    pub(super) fn requirements_when_expanded(&self) -> [(&'static str, Vec<PropertyId>); 2] {
         let built_in = Property::ALL
             .map(PropertyId::from)
             .into_iter()
             .chain([PropertyId::LEAKED_LOCK]);
         let asked =
             built_in.filter(|id| self.why_inapplicable(*id).is_none() && !self.is_note(*id));
-        let (required, tolerated): (Vec<_>, Vec<_>) = asked.partition(|id| self.requires(*id));
-        match tolerated.is_empty() || self.format.predates_require() {
-            true => self.listed_requirements().to_vec(),
-            false => required,
-        }
+        let (required, tolerated): (Vec<_>, Vec<_>) =
+            asked.partition(|id| !self.is_beyond_rule(*id));
+        let is_listed = tolerated.is_empty() || self.format.predates_require();
+        let required = if is_listed {
+            self.listed_requirements().to_vec()
+        } else {
+            required
+        };
+        [("require", required), ("accept", self.accepted.clone())]
     }
 
     /// Applies the `require` key of the document, if it has one.
@@ -115,15 +109,7 @@ impl Model {
         let Some(entry) = root.entry("require") else {
             return Ok(self);
         };
-        if self.format.predates_require() {
-            let label = format!("this file has format {}", self.format.number);
-            let error = SpecError::at(&entry.key_place, "`require` needs format 4", label);
-            return Err(error.help([Help::new(
-                Change::SetTopLevelKey,
-                "put `{}` at the top of the file",
-                &["format = 4"],
-            )]));
-        }
+        self.needs_format(entry, 4)?;
         let nodes = field(&entry.node).list("properties such as `\"lost-update\"`")?;
         let listed = nodes.iter().map(|node| self.requirement(node));
         let listed: Vec<_> = listed.collect::<Result<_, _>>()?;
@@ -139,6 +125,21 @@ impl Model {
         }
         self.required = Required::Listed(listed);
         Ok(self)
+    }
+
+    fn needs_format(&self, entry: &Entry, number: u16) -> Result<(), SpecError> {
+        if self.format.number >= number {
+            return Ok(());
+        }
+        let title = format!("`{}` needs format {number}", entry.key);
+        let label = format!("this file has format {}", self.format.number);
+        Err(
+            SpecError::at(&entry.key_place, title, label).help([Help::new(
+                Change::SetTopLevelKey,
+                "put `{}` at the top of the file",
+                &[&format!("format = {number}")],
+            )]),
+        )
     }
 
     fn requirement(&self, node: &Node) -> Result<PropertyId, SpecError> {

@@ -2,9 +2,24 @@
 
 use fencepost_semantics::property::{Property, PropertyId};
 
+use crate::model::Required;
 use crate::{Fencing, Model};
 
 impl Model {
+    /// `on` and `strict` allow lost updates, and `cas` allows stale overwrites and false rejections.
+    pub(super) fn is_beyond_rule(&self, id: PropertyId) -> bool {
+        matches!(
+            (&self.required, id.built_in()),
+            (
+                Required::Default(Some(Fencing::On | Fencing::Strict)),
+                Some(Property::LostUpdate)
+            ) | (
+                Required::Default(Some(Fencing::Cas)),
+                Some(Property::StaleOverwrite | Property::FalseRejection)
+            )
+        )
+    }
+
     /// Whether the property is a note by default; `None` if the format follows today's rule.
     pub(super) fn is_note_in_older_format(
         &self,

@@ -15,15 +15,15 @@ struct Kind<'a> {
     code: String,
 }
 
-pub(crate) fn expanded(root: &Node, short: &Short, required: &[PropertyId]) -> String {
+pub(crate) fn expanded(root: &Node, short: &Short, lists: &[(&str, Vec<PropertyId>)]) -> String {
     let kinds = kinds(short);
     let services = service::of(short);
     let codes: Vec<String> = kinds.iter().map(|kind| kind.code.clone()).collect();
     let mut file = File(String::new());
     file.front_matter(root, &bounds::of(short));
-    if !required.is_empty() {
-        let names: Vec<String> = required.iter().map(|id| string(id.name())).collect();
-        file.line(&format!("require = [{}]", names.join(", ")));
+    for (key, list) in lists.iter().filter(|(_, list)| !list.is_empty()) {
+        let names: Vec<String> = list.iter().map(|id| string(id.name())).collect();
+        file.line(&format!("{key} = [{}]", names.join(", ")));
     }
     if let Some(timing) = &short.times.timing {
         file.table("time");

@@ -35,6 +35,7 @@ pub(super) const MODEL: &[Key] = &[
     common::SUMMARY,
     common::SOURCE,
     common::REQUIRE,
+    common::ACCEPT,
     key("seeded-fault", r#""quorum-of-one""#)
         .about("A deliberate defect, to confirm that the properties detect it.")
         .takes(|| one_of(SeededFault::ALL.map(|fault| fault.name))),

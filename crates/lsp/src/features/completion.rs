@@ -92,7 +92,7 @@ fn names_properties(text: &str, offset: usize) -> bool {
         .rfind(|it| it.starts_with('['));
     let is_key = line.chars().all(is_name_character);
     is_key && header.is_some_and(|it| it.starts_with("[variant.expect]"))
-        || line.starts_with("require") && line.contains('[')
+        || (line.starts_with("require") || line.starts_with("accept")) && line.contains('[')
         || line.starts_with("expect")
             && line
                 .trim_end_matches(is_name_character)

@@ -56,7 +56,7 @@ fn harm_in_every_variant(
     let expected_harm = |it: &CheckResult| {
         let is_as_expected =
             it.plan().checks_expectations() && it.conclusion() == Conclusion::Holds;
-        harm::found(it).next().filter(|_| is_as_expected)
+        harm::unwanted(it).next().filter(|_| is_as_expected)
     };
     let harms: IndexSet<_> = variants.iter().map(expected_harm).collect::<Option<_>>()?;
     let (plan, row) = (variants[0].plan(), &variants[0].properties()[&harms[0].0]);

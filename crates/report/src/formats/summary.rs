@@ -170,7 +170,8 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
 
 /// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
 fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
-    let by_harm = variant_table::grouped(variants, |it| Some(harm::found(it).next()?.1.to_owned()));
+    let by_harm =
+        variant_table::grouped(variants, |it| Some(harm::unwanted(it).next()?.1.to_owned()));
     let sentence = |(words, names): (String, Vec<String>)| {
         let count = counted(names.len(), "variant");
         let start = format!("{} can happen in {count}", fencepost_trace::capital(&words));

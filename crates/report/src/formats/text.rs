@@ -7,6 +7,7 @@ use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver, describe_path,
 };
 use fencepost_document::wording::{counted, grouped};
+use fencepost_loader::IgnoredOption;
 use fencepost_loader::Model;
 use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
 use fencepost_semantics::interpreter::Product;
@@ -228,6 +229,14 @@ pub(crate) fn result(check: &CheckResult) -> String {
         _ => row.vacuity().map(|_| "vacuous"),
     });
     reasons.splice(..0, changed_meaning::summary(&[check]));
+    reasons.splice(
+        ..0,
+        check
+            .plan()
+            .ignored_options()
+            .iter()
+            .map(IgnoredOption::summary),
+    );
     reasons.extend(verdict::stopped(check));
     if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
         reasons.push(format!(

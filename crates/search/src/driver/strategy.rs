@@ -7,7 +7,7 @@
 //! All thresholds count states, so every choice is deterministic.
 
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckId, CheckSet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use super::approximations::Width;
 use super::board::{Aim, Attempt, Board, Status};
@@ -83,6 +83,13 @@ impl Strategy {
             self.need(board, id) == Some(need)
                 && (aim != Aim::Counterexample || id.is_liveness() == first.is_liveness())
         });
+        // Without `stuck-lock`, the monitor of leaks would multiply the states of the others.
+        if first != CheckId::LeakedLock
+            && board.rows[&first].holds_at == Some(Width::Lockstep)
+            && !asked.contains(Property::StuckLock)
+        {
+            asked = asked.filter(|id| id != CheckId::LeakedLock);
+        }
         let builds_lassos = first.is_liveness()
             && aim != Aim::Shortcut
             && (aim == Aim::Counterexample || programs.is_timed() || !has_safety(all));
@@ -193,7 +200,12 @@ impl Strategy {
                 LARGE
             }
             widest if widest > Some(width) => PROBE,
-            _ if self.splits && count > 1 && has_safety(asked) => LARGE,
+            _ if self.splits
+                && count > 1
+                && has_safety(asked.filter(|id| board.rows[&id].status == Status::Open)) =>
+            {
+                LARGE
+            }
             _ => 0,
         };
         let is_in_vain =

@@ -32,7 +32,7 @@ pub(crate) enum Fact {
     HasQuorum,
     LacksQuorum,
     /// It acts as holder with a quorum, and a thread that is not paused waits for a write that counts as work.
-    AwaitsWrite,
+    AwaitsWrite(ServiceId, u8),
     /// It has a quorum while another client has one, of this lock or a conflicting one.
     SharesQuorum,
     /// A quorum of servers could promise it the lock without an overlap.
@@ -50,7 +50,7 @@ pub(super) struct ThreadCode {
     /// See [`Program::marked_locks`].
     marked: BTreeMap<Pc, Vec<Vec<LockId>>>,
     /// The calls that can do the work of a lock.
-    writes: BTreeSet<(Pc, LockId)>,
+    writes: BTreeSet<(Pc, (ServiceId, u8, LockId))>,
     assumed_wants: BTreeSet<(Pc, LockId)>,
     /// The locks that it can get for an attempt of another thread.
     can_get: BTreeSet<LockId>,
@@ -84,7 +84,7 @@ impl ThreadCode {
                 let called = work
                     .iter()
                     .filter(|it| (it.0, it.1) == (call.service, call.operation));
-                writes.extend(called.map(|it| (pc, it.2)));
+                writes.extend(called.map(|work| (pc, *work)));
             }
         }
         ThreadCode {
@@ -201,10 +201,10 @@ impl View<'_> {
             Fact::StaysAtMark => {
                 is_at(&|code, thread, pc| code.is_at_mark(ghost, memory, (thread, pc), party, lock))
             }
-            Fact::AwaitsWrite => {
+            Fact::AwaitsWrite(service, operation) => {
                 believes()
                     && has_quorum(client, lock)
-                    && is_at(&|code, _, pc| code.writes.contains(&(pc, lock)))
+                    && is_at(&|code, _, pc| code.writes.contains(&(pc, (service, operation, lock))))
             }
             Fact::HasQuorum => has_quorum(client, lock),
             Fact::LacksQuorum => !has_quorum(client, lock),
@@ -301,7 +301,7 @@ impl Fact {
                 Fact::LacksQuorum.add_reads(ghost, locks, client, lock, footprint);
                 ghost.workers.add_reads(client, lock, footprint);
             }
-            Fact::AwaitsWrite | Fact::HasQuorum | Fact::LacksQuorum => {
+            Fact::AwaitsWrite(..) | Fact::HasQuorum | Fact::LacksQuorum => {
                 ghost.beliefs.add_reads(client, lock, footprint);
                 ghost.ledger.add_quorum_reads(lock, client, footprint);
             }

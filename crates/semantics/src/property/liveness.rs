@@ -35,7 +35,6 @@ pub(super) struct Liveness {
     pub(super) names_clients: bool,
     marks: BTreeMap<Event, u32>,
     facts: BTreeMap<(Fact, Party, LockId), u64>,
-    work: Work,
     codes: Vec<ThreadCode>,
     locks: LockId,
 }
@@ -94,7 +93,6 @@ impl Liveness {
             codes: threads()
                 .map(|it| ThreadCode::of(program, it, &work))
                 .collect(),
-            work,
             locks: count(program.locks.len()),
             ..Liveness::default()
         };
@@ -282,11 +280,11 @@ impl Liveness {
                 (Event::IsRefused(party, lock), &Signal::Answered(agent, false)) => {
                     is_own(party, agent, lock)
                 }
-                (Event::TriesWrite(party, lock), &Signal::Calls(agent, service, operation)) => {
-                    party.client == ghost.client_of(agent)
-                        && self.work.contains(&(service, operation, lock))
-                }
-                (Event::Reads(party, _, service, operation), Signal::Acknowledged(call)) => {
+                (
+                    Event::TriesWrite(party, _, service, operation),
+                    &Signal::Calls(agent, to, called),
+                ) => party.client == ghost.client_of(agent) && (service, operation) == (to, called),
+                (Event::Succeeds(party, _, service, operation), Signal::Acknowledged(call)) => {
                     party.client == ghost.client(call.thread)
                         && (service, operation) == (call.service, call.operation)
                 }
@@ -306,8 +304,8 @@ impl Liveness {
                 self.codes[usize::from(thread)].is_at_mark(ghost, memory, (thread, pc), party, lock)
             }
             (
-                Event::TriesWrite(Party { client, .. }, lock)
-                | Event::Reads(Party { client, .. }, lock, ..),
+                Event::TriesWrite(Party { client, .. }, lock, ..)
+                | Event::Succeeds(Party { client, .. }, lock, ..),
                 _,
             ) => believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client),
             (Event::HoldsWithoutQuorum(Party { client, .. }, lock), _) => {
@@ -338,8 +336,8 @@ impl Liveness {
                 }
                 (
                     Event::PassesMark(party, lock)
-                    | Event::TriesWrite(party, lock)
-                    | Event::Reads(party, lock, ..),
+                    | Event::TriesWrite(party, lock, ..)
+                    | Event::Succeeds(party, lock, ..),
                     _,
                 ) => {
                     Fact::StaysAtMark.add_reads(ghost, self.locks, party.client, lock, footprint);

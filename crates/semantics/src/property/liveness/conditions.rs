@@ -14,11 +14,12 @@
 //! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock for good. Any other
 //!   client that keeps a quorum must be healthy too, or keep asking.
 //! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
+//!   A holder's calls must also not fail for ever for any [one value](value_groups).
 
 use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
-use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads};
+use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads, value_groups};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program, ServiceId};
 
@@ -47,11 +48,11 @@ pub(crate) enum Event {
     /// It executes `hold`, or an `under` that begins work, without a quorum.
     HoldsWithoutQuorum(Party, LockId),
     /// It acts as holder with a quorum, and issues a write that counts as work.
-    TriesWrite(Party, LockId),
+    TriesWrite(Party, LockId, ServiceId, u8),
     /// Likewise, and an operation that it has called refuses, or omits, its read of such data.
     FailsToRead(Party, LockId, DataId),
     /// Likewise, and its call of this operation on such data succeeds.
-    Reads(Party, LockId, ServiceId, u8),
+    Succeeds(Party, LockId, ServiceId, u8),
     Wrote(DataId),
 }
 
@@ -268,7 +269,9 @@ impl<'a> Builder<'a> {
                 all.exact.push(idle.again_and_again(gets.clone()));
                 all.relaxed.push(idle.again_and_again(gets.clone()));
                 self.add_unexcused(&mut all, lock, &idle.never(gets))?;
-                self.add_failing_leader(&mut all, lock, &idle);
+                for values in value_groups(self.program, work_data(self.program, lock).collect()) {
+                    self.add_failing_leader(&mut all, lock, &values);
+                }
             }
         }
         if !names_clients {
@@ -326,44 +329,61 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// Adds that a holder stays, and writes again and again or waits for a write, in vain. Or all
-    /// its reads are refused.
-    fn add_failing_leader(&self, all: &mut Conditions, lock: LockId, idle: &Condition) {
+    /// Adds that a holder stays, and writes to these values again and again or waits for a write, in
+    /// vain. Or all its reads of them are refused.
+    fn add_failing_leader(&self, all: &mut Conditions, lock: LockId, values: &[DataId]) {
+        let program = self.program;
         let [holders, marked] =
             [&self.holders, &self.marked].map(|it| select(it, |_, it| it == lock));
-        let needs_no_mark = counts_refusals(self.program);
-        if (needs_no_mark || !marked.is_empty()) && !self.program.annotations().assumes_idle_leaders
-        {
-            let tries = events(Event::TriesWrite, &holders).or(facts(Fact::AwaitsWrite, &holders));
-            let stays = if needs_no_mark {
-                idle.clone()
-            } else {
-                idle.again_and_again(is_at_mark(&marked))
-            };
-            let mut fails = vec![stays.again_and_again(tries)];
-            if counts_refused_reads(self.program) {
-                fails.push(self.with_refused_reads(&stays, &holders));
-            }
-            all.relaxed.extend(fails.clone());
-            all.exact.extend(fails);
+        let needs_mark = !counts_refusals(program);
+        if needs_mark && marked.is_empty() || program.annotations().assumes_idle_leaders {
+            return;
         }
-    }
-
-    fn with_refused_reads(&self, base: &Condition, holders: &Pairs) -> Condition {
-        let (mut refusals, mut reads) = (Any::default(), Any::default());
-        for &(party, lock) in holders {
-            for data in work_data(self.program, lock) {
+        let others = work_data(program, lock).filter(|data| !values.contains(data));
+        let of_others = others
+            .flat_map(|data| program.operations_with(data))
+            .into_set();
+        let [
+            mut written,
+            mut tries,
+            mut refusals,
+            mut successes,
+            mut excuses,
+        ]: [Any; 5] = Default::default();
+        for &data in values {
+            written.events.insert(Event::Wrote(data));
+            let operations = program.operations_with(data);
+            for &(party, _) in &holders {
                 refusals
                     .events
                     .insert(Event::FailsToRead(party, lock, data));
-                for (service, operation) in self.program.operations_with(data).into_keys() {
-                    reads
-                        .events
-                        .insert(Event::Reads(party, lock, service, operation));
+                for (&(service, operation), &writes) in &operations {
+                    let success = Event::Succeeds(party, lock, service, operation);
+                    successes.events.insert(success);
+                    if writes {
+                        tries
+                            .events
+                            .insert(Event::TriesWrite(party, lock, service, operation));
+                        tries
+                            .facts
+                            .insert((Fact::AwaitsWrite(service, operation), party, lock));
+                        // A call that succeeds may have been meant for another value.
+                        let is_shared = of_others.contains(&((service, operation), true));
+                        excuses.events.extend(is_shared.then_some(success));
+                    }
                 }
             }
         }
-        base.never(reads).again_and_again(refusals)
+        let mut stays = Condition::new(Property::WorkDone).never(written);
+        if needs_mark {
+            stays = stays.again_and_again(is_at_mark(&marked));
+        }
+        let mut fails = vec![stays.never(excuses).again_and_again(tries)];
+        if counts_refused_reads(program) {
+            fails.push(stays.never(successes).again_and_again(refusals));
+        }
+        all.relaxed.extend(fails.clone());
+        all.exact.extend(fails);
     }
 
     /// Adds the ways in which a client keeps asking for a lock that nobody gets, and is not excused.

@@ -1,0 +1,180 @@
+//! Finds the options that have no effect, because another key wins or nothing reads them.
+
+use fencepost_document::SpecError;
+use fencepost_document::node::Node;
+use fencepost_document::wording::listed;
+
+use crate::settings::{is_fault, leaves};
+use crate::{Model, ModelFile, Override, Settings, Warning, broken_limits};
+
+/// An option that does not change the model, although it does not just repeat a value.
+#[derive(Clone, Debug)]
+pub struct IgnoredOption {
+    /// Its key, as the user wrote it.
+    pub key: String,
+    /// The keys that win. Without any, nothing reads it.
+    pub winners: Vec<String>,
+}
+
+impl IgnoredOption {
+    /// Those among the options of a valid configuration.
+    #[must_use]
+    pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
+        let ignored = |index| IgnoredOption::at(file, variant, options, index);
+        (0..options.len()).filter_map(ignored).collect()
+    }
+
+    /// Checks that the values of an option make a difference. Each pair of configurations has two
+    /// of them, in its last option.
+    ///
+    /// # Errors
+    /// If none does.
+    pub fn refuse(
+        file: &ModelFile,
+        variant: Option<&str>,
+        pairs: &[[Vec<Override>; 2]],
+    ) -> Result<(), SpecError> {
+        let ignored = |pair: &[Vec<Override>; 2]| {
+            let [one, other] = pair
+                .each_ref()
+                .map(|options| file.model(variant, options).ok());
+            is_same(&one?, &other?).then_some(())?;
+            pair.iter()
+                .find_map(|options| IgnoredOption::at(file, variant, options, options.len() - 1))
+        };
+        match pairs
+            .iter()
+            .map(ignored)
+            .collect::<Option<Vec<_>>>()
+            .as_deref()
+        {
+            Some([first, ..]) => Err(SpecError::new(first.summary()).help([first.way_out()])),
+            _ => Ok(()),
+        }
+    }
+
+    fn at(
+        file: &ModelFile,
+        variant: Option<&str>,
+        options: &[Override],
+        index: usize,
+    ) -> Option<Self> {
+        let option = &options[index];
+        let others = [&options[..index], &options[index + 1..]].concat();
+        let (with, without) = (
+            file.changed(variant, options).ok()?,
+            file.changed(variant, &others).ok()?,
+        );
+        let settings = Settings::of(&with);
+        let ignored = |winners| {
+            Some(IgnoredOption {
+                key: option.key().to_owned(),
+                winners,
+            })
+        };
+        let changes = Settings::of(&without).changes_to(&settings);
+        if changes.is_empty() {
+            // It would have an effect after the option that overwrites it.
+            for later in index..others.len() {
+                let mut moved = others.clone();
+                moved.insert(later + 1, option.clone());
+                if file.settings(variant, &moved).ok().as_ref() != Some(&settings) {
+                    return ignored(vec![others[later].key().to_owned()]);
+                }
+            }
+        }
+        let changed = changes.first().map_or(option.key(), |change| &change.key);
+        let winners = if is_fault(changed) {
+            Some(narrower_keys(&with, changed)).filter(|keys| !keys.is_empty())?
+        } else {
+            with.get("parameter")?.get(&changes.first()?.key)?;
+            replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
+        };
+        let [with, without] = [options, &others].map(|options| file.model(variant, options).ok());
+        ignored(winners).filter(|_| {
+            with.zip(without)
+                .is_some_and(|(one, other)| is_same(&one, &other))
+        })
+    }
+
+    /// "`pause` has NO EFFECT, because `adversary.worker.pauses` wins".
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let reason = match &self.winners[..] {
+            [] => "nothing in this configuration depends on it".to_owned(),
+            [winner] => format!("`{winner}` wins"),
+            winners => format!("{} win", listed(winners, "and")),
+        };
+        format!("`{}` has NO EFFECT, because {reason}", self.key)
+    }
+
+    fn way_out(&self) -> String {
+        match self.winners.first() {
+            Some(winner) => format!("use `{winner}` instead"),
+            None => "leave it out, or choose a variant that uses it".to_owned(),
+        }
+    }
+
+    /// Adds its warning to a model of this file.
+    pub fn warn(&self, origin: &str, model: &mut Model) {
+        let message = format!("{}; {}", self.summary(), self.way_out());
+        model.warnings.push(Warning {
+            origin: origin.to_owned(),
+            line: 1,
+            column: 1,
+            message,
+        });
+    }
+}
+
+fn is_same(one: &Model, other: &Model) -> bool {
+    // A timed program lists even the durations of the faults that apply to nobody.
+    let has_same_faults = one.line == other.line && one.parameters == other.parameters;
+    (one.program == other.program || one.program.timing.is_some() && has_same_faults)
+        && (&one.bounds, &one.accepted) == (&other.bounds, &other.accepted)
+        && broken_limits(one).len() == broken_limits(other).len()
+        && one.rounded == other.rounded
+}
+
+/// The keys that set the same fault to another value for fewer targets, as `network.lock.loss`
+/// does for `network.loss`.
+fn narrower_keys(root: &Node, key: &str) -> Vec<String> {
+    let parts = Vec::from_iter(
+        key.split('.')
+            .map(|part| if part == "rate" { "drift" } else { part }),
+    );
+    let all = leaves(root);
+    let own = all
+        .iter()
+        .find(|(other, _)| other == key)
+        .map(|(_, node)| node.value.written());
+    let mut keys = Vec::from_iter(all.iter().filter_map(|(other, node)| {
+        let other = Vec::from_iter(other.split('.'));
+        let shared = parts
+            .iter()
+            .zip(&other)
+            .take_while(|(own, other)| own == other)
+            .count();
+        let fault = *parts.get(shared).filter(|_| shared > 0)?;
+        let is_same = |part: &&str| part.ends_with(fault) || (fault, *part) == ("drift", "rate");
+        let end = shared + other[shared..].iter().position(is_same)?;
+        (Some(node.value.written()) != own).then(|| other[..=end].join("."))
+    }));
+    keys.dedup();
+    keys
+}
+
+/// The keys that the file computes from a parameter, and that a variant or an option has replaced.
+fn replaced_uses(file: &Node, settings: &Settings, parameter: &str) -> Vec<String> {
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
+    let changes = Settings::of(file).changes_to(settings);
+    let replaced = leaves(file).into_iter().filter(|(key, node)| {
+        changes.iter().any(|change| change.key == *key)
+            && node
+                .value
+                .written()
+                .split(is_separator)
+                .any(|word| word == parameter)
+    });
+    replaced.map(|(key, _)| key).collect()
+}

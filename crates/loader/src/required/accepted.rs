@@ -1,0 +1,72 @@
+//! The `accept` key: the violations that do not fail a check.
+
+use fencepost_document::fields::Field;
+use fencepost_document::node::Node;
+use fencepost_document::{Errors, SpecError};
+use fencepost_semantics::property::PropertyId;
+
+use crate::common_keys::ACCEPT_WHEN;
+use crate::{Model, Settings, form};
+
+const NAMES: &str = "properties such as `\"stale-overwrite\"`";
+
+/// The properties that the model accepts in its configuration.
+#[must_use]
+pub fn accepted_by(model: &Model) -> &[PropertyId] {
+    &model.accepted
+}
+
+impl Model {
+    /// Applies the `accept` key of the document. A storage keeps its own requirements.
+    pub(crate) fn with_accepted(mut self, root: &Node) -> Result<Model, SpecError> {
+        let Some(entry) = root.entry("accept") else {
+            return Ok(self);
+        };
+        self.needs_format(entry, 9)?;
+        let layer = |key| root.get(key).map(|list| list.place.layer());
+        for item in field(&entry.node).list(NAMES)? {
+            let (mut names, mut applies) = (std::slice::from_ref(item), true);
+            if item.table().is_some() {
+                let mut errors = Errors::default();
+                let fields = errors.fields("accept", "model", item, ACCEPT_WHEN);
+                let fields = errors.unless(|| fields).map_err(crate::first)?;
+                let fields = fields.ok_or_else(|| field(item).must_be("a table"))?;
+                names = fields.required("properties")?.list(NAMES)?;
+                applies = self.storage.is_none() && has_settings(root, &fields.required("when")?)?;
+            }
+            for name in names {
+                let id = PropertyId::from_name(field(name).text()?);
+                self.check_name(id, |title| {
+                    SpecError::at(&name.place, title, "unknown property")
+                })?;
+                let mut of_storage = self.storage.iter().flat_map(|storage| storage.required());
+                // `require` is the more specific if it is set later, or beside a condition.
+                let is_required = self.listed_requirements().contains(&id)
+                    && (item.table().is_some() || layer("require") > layer("accept"));
+                if applies && !is_required && of_storage.all(|required| id != required.into()) {
+                    self.accepted.push(id);
+                }
+            }
+        }
+        Ok(self)
+    }
+}
+
+/// Whether setting them would change nothing.
+fn has_settings(root: &Node, when: &Field<'_>) -> Result<bool, SpecError> {
+    if when.node.entries().is_empty() {
+        return Err(when.must_be("a table of settings, such as `{ fencing = \"cas\" }`"));
+    }
+    let mut changed = root.clone();
+    for setting in when.node.entries() {
+        form::apply(&mut changed, setting, setting.key_place.layer())?;
+    }
+    Ok(Settings::of(&changed) == Settings::of(root))
+}
+
+fn field(node: &Node) -> Field<'_> {
+    Field {
+        path: "accept".into(),
+        node,
+    }
+}
