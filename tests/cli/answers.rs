@@ -38,7 +38,7 @@ fn a_report_on_variants_has_one_line_for_each_and_one_fix() {
 fn a_broken_variant_says_what_it_spares() {
     let lines = [
         "select-for-update violates stuck-lock with 1 pause; data safe within bounds",
-        "version STALE WRITES with 1 pause and 1 fault (end session); no lost update within bounds",
+        "version violates stuck-lock with 1 pause; no lost update within bounds",
         "host-fails violates stuck-lock with 1 crash server-restarts",
     ];
     shows(&run("check postgres-locks"), 0, &lines);

@@ -172,13 +172,11 @@ fn uncovered_code_is_listed_in_the_json_report() {
         &["--engine", "plain"][..],
         &["--no-reductions"],
         &["--threads", "3"],
+        &["--engine", "stateright"],
     ] {
         let other = run(SHUT, options);
         assert_eq!(other["never_taken"], found["never_taken"], "{options:?}");
     }
-    // stateright's search does not record coverage, so it lists nothing.
-    let other = run(SHUT, &["--engine", "stateright"]);
-    assert_eq!(other["never_taken"], serde_json::json!([]));
 }
 
 #[test]

@@ -36,6 +36,11 @@ fn no_proof_excuses_a_broken_fence_except_in_format_8() {
     let strict = "check strict-two-writes --set adversary.pauses=none";
     shows(&run(strict), 1, &["FAILED false-rejection"]);
     shows(&run(&format!("{strict} --fencing on")), 0, &[]);
+    shows(
+        &run("check --fencing writes"),
+        0,
+        &["the model accepts lost-update"],
+    );
 }
 
 #[test]
@@ -91,6 +96,10 @@ fn an_invalid_acceptance_is_an_error() {
     let text = named("version-column");
     for (value, message) in [
         ("['stale-overwite']", "did you mean `stale-overwrite`"),
+        (
+            "['work-done']\nrequire = ['work-done']",
+            "every required property is accepted",
+        ),
         ("'stale-overwrite'", "must be a list"),
         ("[{ properties = ['lost-update'] }]", "when"),
         (
@@ -148,6 +157,13 @@ fn an_option_without_effect_names_the_key_that_wins() {
         (&ticks, "pause=100", "adversary.worker.pauses"),
         (&ticks, "adversary.pauses=none", "adversary.worker.pauses"),
         (&timed, "pause=100s", "adversary.worker.pauses"),
+        (&ticks, "adversary.A.pauses=none", "adversary.worker.pauses"),
+        (
+            &ticks,
+            "drift=50% --set clock.lock.drift=0%",
+            "clock.lock.drift",
+        ),
+        (&lossy, "network.store.read.loss=0", "network.store.loss"),
         (&lossy, "network.loss=0", "network.store.loss"),
         (&derived, "lease=2 --set lock.ttl=9", "lock.ttl"),
         (&ticks, "service.lock.ttl=2 --set lock.ttl=9", "lock.ttl"),
@@ -168,11 +184,18 @@ fn an_option_without_effect_names_the_key_that_wins() {
         ];
         shows(&check_text(&lossy, &options), 0, &[]);
     }
+    let twice = "check --property lost-update --set pause=100 --set adversary.pauses.length=1";
+    assert!(stdout(&run(twice)).contains("`pause` has NO EFFECT"));
+    shows(
+        &run("margin study-guide pause --set client.*.pausable=false"),
+        2,
+        &["NO EFFECT"],
+    );
     let directory = directory_with(&[("m.toml", &ticks), ("t.toml", &timed)]);
     for line in [
         "margin m.toml pause",
         "margin t.toml pause",
-        "sweep m.toml pause=1..4 lock.ttl=8..9",
+        "sweep m.toml --set adversary.pauses.count=1 pause=1..4 lock.ttl=8..9",
     ] {
         shows(
             &run_in(&directory, line),

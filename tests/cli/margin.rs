@@ -164,7 +164,7 @@ fn invalid_arguments_name_the_cause() {
 fn a_rule_that_overrides_the_key_is_named() {
     let (_, text) =
         run("margin MODEL network.delay --set network.lock.delay=1ms --to 4ms --format json");
-    assert!(text.contains("not varied: network.lock.delay"), "{text}");
+    assert!(text.contains("`network.lock.delay` wins"), "{text}");
 }
 
 #[test]

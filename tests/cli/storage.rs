@@ -150,18 +150,16 @@ fn a_saved_counterexample_keeps_its_storage() {
 
 #[test]
 #[ignore = "slow"]
-fn a_version_column_passes_by_its_verdicts_since_format_8() {
-    assert_check(OWN_MODEL, 1, &["`--fencing cas` (checked)"]);
-    let text = OWN_MODEL.replace("'off'", "'cas'");
+fn a_version_column_passes_by_its_verdicts_in_format_8() {
+    let older = in_format(8, OWN_MODEL);
+    assert_check(&older, 1, &["`--fencing cas` (checked)"]);
+    let text = older.replace("'off'", "'cas'");
     assert_check(
         &text,
         0,
-        &[
-            "stale-overwrite violated",
-            "each write builds on the one before",
-        ],
+        &["stale-overwrite violated", "Format 9 would fail"],
     );
-    assert_check(&in_format(7, &text), 1, &["FAILED stale-overwrite"]);
+    assert_check(&in_format(7, &text), 1, &["--accept stale-overwrite"]);
     assert_check(&format!("require = ['stale-overwrite']\n{text}"), 1, &[]);
     shows(
         &check_text(&text, &["--property", "lost-update,stale-overwrite"]),

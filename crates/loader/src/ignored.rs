@@ -48,7 +48,10 @@ impl IgnoredOption {
             .collect::<Option<Vec<_>>>()
             .as_deref()
         {
-            Some([first, ..]) => Err(SpecError::new(first.summary()).help([first.way_out()])),
+            // Without a winner, a value between the two may still matter.
+            Some([first, ..]) if !first.winners.is_empty() => {
+                Err(SpecError::new(first.summary()).help([first.way_out()]))
+            }
             _ => Ok(()),
         }
     }
@@ -60,18 +63,25 @@ impl IgnoredOption {
         index: usize,
     ) -> Option<Self> {
         let option = &options[index];
-        let others = [&options[..index], &options[index + 1..]].concat();
-        let (with, without) = (
-            file.changed(variant, options).ok()?,
-            file.changed(variant, &others).ok()?,
-        );
-        let settings = Settings::of(&with);
         let ignored = |winners| {
             Some(IgnoredOption {
                 key: option.key().to_owned(),
                 winners,
             })
         };
+        // `pause` also implies a count, which is not what the user is after.
+        let mut later = options[index + 1..].iter().map(Override::key);
+        if option.key() == "pause"
+            && let Some(length) = later.find(|key| *key == "adversary.pauses.length")
+        {
+            return ignored(vec![length.to_owned()]);
+        }
+        let others = [&options[..index], &options[index + 1..]].concat();
+        let (with, without) = (
+            file.changed(variant, options).ok()?,
+            file.changed(variant, &others).ok()?,
+        );
+        let settings = Settings::of(&with);
         let changes = Settings::of(&without).changes_to(&settings);
         if changes.is_empty() {
             // It would have an effect after the option that overwrites it.
@@ -85,7 +95,7 @@ impl IgnoredOption {
         }
         let changed = changes.first().map_or(option.key(), |change| &change.key);
         let winners = if is_fault(changed) {
-            Some(narrower_keys(&with, changed)).filter(|keys| !keys.is_empty())?
+            Some(rival_keys(&with, changed)).filter(|keys| !keys.is_empty())?
         } else {
             with.get("parameter")?.get(&changes.first()?.key)?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
@@ -131,14 +141,14 @@ fn is_same(one: &Model, other: &Model) -> bool {
     // A timed program lists even the durations of the faults that apply to nobody.
     let has_same_faults = one.line == other.line && one.parameters == other.parameters;
     (one.program == other.program || one.program.timing.is_some() && has_same_faults)
-        && (&one.bounds, &one.accepted) == (&other.bounds, &other.accepted)
+        && one.accepted == other.accepted
         && broken_limits(one).len() == broken_limits(other).len()
         && one.rounded == other.rounded
 }
 
-/// The keys that set the same fault to another value for fewer targets, as `network.lock.loss`
-/// does for `network.loss`.
-fn narrower_keys(root: &Node, key: &str) -> Vec<String> {
+/// The keys that set the same fault to another value for some of the same targets, as
+/// `network.lock.loss` does for `network.loss`.
+fn rival_keys(root: &Node, key: &str) -> Vec<String> {
     let parts = Vec::from_iter(
         key.split('.')
             .map(|part| if part == "rate" { "drift" } else { part }),
@@ -148,18 +158,40 @@ fn narrower_keys(root: &Node, key: &str) -> Vec<String> {
         .iter()
         .find(|(other, _)| other == key)
         .map(|(_, node)| node.value.written());
-    let mut keys = Vec::from_iter(all.iter().filter_map(|(other, node)| {
-        let other = Vec::from_iter(other.split('.'));
+    let is_type = |name: &str| {
+        root.entries_of("client")
+            .iter()
+            .any(|kind| kind.key == name)
+    };
+    let rival = |name: &String, value: String| {
+        let other = Vec::from_iter(name.split('.'));
         let shared = parts
             .iter()
             .zip(&other)
             .take_while(|(own, other)| own == other)
             .count();
-        let fault = *parts.get(shared).filter(|_| shared > 0)?;
-        let is_same = |part: &&str| part.ends_with(fault) || (fault, *part) == ("drift", "rate");
-        let end = shared + other[shared..].iter().position(is_same)?;
-        (Some(node.value.written()) != own).then(|| other[..=end].join("."))
-    }));
+        let next = *parts.get(shared)?;
+        if shared == 0 || Some(&value) == own.as_ref() {
+            let is_exempt =
+                parts.contains(&"pauses") && name.ends_with(".pausable") && value == "false";
+            return is_exempt.then(|| name.clone());
+        }
+        let is_same = |part: &&str| part.ends_with(next) || (next, *part) == ("drift", "rate");
+        let narrower = other[shared..]
+            .iter()
+            .position(is_same)
+            .map(|offset| shared + offset);
+        // The rule of a service or a type of client still applies beside a narrower one.
+        let at = shared + usize::from(is_type(other.get(shared)?) && !is_type(next));
+        let broader = parts[shared..]
+            .contains(other.get(at).unwrap_or(&""))
+            .then_some(at);
+        Some(other[..=narrower.or(broader)?].join("."))
+    };
+    let mut keys = Vec::from_iter(
+        all.iter()
+            .filter_map(|(name, node)| rival(name, node.value.written())),
+    );
     keys.dedup();
     keys
 }

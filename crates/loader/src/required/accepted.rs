@@ -5,8 +5,8 @@ use fencepost_document::node::Node;
 use fencepost_document::{Errors, SpecError};
 use fencepost_semantics::property::PropertyId;
 
-use crate::common_keys::ACCEPT_WHEN;
-use crate::{Model, Settings, form};
+use crate::common_keys::{ACCEPT_WHEN, FENCING};
+use crate::{Fencing, Model, Settings, form};
 
 const NAMES: &str = "properties such as `\"stale-overwrite\"`";
 
@@ -48,6 +48,12 @@ impl Model {
                 }
             }
         }
+        let required = self.listed_requirements();
+        if !required.is_empty() && required.iter().all(|id| self.accepted.contains(id)) {
+            let title = "every required property is accepted";
+            let error = SpecError::at(&entry.node.place, title, "every check would pass");
+            return Err(error.help(["name each property in `accept` or in `require`, not in both"]));
+        }
         Ok(self)
     }
 }
@@ -61,7 +67,12 @@ fn has_settings(root: &Node, when: &Field<'_>) -> Result<bool, SpecError> {
     for setting in when.node.entries() {
         form::apply(&mut changed, setting, setting.key_place.layer())?;
     }
-    Ok(Settings::of(&changed) == Settings::of(root))
+    let rule = |root: &Node| Fencing::named(root.get("resource")?.get("fencing")?.text()?);
+    let changes = Settings::of(root).changes_to(&Settings::of(&changed));
+    // A rule of the short form can have two names.
+    Ok(changes
+        .iter()
+        .all(|change| change.key == FENCING && rule(root) == rule(&changed)))
 }
 
 fn field(node: &Node) -> Field<'_> {

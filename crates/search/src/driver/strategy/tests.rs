@@ -49,7 +49,7 @@ fn play(asked: &[Property], demand: Demand, script: &[(Width, Answer)]) -> Findi
         };
         found.statistics.states = attempt.states.unwrap_or(LARGE);
         let coverage = found.coverage.insert(Coverage::default());
-        if !matches!(answer, Idle | Vacuous) {
+        if !matches!(answer, Idle | Vacuous | Stopped(_)) {
             coverage.deeds = [Trigger::Grant, Trigger::Write, Trigger::Want].into();
         }
         match *answer {
