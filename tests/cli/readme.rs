@@ -21,7 +21,7 @@ const LOST: Option<&str> = Some("lost-update");
 /// For each suggested check: its exit code, the harm that the README claims, and its fix.
 const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
     (1, LOST, Some("--fencing cas")),
-    (1, LOST, Some("--fencing if-match-nonce")),
+    (1, LOST, Some("--fencing if-match")),
     (
         1,
         Some("duplicate-effect"),

@@ -30,12 +30,7 @@ fn run(line: &str) -> Output {
 fn each_storage_gets_a_fix_that_it_offers_and_that_passes() {
     for (storage, harm, rule, advice) in [
         ("sql", "lost-update", "cas", "AND version = :read"),
-        (
-            "s3",
-            "lost-update",
-            "if-match-nonce",
-            "Put a nonce in the content",
-        ),
+        ("s3", "lost-update", "if-match", "first look for that id"),
         ("api", "duplicate-effect", "idempotency-key", "the job's id"),
     ] {
         let command = format!("check redisson --storage {storage}");
@@ -248,10 +243,22 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
                     None => error.contains("takes no other storage"),
                     Some(passing) if passing.contains(&(*rule).into()) => code == 0,
                     Some(_) => {
-                        code == 1 && report.contains("(checked)") || error.contains("has no token")
+                        code == 1 && report.contains("(checked") || error.contains("has no token")
                     }
                 };
                 assert!(is_right, "{command}\n{report}{error}");
+                if code == 0 && report.contains("whatever the lock does") {
+                    let harm = if storage == "api" {
+                        "duplicate-effect"
+                    } else {
+                        "lost-update"
+                    };
+                    shows(
+                        &run(&format!("{command} --property {harm}")),
+                        0,
+                        &["safe within the bounds"],
+                    );
+                }
             }
         }
     }
@@ -279,4 +286,123 @@ fn the_table_of_storages_is_right_for_s3() {
 #[ignore = "slow"]
 fn the_table_of_storages_is_right_for_api() {
     assert_table(|_, storage| storage == "api");
+}
+
+#[test]
+fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
+    let command = "check redisson --storage api --set pause=2s";
+    let output = run(&format!("{command} --deny-warnings"));
+    shows(
+        &output,
+        0,
+        &[
+            "BUT it pays twice with a crashed holder",
+            "--set 'only-fault=crash'",
+        ],
+    );
+    assert!(stdout(&output).lines().count() <= 30);
+    shows(
+        &run(&format!("{command} --format github")),
+        0,
+        &["::notice", "--fencing idempotency-key"],
+    );
+    let report = shows(
+        &run(&format!("{command} --set only-fault=crash")),
+        1,
+        &["carried out twice"],
+    );
+    assert!(
+        ["outside-call", "(line", "succeeds"]
+            .iter()
+            .all(|name| !report.contains(name)),
+        "{report}"
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
+    for (options, code, phrase) in [
+        (
+            "lease --storage s3 --set only-fault=late-request",
+            1,
+            "FAILED lost-update",
+        ),
+        (
+            "lease --storage s3 --set only-fault=lost-answer --fencing if-match",
+            0,
+            "safe within the bounds",
+        ),
+        ("lease --set work=45s", 1, "For the lock: `--set ttl="),
+        (
+            "postgres-locks --storage sql --set pooled=true --fencing cas",
+            1,
+            "pg_advisory_xact_lock",
+        ),
+        (
+            "postgres-locks --variant select-for-update --set idle-timeout=4",
+            0,
+            "PASSED",
+        ),
+    ] {
+        shows(&run(&format!("check {options}")), code, &[phrase]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_proof_without_the_lock_does_not_cover_a_model_that_touches_the_store() {
+    let text = fencepost::catalogue::text("lease").unwrap();
+    for meddling in [
+        "store.read\n    seen = store.read\n    if seen is not none\n      store.write(seen)",
+        "loaded = none",
+    ] {
+        let text = text.replace(
+            "    work-on-storage\n",
+            &format!("    work-on-storage\n    {meddling}\n"),
+        );
+        let report = shows(&check_text(&text, &["--fencing", "cas"]), 0, &[]);
+        assert!(!report.contains("whatever the lock does"), "{report}");
+    }
+}
+
+#[test]
+fn a_write_returns_its_version_and_a_key_is_separate_from_its_job() {
+    let two_puts = super::format_6::model("cli/models/two-puts").replace(
+        "first:   store.write(loaded)",
+        "first:   loaded = store.write(loaded)\n           if loaded is none\n             go to release",
+    );
+    shows(
+        &check_text(&two_puts, &["--fencing", "if-match", "--set", "pause=0"]),
+        0,
+        &[],
+    );
+    let api = super::format_6::model("cli/models/version-column")
+        .replace("library/sql", "library/api")
+        .replace("\"cas\"", "\"idempotency-key\"");
+    for (key, code) in [("loaded", 0), ("token", 1)] {
+        let call = format!("store.call-with-key(loaded, {key})\n  record:  store.record(loaded)");
+        let text = api.replace("store.write(loaded)", &call);
+        shows(
+            &check_text(&text, &["--property", "duplicate-effect"]),
+            code,
+            &[],
+        );
+    }
+}
+
+#[test]
+fn the_common_keys_read_durations_alike() {
+    for key in ["work", "pause", "storage-delay"] {
+        let check = |value| {
+            run(&format!(
+                "check redis-single --storage api --set {key}={value} --max-states 1"
+            ))
+        };
+        shows(&check("0s"), 3, &[]);
+        for value in ["-1", "1", "forever"] {
+            shows(&check(value), 2, &["a duration such as `5s`, 0 or `any`"]);
+        }
+    }
+    shows(&run("check k8s --storage s3"), 2, &["`kubernetes-lease`"]);
 }

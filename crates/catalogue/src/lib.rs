@@ -33,6 +33,7 @@ macro_rules! catalogue {
                 "terraform-state",
                 "redisson",
                 "patroni",
+                "lease",
             ],
             "study/": [
                 "server-counts",
@@ -171,6 +172,16 @@ pub fn suggestion(word: &str) -> Option<Help> {
     /// Fewer letters occur in many names by chance, unless they are a whole part, as `s3` is.
     const MIN_LETTERS: usize = 3;
     let (names, lower) = (ENTRIES.iter().map(|(name, _)| *name), word.to_lowercase());
+    let other_names = [
+        ("curator", "zookeeper"),
+        ("redis-sentinel", "redis-failover"),
+        ("k8s", "kubernetes-lease"),
+        ("azure", "lease"),
+        ("memcached", "lease"),
+    ];
+    if let Some((_, name)) = other_names.iter().find(|(other, _)| *other == lower) {
+        return Some(ask_if_meant(&[name]));
+    }
     let has_word = |name: &&str| match lower.len() < MIN_LETTERS {
         true => name.split('-').any(|part| part == lower),
         false => name.contains(&lower),

@@ -6,7 +6,7 @@ use fencepost_document::wording::for_a_shell;
 use fencepost_loader::{Change, Override, Settings};
 use fencepost_semantics::property::PropertyId;
 
-use crate::{CheckPlan, arguments};
+use crate::{CheckPlan, WithoutLock, arguments};
 
 /// What to do about the violations of a check.
 #[derive(Debug, Default)]
@@ -81,6 +81,8 @@ pub struct Effect {
     pub lapsed: Vec<PropertyId>,
     /// The violations that fail the user's command with the fix.
     pub failing: Vec<PropertyId>,
+    /// Present if it ends the harm whatever the lock does.
+    pub without_lock: Option<WithoutLock>,
 }
 
 impl Effect {

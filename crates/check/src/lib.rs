@@ -39,6 +39,7 @@ mod runtime_error;
 mod search;
 mod session;
 mod status;
+mod storage;
 mod try_faults;
 pub mod verdict_words;
 mod warnings;
@@ -62,6 +63,8 @@ pub use runtime_error::{RuntimeError, describe_path};
 pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};
 pub use status::{Conclusion, Status, Waiver};
+pub use storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
+pub use storage::table::ask_of_storage;
 pub use try_faults::{can_try_faults, try_faults};
 pub use warnings::Warning;
 

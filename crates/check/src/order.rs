@@ -1,6 +1,7 @@
 //! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
 //!
-//! 1. The driver answers the plan's own queries.
+//! 1. The driver answers the plan's own queries. The rule of a storage may first be proved without
+//!    the lock.
 //! 2. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
 //! 3. What fails in an older file is checked again by the rules of its format.
 
@@ -15,6 +16,7 @@ use crate::older_files::{changed_rules, harmless, lockstep};
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
+use crate::storage::alone;
 
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
@@ -24,6 +26,19 @@ type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
 
 fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
     let spent_before = budget.spent_states();
+    if let [plan] = plans
+        && let Some([work, rest]) = alone::split(plan)
+    {
+        let work = [work];
+        let proof = budget
+            .with_further(&work, spent_before, |budget| round(budget, &work))?
+            .remove(0);
+        if alone::is_proof(&proof) {
+            let mut results = check(budget, &[rest], round)?;
+            alone::merge(plan, &mut results[0], &proof);
+            return Ok(results);
+        }
+    }
     let mut results = or_in_lockstep(budget, plans, round)?;
     for (plan, result) in plans.iter().zip(&mut results) {
         changed_rules::waive(plan, result, |older| {

@@ -8,7 +8,7 @@ use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, VariantKind,
-    accepted_by, described,
+    accepted_by, described, storage_of,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -132,7 +132,12 @@ impl CheckPlan {
                 && self.harmless_if(*id).is_none()
                 && !(*id == Property::WorkDone.into() && self.may_pool_values())
         });
-        let states = AFTER_FAILURE;
+        let mut states = AFTER_FAILURE;
+        // That report shows no other property.
+        if storage_of(&self.model).is_some() && !self.checks_expectations() && !self.asked_by_name {
+            let all = std::mem::take(&mut self.properties).into_iter();
+            (self.properties, states) = (all.filter(|id| !self.model.is_note(*id)).collect(), 0);
+        }
         self.early_end = (!self.asked_by_name && !self.predates_format_8())
             .then_some(EarlyEnd { decisive, states });
     }

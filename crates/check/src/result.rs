@@ -20,6 +20,7 @@ use crate::plan::CheckPlan;
 use crate::runtime_error::RuntimeError;
 use crate::search::{Query, Search, SearchExt};
 use crate::status::{Conclusion, Status, StatusExt, Waiver};
+use crate::storage::answer::{StorageAnswer, WithoutLock};
 use crate::verdict_words;
 
 /// The result of one query; a model error ends only the check that it belongs to.
@@ -42,6 +43,9 @@ pub struct CheckResult {
     pub(crate) advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
     pub(crate) compared: Option<Box<CheckResult>>,
+    /// Present if the harm of a storage is ruled out whatever the lock does.
+    pub(crate) without_lock: Option<WithoutLock>,
+    pub(crate) storage_answer: Option<StorageAnswer>,
     /// The result of `--try-faults`.
     pub(crate) fault_table: Option<FaultTable>,
 }
@@ -96,6 +100,8 @@ impl CheckResult {
             advice: Advice::default(),
             compared: None,
             fault_table: None,
+            without_lock: None,
+            storage_answer: None,
         }
     }
 
@@ -168,6 +174,14 @@ pub impl CheckResult {
 
     fn any_clients(&self) -> Option<&AnyClients> {
         self.any_clients.as_ref()
+    }
+
+    fn without_lock(&self) -> Option<WithoutLock> {
+        self.without_lock
+    }
+
+    fn storage_answer(&self) -> Option<&StorageAnswer> {
+        self.storage_answer.as_ref()
     }
 
     fn fault_table(&self) -> Option<&FaultTable> {

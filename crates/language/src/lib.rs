@@ -7,6 +7,7 @@
 pub mod actions;
 pub mod analysis;
 pub mod failed_calls;
+pub mod library_work;
 pub mod pace;
 pub mod program;
 pub mod released;

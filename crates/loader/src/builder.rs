@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fencepost_document::node::Node;
 use fencepost_document::{Errors, SourceText, SpecError, toml};
+use fencepost_language::library_work;
 use fencepost_language::pace::state_lockstep;
 use fencepost_language::program::guesses::Guesses;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
@@ -14,9 +15,12 @@ use fencepost_semantics::property::PropertySet;
 use super::code::{ParseCache, Source, with_notes};
 use super::directory::Directory;
 use super::file_format::FileFormat;
+use super::model::StorageWork;
 use super::model::{Model, Required};
 use super::remarks;
 use super::short;
+use super::storage::branches::{Answers, Chosen};
+use super::storage::procedure;
 use super::storage::{self, Storage};
 use super::{long, origin, overrides};
 
@@ -106,24 +110,67 @@ impl ModelBuilder {
         directory: Option<&Directory>,
         as_written: bool,
     ) -> Result<Model, Vec<SpecError>> {
+        let with = |answers| self.resolve(root, directory, as_written, answers);
+        let mut services = root.entries_of("service").iter();
+        match with(Answers::Plain) {
+            Ok(model) if model.work.as_ref().is_some_and(|work| !work.is_reliable) => {
+                with(Answers::WithJob)
+            }
+            // The model may use the result of a write as a version.
+            Err(errors) if services.any(|service| Storage::of_service(&service.node).is_some()) => {
+                with(Answers::WithVersion)
+                    .map_err(|others| std::cmp::min_by_key(errors, others, Vec::len))
+            }
+            result => result,
+        }
+    }
+
+    fn resolve(
+        &self,
+        root: &Node,
+        directory: Option<&Directory>,
+        as_written: bool,
+        answers: Answers,
+    ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
         let without_work = storage::work::without_parameter(root);
-        let chosen = storage::branches::Chosen {
+        let chosen = Chosen {
             storage: storage::chosen(root),
             has_unbounded_work: without_work.is_some(),
+            library: None,
         };
         let root = without_work.as_ref().unwrap_or(root);
         // A branch for another storage may be the only use of a parameter.
-        let as_written = as_written && root.get("storage").is_none();
+        let as_written = as_written
+            && root.get("storage").is_none()
+            && root
+                .get("parameter")
+                .is_none_or(|all| all.get(procedure::TIMEOUT).is_none());
         let mut read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
         if read.has_invalid_durations {
             return Err(errors.sorted());
         }
-        if root.get("storage").is_some() {
-            for source in &mut read.decl.sources {
-                storage::branches::select(&mut source.code, chosen);
+        let (store, mut has_work) = (storage::service(root), false);
+        for (source, parsed) in read.sources.iter_mut().zip(&mut read.decl.sources) {
+            let calls = store
+                .and_then(Storage::of_service)
+                .is_some_and(|kind| procedure::append(source, kind, root));
+            if calls {
+                has_work = true;
+                parsed.text = source.code().to_owned();
+                parsed.code = self.parse_cache.parse(source.code()).code.clone();
+            } else if root.get("storage").is_some() {
+                procedure::drop_unused_hook(&mut parsed.code, source);
+            }
+            let is_storage = Storage::ALL
+                .iter()
+                .any(|kind| kind.component().code == source.code());
+            let library = (calls || is_storage).then_some(answers);
+            if library.is_some() || root.get("storage").is_some() {
+                storage::branches::select(&mut parsed.code, Chosen { library, ..chosen });
             }
         }
+        let mut work = None;
         let resolved = match &read.times.timing {
             Some(timing) => resolve_timed(&read.decl, &read.properties, timing),
             None => resolve_with(&read.decl, &read.properties).map(|it| (it, BTreeSet::new())),
@@ -135,6 +182,20 @@ impl ModelBuilder {
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
         let program = program.map(|(mut program, remarks)| {
+            let named = (0..)
+                .zip(&program.services)
+                .find(|(_, known)| known.name == storage::SERVICE);
+            if let Some((id, _)) = named.filter(|_| has_work) {
+                library_work::mark(&mut program, id);
+                let rule = store.and_then(|store| store.get("fencing")?.text());
+                let timeout = procedure::timeout(root);
+                work = Some(StorageWork {
+                    rule: rule.unwrap_or_default().to_owned(),
+                    is_reliable: procedure::is_reliable(&program, id, &timeout),
+                    repairs: storage::repairs(root),
+                    timeout,
+                });
+            }
             program.sharing.fair_polling = read.fair_polling;
             state_lockstep(&mut program, read.lockstep.clone());
             match self.format.predates_background() {
@@ -166,6 +227,7 @@ impl ModelBuilder {
                     _ => None,
                 }),
                 storage: None,
+                work,
                 accepted: Vec::new(),
                 line: read.line,
                 short: None,

@@ -18,11 +18,39 @@ pub struct Source {
     span: Range<usize>,
     /// The code, if the span has TOML escapes.
     unescaped: Option<Arc<Unescaped>>,
+    extended: Option<Arc<Extended>>,
     /// The command that prints the whole text, if that is not a file on disk.
     pub(super) command: Option<Arc<str>>,
 }
 
+/// Code that is followed by a procedure of the library.
+#[derive(Debug, PartialEq, Eq)]
+struct Extended {
+    code: String,
+    own_length: usize,
+    /// The place of the whole procedure in messages.
+    call: Span,
+}
+
 impl Source {
+    pub(crate) fn extend(&mut self, procedure: &str, call: Span) {
+        let (own_length, code) = (self.code().len(), format!("{}\n{procedure}", self.code()));
+        self.extended = Some(Arc::new(Extended {
+            code,
+            own_length,
+            call,
+        }));
+    }
+
+    /// The code without any procedure of the library.
+    pub(crate) fn own_code(&self) -> &str {
+        let code = self.code();
+        &code[..self
+            .extended
+            .as_ref()
+            .map_or(code.len(), |extended| extended.own_length)]
+    }
+
     /// A file that has only code.
     #[must_use]
     pub fn whole(text: &Arc<SourceText>) -> Source {
@@ -31,6 +59,7 @@ impl Source {
             span: 0..text.content.len(),
             unescaped: None,
             command: None,
+            extended: None,
         }
     }
 
@@ -46,6 +75,7 @@ impl Source {
             span,
             unescaped,
             command: None,
+            extended: None,
         }
     }
 
@@ -79,6 +109,9 @@ impl Source {
     /// The code.
     #[must_use]
     pub fn code(&self) -> &str {
+        if let Some(extended) = &self.extended {
+            return &extended.code;
+        }
         match &self.unescaped {
             Some(unescaped) => &unescaped.text,
             None => &self.text.content[self.span.clone()],
@@ -93,6 +126,11 @@ impl Source {
 
     /// The place in the whole file of a span of the code.
     pub fn place(&self, span: &Span) -> Location {
+        let added = self
+            .extended
+            .as_ref()
+            .filter(|extended| span.start > extended.own_length);
+        let span = added.map_or(span, |extended| &extended.call);
         let span = match &self.unescaped {
             Some(unescaped) => unescaped.written(span),
             None => span.clone(),

@@ -3,14 +3,33 @@
 use fencepost_document::SpecError;
 use fencepost_document::node::{Entry, Node};
 
+use super::storage::procedure::TIMEOUT;
+use super::storage::single_fault::{SingleFault, replace_faults};
 use super::{client_count, overrides as long_overrides, pause_length, short, storage};
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
-    if client_count::is_key(root, &entry.key) {
+    let has_storage = storage::chosen(root).is_some();
+    let is_duration = ["work", "pause", storage::DELAY, TIMEOUT].contains(&&*entry.key);
+    let read = (has_storage && is_duration)
+        .then(|| storage::duration(root, entry))
+        .transpose()?;
+    let entry = read.as_ref().unwrap_or(entry);
+    if has_storage && entry.key == SingleFault::KEY {
+        replace_faults(root, entry)?
+            .iter()
+            .try_for_each(|setting| apply(root, setting, layer))
+    } else if has_storage && entry.key == TIMEOUT {
+        long_overrides::put(
+            root,
+            &["parameter"],
+            TIMEOUT,
+            &entry.clone().in_layer(layer),
+        )
+    } else if client_count::is_key(root, &entry.key) {
         client_count::apply(root, entry, layer)
     } else if entry.key == storage::STORAGE {
         storage::install(root, &entry.clone().in_layer(layer))
-    } else if entry.key == storage::DELAY && storage::chosen(root).is_some() {
+    } else if entry.key == storage::DELAY && has_storage {
         apply(root, &storage::delay(entry), layer)
     } else if pause_length::is_key(root, &entry.key) {
         let expanded = pause_length::expanded(root, entry);

@@ -5,7 +5,7 @@ use fencepost_document::node::Node;
 use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
-use crate::{Model, ModelFile, Override, Settings, Warning, broken_limits};
+use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning, broken_limits};
 
 /// An option that does not change the model, although it does not just repeat a value.
 #[derive(Clone, Debug)]
@@ -63,6 +63,8 @@ impl IgnoredOption {
         index: usize,
     ) -> Option<Self> {
         let option = &options[index];
+        // That key is meant to replace the others.
+        (!options.iter().any(|other| other.key() == SingleFault::KEY)).then_some(())?;
         let ignored = |winners| {
             Some(IgnoredOption {
                 key: option.key().to_owned(),

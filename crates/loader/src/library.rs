@@ -95,8 +95,8 @@ pub(super) const SQL: &Component = &component!(
 pub(super) const S3: &Component = &component!(
     "s3",
     &[fencing(
-        r#""if-match-nonce""#,
-        &["off", "if-match-nonce", "if-match"]
+        r#""if-match""#,
+        &["off", "if-match", "if-match-nonce"]
     )],
     None
 );

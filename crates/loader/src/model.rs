@@ -26,6 +26,7 @@ pub struct Model {
     pub(super) bounds: Vec<String>,
     pub(super) fencing: Option<Fencing>,
     pub(super) storage: Option<Storage>,
+    pub(super) work: Option<StorageWork>,
     pub(super) required: Required,
     /// The `accept` key, as far as it applies to this configuration.
     pub(super) accepted: Vec<PropertyId>,
@@ -46,6 +47,24 @@ pub struct Model {
     pub expected_unknown: PropertySet,
     /// Whether a job for its built-in properties passes only if `leaked-lock` holds too.
     pub must_not_leak: bool,
+}
+
+/// The library's work on a storage, in a model that calls it.
+#[derive(Clone, Debug)]
+pub struct StorageWork {
+    /// The value of `--fencing`.
+    pub rule: String,
+    /// That of a write, as the model would write it.
+    pub timeout: String,
+    /// Each has the values of `--set` that may repair a lock which fails without a fault.
+    pub repairs: Vec<Vec<String>>,
+    pub(crate) is_reliable: bool,
+}
+
+/// `None` if the model has its own code for the work.
+#[must_use]
+pub fn work_of(model: &Model) -> Option<&StorageWork> {
+    model.work.as_ref()
 }
 
 /// Where the requirements of a model come from.

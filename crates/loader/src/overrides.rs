@@ -304,7 +304,12 @@ pub(super) fn put_fault(root: &mut Node, entry: &Entry) -> Result<(), SpecError>
 }
 
 /// Sets a value, creating missing tables.
-fn put(root: &mut Node, path: &[&str], key: &str, entry: &Entry) -> Result<(), SpecError> {
+pub(super) fn put(
+    root: &mut Node,
+    path: &[&str],
+    key: &str,
+    entry: &Entry,
+) -> Result<(), SpecError> {
     let mut node = root;
     for (depth, name) in path.iter().enumerate() {
         let Some(table) = node.table_mut() else {

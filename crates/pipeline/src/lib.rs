@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckPlan, CheckResult, Options, RequestError, SearchError, Session, advise, check_compared,
-    try_faults,
+    CheckPlan, CheckResult, Options, RequestError, SearchError, Session, WantedFixes, advise,
+    ask_of_storage, check_compared, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -72,6 +72,10 @@ pub fn check<E>(
     for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
         // Search, confirm, decide, and pass or fail. The later steps change no verdict.
         let mut checks = session.check(model).map_err(Error::Search)?;
+        // The first line of a report names what this finds.
+        if options.fixes != WantedFixes::None {
+            ask_of_storage(&mut checks[0], &mut session);
+        }
         let is_only_model = model.len() == plans.all.len();
         // A report on variants begins with their fix, for which the search is short.
         let has_variants = model[0].checks_expectations();

@@ -43,7 +43,12 @@ impl<'a> Replayed<'a> {
 pub(super) fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
     timeline::View {
         sources: &row.model().sources,
-        file: &row.plan.origin,
+        // With a storage, the user has not seen the lines.
+        file: if verbose || fencepost_loader::storage_of(row.model()).is_none() {
+            &row.plan.origin
+        } else {
+            ""
+        },
         verbose,
     }
 }

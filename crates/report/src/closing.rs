@@ -10,7 +10,7 @@ use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
 use crate::{
     accept, assumptions, explanation, finding, fix, harm, outcome, pace, pass, semantic_rules,
-    verdict, warning,
+    storage, verdict, warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -34,7 +34,8 @@ pub(super) fn of_configuration(
     };
     let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
     if check.model_error().is_none() {
-        block.next = commands(check, invocation, verbose);
+        block.next = storage::closing::commands(check, invocation)
+            .unwrap_or_else(|| commands(check, invocation, verbose));
     }
     block
 }
@@ -79,6 +80,13 @@ fn without_commands(
         && let Some(cause) = block.cause.iter_mut().find(quotes_bar)
     {
         *cause += " `bar` is the highest token that the store has seen.";
+    }
+    storage::closing::rewrite(&mut block, check, medium != Medium::Text);
+    if medium == Medium::Page {
+        let rows = storage::table::cells(check).into_iter().skip(1);
+        block
+            .scope
+            .extend(rows.map(|[fault, own, _]| format!("{fault}: {own}.")));
     }
     block
 }

@@ -14,7 +14,8 @@ use crate::options::wrapped;
 fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
     let view = View {
         sources: &model.sources,
-        file,
+        // With a storage, the user has not seen the lines.
+        file: fencepost_loader::storage_of(model).map_or(file, |_| ""),
         verbose: false,
     };
     let mut explanation = Explanation::of(trace, property, view);

@@ -60,7 +60,7 @@ pub(super) fn findings(
         text += &aligned(&commands);
         text += &counterexample(&case, options, index == 0, detail);
         commands = ways_to_see(&case, options, verbose);
-        if index == 0 && detail == Detail::BeforeBlock {
+        if index == 0 && detail == Detail::BeforeBlock && check.storage_answer().is_none() {
             above_block = excerpt(case.row, &case.trace);
         }
     }
@@ -156,6 +156,12 @@ fn counterexample(
     let drawing = case.timeline(style, verbose);
     let is_in_block = is_first && !row.plan.checks_expectations();
     let narrative = match detail {
+        Detail::BeforeBlock if case.check.storage_answer().is_some() => {
+            let (timeline, _leases) = drawing
+                .split_once("\n\n")
+                .unwrap_or((drawing.trim_end(), ""));
+            return format!("\n{heading}\n{timeline}\n");
+        }
         Detail::BeforeBlock if is_in_block => drawing + &notes(row, &case.trace),
         Detail::Verbose if is_in_block => {
             drawing + &notes(row, &case.trace) + &excerpt(row, &case.trace)

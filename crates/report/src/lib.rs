@@ -40,6 +40,7 @@ pub mod sanitise;
 pub mod schedule;
 pub mod searches;
 mod semantic_rules;
+mod storage;
 mod symbol_table;
 pub mod terminal;
 mod threads;

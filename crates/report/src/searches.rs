@@ -95,6 +95,7 @@ fn context(purpose: &Purpose) -> String {
         Purpose::AssumedAnnotations => "with assumed annotations",
         Purpose::ThreadAtWork => "to find the thread at work",
         Purpose::KeptLocals => "with the locals of ended threads",
+        Purpose::WorkAlone => "without the lock",
         Purpose::Fix => "for a fix",
         Purpose::Comparison => "for the comparison",
         Purpose::Fault(name) => &format!("to try {name}"),

@@ -89,6 +89,8 @@ pub enum Purpose {
     ThreadAtWork,
     /// The locals of an older file outlive their threads.
     KeptLocals,
+    /// It is a storage's work without the lock.
+    WorkAlone,
     /// It is a candidate for a fix.
     Fix,
     /// It is the variant of `--compare`.

@@ -203,6 +203,13 @@ pub(super) fn third_person(verb: &str) -> String {
     }
 }
 
+/// Whether a text begins with a variable of the library's work, which the user has not seen.
+pub(crate) fn is_of_library(program: &Program, text: &str) -> bool {
+    let name = text.split(char::is_whitespace).next().unwrap_or_default();
+    fencepost_language::library_work::storage(program).is_some()
+        && ["succeeds", "loaded", "job-id", "last-job"].contains(&name)
+}
+
 /// Operation names that are conjugated. Others become "calls NAME".
 const VERBS: [&str; 62] = [
     "acquire", "add", "append", "ask", "begin", "check", "claim", "clear", "close", "commit",

@@ -10,7 +10,7 @@ use super::is_harm;
 use crate::advice::{Assessment, Effect};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
-use crate::{CheckResult, PropertyResult, Status, acceptable, is_harmless};
+use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable, is_harmless};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -28,7 +28,8 @@ impl Assessment {
         match self {
             Assessment::Holds => false,
             Assessment::Vacuous | Assessment::Inapplicable => before == Assessment::Holds,
-            Assessment::Violated | Assessment::Undecided | Assessment::Unfinished => self != before,
+            Assessment::Violated | Assessment::Undecided => self != before,
+            Assessment::Unfinished => true,
         }
     }
 }
@@ -52,6 +53,7 @@ pub(super) struct Assessments {
     unfenced: Option<PropertyId>,
     failing: Vec<PropertyId>,
     pub(super) has_ended_early: bool,
+    pub(super) without_lock: Option<WithoutLock>,
     pub(super) acceptable: Vec<PropertyId>,
 }
 
@@ -67,6 +69,7 @@ impl Assessments {
         Assessments {
             by_property: assessments.collect(),
             bounds: check.bounds(),
+            without_lock: check.without_lock,
             acceptable: acceptable(check),
             has_ended_early: check.rows().any(PropertyResult::is_skipped),
             failing: check
@@ -88,6 +91,7 @@ impl Assessments {
             unfenced: None,
             failing: Vec::new(),
             has_ended_early: false,
+            without_lock: None,
             acceptable: Vec::new(),
         }
     }
@@ -224,6 +228,7 @@ impl<'a> Goal<'a> {
         };
         Effect {
             failing: after.failing.clone(),
+            without_lock: after.without_lock,
             lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),
             bounds,
             proved,

@@ -41,8 +41,8 @@ const MAX_STATES: usize = 1_200_000;
 const MIN_STATES_AFTER_NAMED: usize = 500_000;
 /// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
 const MAX_ZONES_OF_CHECK: usize = 25_000;
-/// With `--storage`, the fix is the answer that the user waits for.
-const STATES_WITH_STORAGE: usize = 20_000_000;
+/// With `--storage`, most rules are proved without the lock, and only progress is left.
+const STATES_WITH_STORAGE: usize = 200_000;
 /// For each search with faster steps. It follows only one that has finished within the limits above.
 const MAX_STATES_WITH_FAST_STEPS: usize = 6_000_000;
 

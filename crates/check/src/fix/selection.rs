@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::Change;
+use fencepost_loader::{Change, storage_of};
 
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
 use super::{pause, switches};
-use crate::advice::{Candidate, CheckedFix};
+use crate::advice::{Assessment, Candidate, CheckedFix};
 use crate::plan::CheckPlanExt;
 
 enum Trial {
@@ -113,7 +113,9 @@ impl Selection {
     }
 
     fn offer(&mut self, own: &Configuration, mut fix: CheckedFix, assessor: &mut Assessor) {
-        fix.with_pause = pause::assess(&fix, &own.check.plan, assessor);
+        fix.with_pause = fix
+            .with_pause
+            .or_else(|| pause::assess(&fix, &own.check.plan, assessor));
         self.best = self
             .best
             .take()
@@ -143,14 +145,33 @@ fn without_needless_settings(
 }
 
 fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor) -> Trial {
+    let has_storage = storage_of(&candidate.plan.model).is_some();
+    if has_storage {
+        let plan = Arc::make_mut(&mut candidate.plan);
+        plan.properties
+            .retain(|id| !plan.model.is_note(*id) || own.check.plan.requires(*id));
+    }
     let (plan, goal) = (&candidate.plan, &own.goal);
     if !goal.needed().all(|id| plan.properties.contains(&id)) {
         return Trial::Refuted;
     }
     let after = assessor.check(plan, &candidate.settings, goal.needed().collect());
-    let mut before = own.assessments.clone();
+    let required = own
+        .assessments
+        .only(&plan.properties)
+        .filter(|_| has_storage);
+    let mut before = required.unwrap_or_else(|| own.assessments.clone());
     if goal.is_refuted(&before, &after) {
         return Trial::Refuted;
+    }
+    // The safety of such a rule is worth knowing even if the lock is too large for its progress.
+    if after.without_lock.is_some() && goal.needed().all(|id| after.get(id) == Assessment::Holds) {
+        let effect = goal.effect(&before, &after, &plan.model);
+        return Trial::Fixes(Box::new(CheckedFix {
+            candidate,
+            effect,
+            with_pause: Some(Assessment::Holds),
+        }));
     }
     if !after.is_complete() {
         return Trial::Unfinished(Box::new(candidate));
@@ -158,7 +179,7 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     // With `--property` or a limit, the check has not said what holds without the candidate.
     let mut earlier = (*own.check.plan).clone();
     earlier.properties = before.missing(&earlier.model, &after);
-    if !earlier.properties.is_empty() {
+    if !earlier.properties.is_empty() && !has_storage {
         before.extend(
             &assessor.check(&earlier, &own.settings, Vec::new()),
             &earlier.properties,

@@ -267,7 +267,7 @@ fn with_fault(
 }
 
 /// It has the configured number of clients. The error is the title of the loader's.
-fn with_settings(
+pub(crate) fn with_settings(
     base: &CheckPlan,
     file: &ModelFile,
     settings: &[String],

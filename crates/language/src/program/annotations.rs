@@ -55,6 +55,8 @@ pub struct Annotations {
     pub(crate) ignores_refusals: bool,
     /// See [`pool_values`](crate::failed_calls::pool_values).
     pub(crate) pools_values: bool,
+    /// See [`library_work`](crate::library_work).
+    pub(crate) library_storage: Option<u8>,
     /// The body of each `action`. See [`crate::actions`].
     pub(crate) optional_actions: BTreeSet<CodeId>,
 }

@@ -1,5 +1,6 @@
 //! Decides `if storage is …` before names are resolved, because each storage has other operations.
 //! Likewise `if work is unbounded`, since such work has no parameter.
+//! The library also tests `answer is certain` and `result is wanted`, which change what operations return.
 
 use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Stmt};
 
@@ -12,12 +13,40 @@ const OWN: &str = "own";
 pub(crate) struct Chosen {
     pub storage: Option<Storage>,
     pub has_unbounded_work: bool,
+    /// Present for code of the library.
+    pub library: Option<Answers>,
+}
+
+/// What the operations of a storage answer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Answers {
+    /// A write answers yes or no.
+    Plain,
+    /// A write returns the new version.
+    WithVersion,
+    /// A read also returns the caller's last job, because a write may have had no answer.
+    WithJob,
 }
 
 /// Keeps only the branches that apply.
 pub(crate) fn select(code: &mut Code, chosen: Chosen) {
     for item in &mut code.items {
-        if let Item::Thread { body, .. } | Item::Procedure { body, .. } = &mut item.node {
+        if chosen
+            .library
+            .is_some_and(|answers| answers != Answers::WithJob)
+        {
+            match &mut item.node {
+                Item::State { fields, .. } => fields.retain(|field| field.name.node != "last-job"),
+                Item::Operation { params, .. } => {
+                    params.retain(|param| param.name.node != "job-id")
+                }
+                _ => {}
+            }
+        }
+        if let Item::Thread { body, .. }
+        | Item::Procedure { body, .. }
+        | Item::Operation { body, .. } = &mut item.node
+        {
             select_in(body, chosen);
         }
     }
@@ -76,6 +105,8 @@ fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
     let is_equal = match name.as_str() {
         "storage" if is_known => word == chosen.storage.map_or(OWN, Storage::name),
         "work" if word == "unbounded" => chosen.has_unbounded_work,
+        "answer" if word == "certain" => chosen.library? != Answers::WithJob,
+        "result" if word == "wanted" => chosen.library? == Answers::WithVersion,
         _ => return None,
     };
     match operator.node {

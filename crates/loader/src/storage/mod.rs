@@ -1,18 +1,21 @@
 //! `--storage`: a library component takes the place of a model's own store.
 //!
 //! The table `[storage]` says how that fits the lock. Choosing a storage rewrites the document, so
-//! that every command sees an ordinary model. The client's code has [branches] for the work.
+//! that every command sees an ordinary model. The client's code calls a [procedure] for the work.
 
+pub(crate) mod alone;
 pub(crate) mod branches;
 pub(crate) mod kinds;
+pub(crate) mod procedure;
+pub(crate) mod single_fault;
 pub(crate) mod table;
 pub(crate) mod work;
 
-use fencepost_document::SpecError;
-use fencepost_document::fields::Field;
+use fencepost_document::fields::{Field, must_be};
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::wording::quoted;
-use fencepost_semantics::property::PropertyId;
+use fencepost_document::{SpecError, duration};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::model::Model;
 use crate::settings::derived;
@@ -41,7 +44,7 @@ pub fn storage_of(model: &Model) -> Option<Storage> {
     model.storage
 }
 
-fn service(root: &Node) -> Option<&Node> {
+pub(crate) fn service(root: &Node) -> Option<&Node> {
     root.get("service")?.get(SERVICE)
 }
 
@@ -89,6 +92,71 @@ pub(crate) fn default_pause(origin: &Entry) -> Entry {
         derived(origin, "length", Value::Text("any".into())),
     ];
     derived(origin, "adversary.pauses", Value::Table(Table { entries }))
+}
+
+/// Reads `work`, `pause` and the storage's own keys alike. Any zero becomes 0.
+pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
+    let (text, is_timed) = (entry.node.text(), root.get("time").is_some());
+    let value = match (entry.node.whole(), text.map(duration::parse)) {
+        (Some(0), _) | (_, Some(Ok(0))) => Value::Whole(0),
+        (Some(1..), _) if !is_timed => entry.node.value.clone(),
+        (_, Some(Ok(1..))) => entry.node.value.clone(),
+        _ if matches!(text, Some("any" | "none")) || !entry.key_place.is_argument() => {
+            entry.node.value.clone()
+        }
+        // An expression over parameters.
+        _ if procedure::names(text.unwrap_or_default()).any(|(_, name)| {
+            root.entries_of("parameter")
+                .iter()
+                .any(|known| known.key == name)
+        }) =>
+        {
+            entry.node.value.clone()
+        }
+        _ => {
+            let unit = if is_timed {
+                "a duration such as `5s`"
+            } else {
+                "a number of ticks"
+            };
+            return Err(must_be(
+                &format!("`{}`", entry.key),
+                &format!("{unit}, 0 or `any`"),
+                &entry.node,
+            ));
+        }
+    };
+    Ok(derived(entry, &entry.key, value))
+}
+
+/// Options that may repair a lock that fails without a fault.
+pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
+    let length = |name| {
+        let parameter = root.get("parameter")?.get(name)?;
+        duration::parse(parameter.get("value").unwrap_or(parameter).text()?).ok()
+    };
+    let longer = table::text(root, "lease").and_then(|lease| {
+        let work = length(table::parameter_for(root, "work").unwrap_or("work"))?;
+        Some(vec![format!(
+            "{lease}={}",
+            duration::literal(2 * work.max(length(lease)?))
+        )])
+    });
+    let stated = table::settings(root, "repair")
+        .unwrap_or_default()
+        .into_iter();
+    let stated = stated.map(|entry| {
+        format!(
+            "{}={}",
+            entry.key,
+            entry.node.value.written().trim_matches('"')
+        )
+    });
+    longer
+        .into_iter()
+        .chain([stated.collect()])
+        .filter(|all| !all.is_empty())
+        .collect()
 }
 
 /// [`DELAY`] as a range under its full key.
@@ -152,6 +220,9 @@ impl Model {
             self.check_requirement(id, service(root).unwrap_or(root))?;
         }
         let stated = PropertyId::stated_in(&self.program).into_iter();
+        // A job that is tried again must not be applied twice.
+        let repeats = self.work.is_some() && storage != Storage::Api;
+        let stated = stated.chain(repeats.then_some(Property::DuplicateEffect.into()));
         let stated = stated.filter(|id| self.why_inapplicable(*id).is_none());
         let required = Vec::from_iter(required.into_iter().chain(stated));
         Ok(self.requiring(&required))

@@ -20,6 +20,15 @@ pub(crate) const KEYS: &[Key] = &[
     key("work", r#""task""#)
         .about("The parameter that the key `work` sets, if it has another name.")
         .takes(words),
+    key("renewal", r#""lock.renew""#)
+        .about("The operation that renews the lock, for the fault `lost-renewals`.")
+        .takes(words),
+    key("lease", r#""ttl""#)
+        .about("The parameter to raise if the work outlasts the lock.")
+        .takes(words),
+    key("repair", "{ watchdog = true }")
+        .about("Other settings to try if the lock fails without a fault.")
+        .takes(any_table),
     key("replaces", r#"["fenced"]"#)
         .about("The switches of that service, which must stay off.")
         .takes(|| array(words())),
@@ -54,8 +63,8 @@ pub(crate) fn check(root: &Node, errors: &mut Errors) {
         };
         errors.take(match *name {
             "service" => name_in(name, &field),
-            "work" => name_in("parameter", &field),
-            "set" | "token" => overrides::settings(&field).map(drop),
+            "work" | "lease" => name_in("parameter", &field),
+            "set" | "token" | "repair" => overrides::settings(&field).map(drop),
             "replaces" => field.list("parameters").and_then(|nodes| {
                 nodes.iter().try_for_each(|node| {
                     let path = field.path.clone();

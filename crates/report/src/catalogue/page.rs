@@ -106,12 +106,20 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
     Ok(pages)
 }
 
+fn with_storage(model: &ModelFile) -> String {
+    if !fencepost_loader::takes_storage(model) {
+        return String::new();
+    }
+    let command = format!("fencepost check {} --storage sql", model.name);
+    format!("Check it with [your storage](../docs/guides/storage.md): `{command}`\n\n")
+}
+
 fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
     Ok(format!(
         "{GENERATED}# {}\n\n{}{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
          [How to read the verdicts](README.md#reading-the-verdicts)\n",
         model.name,
-        introduction(model, ""),
+        introduction(model, "") + &with_storage(model),
         comparison::claims(model)?,
         instructions(model),
         overview::list(model),

@@ -11,7 +11,9 @@ use indexmap::IndexSet;
 
 use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
 use crate::warning::WarningText as _;
-use crate::{Invocation, InvocationExt, closing, explanation, harm, pass, threads, warning};
+use crate::{
+    Invocation, InvocationExt, closing, explanation, harm, pass, storage, threads, warning,
+};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
@@ -42,7 +44,25 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         let message = with_command(&message, Some(&invocation.recheck(&row.plan, row.id)));
         workflow_command("notice", variant_place(&row.plan), &title, &message, base)
     });
+    let cautions = checks.iter().filter_map(|check| {
+        let (row, harm) = storage::table::caution(check)?;
+        let fix = storage::closing::rule(check, check.storage_answer()?).unwrap_or_default();
+        let command = storage::table::command(check, row, invocation);
+        let message = with_command(
+            &format!("The check passes, but {harm}. {fix}"),
+            Some(&command),
+        );
+        let title = title(check.plan(), "another fault harms the data");
+        Some(workflow_command(
+            "notice",
+            variant_place(check.plan()),
+            &title,
+            &message,
+            base,
+        ))
+    });
     all.map(|it| it.render(base))
+        .chain(cautions)
         .chain(notices)
         .chain(tolerated)
         .collect()

@@ -83,6 +83,8 @@ struct RunView<'a> {
     fix: Option<FixView<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     tried_faults: Option<Table<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    single_faults: Option<serde_json::Value>,
 }
 
 #[derive(Serialize)]
@@ -192,6 +194,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .map(|row| property_view(check, row, invocation))
             .collect(),
         fix: advice(check, || check.advice().fix.as_ref().map(fix_view)),
+        single_faults: crate::storage::table::json(check, invocation),
         tried_faults: Table::of(check, invocation),
     }
 }

@@ -44,6 +44,11 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
             .iter()
             .filter_map(|it| Table::of(it, &options.invocation));
         page.extend(tables.map(|it| tried_faults(&it)));
+        let single = model
+            .iter()
+            .map(crate::storage::table::text)
+            .filter(|table| !table.is_empty());
+        page.extend(single.map(|table| format!("\n```text\n{}\n```\n", table.trim_end())));
         page.extend(model.iter().map(|it| problems(it, options)));
     }
     page

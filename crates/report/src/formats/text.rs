@@ -25,7 +25,7 @@ use crate::options::{ReportOptions, wrapped};
 use crate::outcome::tone_of_result;
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
-    changed_meaning, clients, closing, coverage, property_table, searches, variant_list,
+    changed_meaning, clients, closing, coverage, property_table, searches, storage, variant_list,
     variant_table, verdict, warning,
 };
 
@@ -98,6 +98,7 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
+    tables += &storage::table::text(&model[0]);
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan().checks_expectations() {
         return tables;
@@ -220,6 +221,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
         _ if changed_meaning::label(row).is_some() => None,
+        _ if row.is_skipped() && check.storage_answer().is_some() => None,
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
@@ -244,6 +246,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
             counted(count, "client")
         ));
     }
+    text.extend(storage::table::caution(check).map(|(_, harm)| format!(", BUT {harm}")));
     if !reasons.is_empty() {
         let _ = write!(text, " ({})", reasons.join("; "));
     }
@@ -381,6 +384,11 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     let mut text = options.paint().by_result(tone_of_result(check), &result) + "\n\n";
     // An empty check has nothing else to show, and the details give its cause.
     let verbose = detail == Detail::Verbose || check.empty_check().is_some();
+    if !verbose && check.storage_answer().is_some() {
+        text.pop();
+        text += &(warning::about_code(&[check], options) + &warning::section(check, options));
+        return text + &findings(check, |_| true, options, detail);
+    }
     text += &property_table::render(check, options.paint(), verbose);
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);

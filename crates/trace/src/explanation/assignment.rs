@@ -34,7 +34,11 @@ impl Assignment {
             }),
             _ => None,
         });
-        last.filter(|it| !it.holds_before(context, position))
+        last.filter(|last| {
+            let (name, _) = changes::part(context.program, &last.location);
+            !last.holds_before(context, position)
+                && !crate::phrase::is_of_library(context.program, &name)
+        })
     }
 
     /// The last one before a step, unless a restart has undone it.

@@ -100,6 +100,9 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             let [first, second] =
                 both.map(|it| format!("{} at {}", context.author(&it), context.time(it.step)));
             let effect = plain(&program.effects[usize::from(*effect)]);
+            if fencepost_language::library_work::storage(program).is_some() {
+                return format!("One job is carried out twice: by {first} and by {second}.");
+            }
             format!(
                 "The effect {effect} was performed twice for one job: by {first} and by {second}."
             )

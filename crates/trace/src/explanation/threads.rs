@@ -107,10 +107,13 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     {
         return None;
     }
+    let doing = match fencepost_language::library_work::storage(program) {
+        Some(_) => "is busy".to_owned(),
+        None => format!("waits at {}", context.quote(place)?),
+    };
     let text = format!(
-        "{} waits at {} {}",
+        "{} {doing} {}",
         phrase::thread(program, thread),
-        context.quote(place)?,
         context.period(since, until)
     );
     Some(Fact::new(Rank::Reason, position - 1, text))

@@ -36,6 +36,9 @@ fn described(
     service: ServiceId,
     is_clause: bool,
 ) -> Option<String> {
+    if fencepost_language::library_work::storage(trace.program()) == Some(service) {
+        return Some("it is out of date".to_owned());
+    }
     let (program, before) = (trace.program(), trace.before(position));
     let mut calls = calls::of_step(trace, position);
     calls.retain(|it| it.service == service && matches!(it.stage, Stage::Executed(_)));

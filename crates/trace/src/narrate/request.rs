@@ -1,5 +1,6 @@
 //! Narrates the calls and sends in a client's step, by what they did at the servers.
 
+use fencepost_language::library_work;
 use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
@@ -490,6 +491,33 @@ impl Request<'_> {
         )
     }
 
+    /// A call of `library/api`, in the words of the user's application.
+    fn library_call(&self) -> Option<&'static str> {
+        let narrator = self.narrator;
+        library_work::storage(narrator.program).filter(|store| *store == self.calls[0].service)?;
+        let job = |seen: &Observation| match *seen {
+            Observation::Effect { job, .. } => Some(job),
+            _ => None,
+        };
+        let mut earlier = narrator.trace.steps[..narrator.position]
+            .iter()
+            .flat_map(|step| &step.seen);
+        Some(
+            match (&*self.operation(), narrator.step.seen.iter().find_map(job)) {
+                ("read", _) if self.failure().is_none() => "finds an open job",
+                ("record", _) => "records the job as done",
+                ("call", None) if self.failure().is_none() => {
+                    "calls the service, which ignores the repeated key"
+                }
+                ("call", own @ Some(_)) if earlier.any(|seen| job(seen) == own) => {
+                    "calls the service again"
+                }
+                ("call", _) => "calls the service",
+                _ => return None,
+            },
+        )
+    }
+
     fn plain_call(&self, out: &mut Narration) -> Action {
         let (narrator, call) = (self.narrator, self.calls[0]);
         let skips_write = self
@@ -500,6 +528,10 @@ impl Request<'_> {
             .failure()
             .or(skips_write.then_some("writes nothing"))
             .unwrap_or("");
+        if let Some(text) = self.library_call() {
+            return Action::new(text.to_owned() + &prefixed(": ", failure))
+                .failing(!failure.is_empty());
+        }
         let results = self.results(|it| narrator.results(it));
         let mut outcome = vec![results.clone()];
         out.cell(call.service, results.clone());

@@ -1,5 +1,6 @@
 //! Narrates what a step does at the services: leases, protected values, variables, notices and results.
 
+use fencepost_language::library_work;
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
@@ -223,6 +224,9 @@ impl Narrator<'_> {
 
     /// The arguments that a request's operation reads: "job = 1".
     pub(super) fn arguments(&self, call: &Call) -> Vec<String> {
+        if self.is_of_library(call) {
+            return Vec::new();
+        }
         let code = &self.program.codes[usize::from(call.callee(self.program).code)];
         let is_read = |local: u16| {
             let mut operands = code.lines.iter().flat_map(Instruction::operands);
@@ -239,6 +243,9 @@ impl Narrator<'_> {
 
     /// For summaries, a request's plain arguments and its servers.
     pub(super) fn details(&self, call: &Call, servers: &[ServerId]) -> String {
+        if self.is_of_library(call) {
+            return String::new();
+        }
         let is_plain = |(_, value): &(_, &Value)| {
             matches!(
                 value,
@@ -272,6 +279,11 @@ impl Narrator<'_> {
         bracketed(&details)
     }
 
+    /// Whether its arguments and results have names that the user has not seen.
+    fn is_of_library(&self, call: &Call) -> bool {
+        library_work::storage(self.program) == Some(call.service)
+    }
+
     /// "returns left = 3". A result is named after the variable that receives it.
     pub(super) fn results(&self, call: &Call) -> Option<String> {
         let types = &call.callee(self.program).answers;
@@ -285,7 +297,8 @@ impl Narrator<'_> {
             .enumerate()
             .map(text)
             .collect();
-        (!results.is_empty()).then(|| format!("returns {}", results.join(", ")))
+        (!results.is_empty() && !self.is_of_library(call))
+            .then(|| format!("returns {}", results.join(", ")))
     }
 
     /// As [`Narrator::results`], beside a lease or an access, which already show counters.

@@ -1,6 +1,7 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
 use fencepost_document::collections::OrderBy;
+use fencepost_language::library_work;
 use fencepost_language::program::{ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{
     DeliveryStage, Observation, ObservedValue, Reply, awaits_lost_call,
@@ -141,6 +142,13 @@ impl Narrator<'_> {
             }
             Observation::Served(_, data, _) => {
                 format!("serves its copy of {}", phrase::data(program, data))
+            }
+            Observation::Effect { effect, .. }
+                if library_work::storage(program).is_some()
+                    && ["outside-call", "change"]
+                        .contains(&&*program.effects[usize::from(effect)]) =>
+            {
+                return None;
             }
             Observation::Effect { effect, job, .. } => {
                 let name = plain(&program.effects[usize::from(effect)]);

@@ -116,6 +116,7 @@ impl<'a> Selection<'a> {
                 assignments.extend(Some(text).filter(|it| !assignments.contains(it)));
             }
         }
+        assignments.retain(|text: &String| !crate::phrase::is_of_library(trace.program(), text));
         let client = trace.steps[position].client(trace.program());
         if let Some(client) = client.filter(|_| !assignments.is_empty()) {
             let text = format!("sets {}", assignments.join(", "));

@@ -1,0 +1,40 @@
+//! [`StorageAnswer`]: the same questions for every lock.
+
+use fencepost_loader::{Override, SingleFault};
+use fencepost_semantics::property::PropertyId;
+
+/// It changes no verdict and no exit code.
+#[derive(Debug)]
+pub struct StorageAnswer {
+    pub rows: Vec<StorageRow>,
+    /// The rule of the second column, if the first has a harm.
+    pub rule: Option<&'static str>,
+    /// Whether the lock excludes others and stays available, without any fault.
+    pub lock: Cell,
+    /// If it does not, the options with which it does.
+    pub repair: Vec<Override>,
+}
+
+#[derive(Debug)]
+pub struct StorageRow {
+    pub fault: SingleFault,
+    /// The option that selects the fault.
+    pub option: Override,
+    pub as_it_is: Cell,
+    pub with_rule: Option<Cell>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cell {
+    Holds,
+    Violates(PropertyId),
+    Undecided,
+    NotModelled,
+}
+
+/// The clients that a proof on the work alone covers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WithoutLock {
+    ConfiguredClients,
+    AnyClients,
+}

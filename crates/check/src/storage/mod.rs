@@ -1,0 +1,5 @@
+//! What is special about a check with `--storage`.
+
+pub(crate) mod alone;
+pub(crate) mod answer;
+pub(crate) mod table;

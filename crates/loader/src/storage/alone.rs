@@ -1,0 +1,82 @@
+//! The work on a storage without any lock: anyone may start or abandon it at any time.
+//!
+//! Suppose that only `work-on-storage` calls the store, in one thread of each client, and that
+//! nothing else writes data or has an effect. A rule that ignores the token then sees only a
+//! sequence of those calls, and this model has every such sequence. A crash, a pause or a lost lock
+//! just delays or abandons the work.
+
+use std::collections::BTreeSet;
+
+use fencepost_language::library_work;
+use fencepost_language::program::{Instruction, service_codes};
+
+use super::kinds::needs_token;
+use super::procedure::names;
+use crate::Model;
+
+/// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
+/// `is_late`, each message can take any time, so that a write can outlast its timeout.
+#[must_use]
+pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
+    let (storage, work, program) = (model.storage?, model.work.as_ref()?, &model.program);
+    let store = library_work::storage(program)?;
+    let service = &program.services[usize::from(store)];
+    let of_store = BTreeSet::from_iter(service_codes(service));
+    let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
+    let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
+        let code = &program.codes[usize::from(*id)];
+        let own = model.sources[usize::from(code.source)].own_code();
+        let is_thread = program.threads.iter().any(|thread| thread.code == *id);
+        code.lines
+            .iter()
+            .zip(&code.spans)
+            .all(|(line, span)| match line {
+                Instruction::Write(..) | Instruction::Effect(..) => false,
+                _ if calls_store(line) => {
+                    is_thread
+                        && span.start > own.len()
+                        && names(own)
+                            .all(|(_, name)| !["loaded", "job-id", "last-job"].contains(&name))
+                }
+                _ => true,
+            })
+    });
+    let threads = (0..).take(program.threads.len());
+    let mut workers = threads.filter(|thread| program.lines_of(*thread).any(calls_store));
+    let mut clients = BTreeSet::new();
+    let applies = is_untouched
+        && workers.all(|thread| clients.insert(program.client_of(thread)))
+        && work.is_reliable
+        && service.servers == 1
+        && storage.rules()[1..].contains(&&*work.rule)
+        && !needs_token(&work.rule);
+    let network = if is_late {
+        "[network]\ndelay = 'any'\nunder-way = 2"
+    } else {
+        ""
+    };
+    applies.then(|| {
+        format!(
+            "format = 9
+name = 'work-alone'
+parameter.storage-timeout = 1
+service.store = {{ use = 'library/{}', fencing = '{}' }}
+[client.worker]
+copies = {}
+pace = 'any'
+code = '''
+loop
+  work-on-storage
+procedure compute
+  either
+    succeeds = no
+  or
+    succeeds = yes
+'''
+{network}",
+            storage.name(),
+            work.rule,
+            clients.len().max(2),
+        )
+    })
+}

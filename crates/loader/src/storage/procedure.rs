@@ -1,0 +1,112 @@
+//! `work-on-storage`: the client's side of a storage, which the loader appends to the code that
+//! calls it.
+
+use fencepost_document::duration;
+use fencepost_document::node::Node;
+use fencepost_language::program::{Machine, Program, ServiceId};
+use fencepost_language::syntax::ast::{Code, Item};
+
+use super::kinds::Storage;
+use crate::code::Source;
+
+const NAME: &str = "work-on-storage";
+
+/// The parameter for the timeout of a write.
+pub(crate) const TIMEOUT: &str = "storage-timeout";
+
+/// The timeout, as a model writes it.
+pub(crate) fn timeout(root: &Node) -> String {
+    match root.get("parameter").and_then(|all| all.get(TIMEOUT)) {
+        Some(stated) => stated
+            .get("value")
+            .unwrap_or(stated)
+            .value
+            .written()
+            .replace('"', ""),
+        None if root.get("time").is_some() => "60s".to_owned(),
+        None => "8".to_owned(),
+    }
+}
+
+/// Each name in the code, outside comments, with its offset.
+pub(crate) fn names(code: &str) -> impl Iterator<Item = (usize, &str)> {
+    let lines = code.lines().filter_map(|line| line.split('#').next());
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '-';
+    let names = lines.flat_map(move |line| line.split(is_separator));
+    names.map(move |name| (name.as_ptr().addr() - code.as_ptr().addr(), name))
+}
+
+/// Returns whether the code calls the procedure, and has none of that name itself.
+pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool {
+    let code = source.code();
+    let defines = |procedure| {
+        names(code)
+            .any(|(at, name)| name == procedure && code[..at].trim_end().ends_with("procedure"))
+    };
+    let Some((at, _)) = names(code).find(|(_, name)| *name == NAME && !defines(NAME)) else {
+        return false;
+    };
+    let mut text = match storage {
+        Storage::Sql | Storage::S3 => include_str!("../../library/write-work.lock"),
+        Storage::Api => include_str!("../../library/call-work.lock"),
+    }
+    .to_owned();
+    if root
+        .get("parameter")
+        .and_then(|all| all.get(TIMEOUT))
+        .is_none()
+    {
+        text = text.replace(TIMEOUT, &timeout(root));
+    }
+    if !code[at + NAME.len()..].starts_with('(') {
+        text = text.replace("(token: counter)", "").replace("(token)", "");
+    }
+    if !defines("compute") {
+        text = text.replace("  if succeeds\n    compute\n", "");
+    }
+    let first = code
+        .lines()
+        .find(|line| !line.trim().is_empty())
+        .unwrap_or_default();
+    let indent = &first[..first.len() - first.trim_start().len()];
+    let text = String::from_iter(text.lines().map(|line| format!("{indent}{line}\n")));
+    source.extend(&text, at..at + NAME.len());
+    true
+}
+
+/// Removes a procedure `compute` that only `work-on-storage` would call.
+pub(crate) fn drop_unused_hook(code: &mut Code, source: &Source) {
+    if names(source.code())
+        .filter(|(_, name)| *name == "compute")
+        .count()
+        == 1
+    {
+        code.items.retain(
+            |item| !matches!(&item.node, Item::Procedure { name, .. } if name.node == "compute"),
+        );
+    }
+}
+
+/// Whether every call is executed once, and answered in time. No job then needs an id.
+pub(crate) fn is_reliable(program: &Program, store: ServiceId, timeout: &str) -> bool {
+    let (adversary, server) = (&program.adversary, Machine::Server(store, 0));
+    let is_prompt = program.network.delay(store).is_none_or(|delay| {
+        let (most, timeout) = match &program.timing {
+            _ if delay.endless || !adversary.clocks.jumps.is_empty() => return false,
+            Some(timing) => (timing.duration(delay.most), duration::parse(timeout).ok()),
+            None => (delay.most.into(), timeout.parse().ok()),
+        };
+        // A clock can run fast.
+        let factor = if adversary.clocks.all.is_empty() {
+            2
+        } else {
+            100
+        };
+        timeout > Some(most.saturating_mul(factor))
+    });
+    is_prompt
+        && adversary.losses.iter().all(|rule| rule.service != store)
+        && !program.can_be_cut_off(store)
+        && !adversary.can_be_down(server)
+        && !adversary.can_restart(server)
+}

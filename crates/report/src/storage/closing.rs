@@ -1,0 +1,198 @@
+//! The closing block answers two questions: is the data safe, and does the lock work?
+
+use fencepost_check::prelude::*;
+use fencepost_check::{
+    Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, WithoutLock,
+};
+use fencepost_loader::{Override, work_of};
+use fencepost_semantics::property::Property;
+
+use super::table::{self, caution, rule_in_words};
+use crate::block::Block;
+use crate::command::Invocation;
+use crate::{assumptions, harm, pass, verdict};
+
+/// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
+pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
+    let Some(answer) = check.storage_answer() else {
+        return;
+    };
+    let answers = format!("{} {}", data(check), lock(check, answer));
+    block.result = match check.conclusion() {
+        Conclusion::Holds => answers,
+        _ if check.fails_by_warnings() || check.empty_check().is_some() => return,
+        _ => format!("{}. {answers}", verdict::deciding(check)),
+    };
+    let fixes = Vec::from_iter(repair(check, answer).into_iter().chain(rule(check, answer)));
+    if !fixes.is_empty() {
+        block.fix = fixes;
+    }
+    if !is_detailed {
+        block.replay.retain(|_| check.plan().compare().is_some());
+        let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
+        block.scope = needs.into_iter().chain([scope(check)]).collect();
+    }
+    block.scope.extend(
+        is_detailed.then(|| format!("{}.", fencepost_trace::capital(&storage_bounds(check)))),
+    );
+}
+
+fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
+    match proof {
+        Some(WithoutLock::AnyClients) => "whatever the lock does, for any number of clients",
+        Some(WithoutLock::ConfiguredClients) => "whatever the lock does",
+        None => "within the bounds",
+    }
+}
+
+fn data(check: &CheckResult) -> String {
+    let is_harm = |id| {
+        [
+            Property::LostUpdate.into(),
+            Property::DuplicateEffect.into(),
+        ]
+        .contains(&id)
+    };
+    if let Some((_, harm)) = harm::found(check).find(|(id, _)| is_harm(*id)) {
+        return format!("The data is not safe: {harm} can happen.");
+    }
+    let model = &check.plan().model;
+    let mut harms = fencepost_loader::Model::HARM
+        .into_iter()
+        .filter(|harm| is_harm((*harm).into()) && model.not_asked(*harm).is_none());
+    let is_proved = harms.all(|harm| {
+        check
+            .rows()
+            .any(|row| row.id == harm.into() && row.verdict.is_proof() && row.vacuity().is_none())
+    });
+    match caution(check) {
+        _ if !is_proved => "Whether the data is safe is not decided.".to_owned(),
+        Some((_, harm)) => format!("The data is safe only with the configured faults: {harm}."),
+        None => format!(
+            "The data is safe {}.",
+            whatever_the_lock(check.without_lock())
+        ),
+    }
+}
+
+fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
+    let stalls = check
+        .rows()
+        .any(|row| row.status == Status::Violated && row.check().is_progress());
+    match answer.lock {
+        Cell::Violates(id) if id == Property::StuckLock.into() => {
+            "The lock can get stuck without any fault."
+        }
+        Cell::Violates(_) if stalls => {
+            "The lock lets two clients in without any fault, and the work can stop for ever."
+        }
+        Cell::Violates(_) => "The lock lets two clients in without any fault.",
+        _ if stalls => "The work can stop for ever.",
+        Cell::Holds => "The lock works while there is no fault.",
+        Cell::Undecided | Cell::NotModelled => "Whether the lock works is not decided.",
+    }
+}
+
+/// What the model says about a value of a parameter or of the rule, after a space.
+fn instruction(check: &CheckResult, key: &str, value: &str) -> String {
+    let described = check
+        .plan()
+        .described()
+        .into_iter()
+        .find(|known| known.key == key);
+    let text = described.and_then(|mut known| known.instructions.remove(value));
+    text.map_or_else(String::new, |text| format!(" {text}"))
+}
+
+fn repair(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
+    let settings = Vec::from_iter(answer.repair.iter().map(Override::argument));
+    let (key, value) = settings.first()?.split_once('=')?;
+    let (options, how) = (settings.join(" --set "), instruction(check, key, value));
+    Some(format!(
+        "For the lock: `--set {options}` (checked without faults).{how}"
+    ))
+}
+
+/// The rule that ends a harm of the check, or else of the table.
+fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str> {
+    match &check.advice().fix {
+        Some(fix) => {
+            let change = fix
+                .candidate
+                .changes
+                .first()
+                .filter(|change| change.key == "store.fencing")?;
+            Some(change.value.as_ref()?.trim_matches('"'))
+        }
+        None => answer.rule.filter(|_| {
+            let has_harm = caution(check).is_some() || harm::found(check).next().is_some();
+            has_harm
+                && answer
+                    .rows
+                    .iter()
+                    .all(|row| row.with_rule == Some(Cell::Holds))
+        }),
+    }
+}
+
+pub(crate) fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
+    let rule = advised(check, answer)?;
+    let is_partial = check.advice().fix.is_none() && check.conclusion() != Conclusion::Holds;
+    let faults = if is_partial {
+        " for each single fault"
+    } else {
+        ""
+    };
+    let mut text = format!(
+        "Use {}: `--fencing {rule}` (checked{faults}).",
+        rule_in_words(rule)
+    );
+    if let Some(fix) = &check.advice().fix {
+        let is_open = |(_, now): &(_, Assessment)| {
+            matches!(now, Assessment::Unfinished | Assessment::Undecided)
+        };
+        text += &format!(" It is safe {}", whatever_the_lock(fix.effect.without_lock));
+        text += &match fix.effect.failing.first() {
+            Some(id) => format!(", but {id} still fails."),
+            None if fix.effect.worse.iter().any(is_open) => {
+                "; run it to check progress.".to_owned()
+            }
+            None => ".".to_owned(),
+        };
+    }
+    Some(text + &instruction(check, "store.fencing", rule))
+}
+
+fn storage_bounds(check: &CheckResult) -> String {
+    let timeout =
+        work_of(&check.plan().model).map(|work| format!("storage-timeout={}; ", work.timeout));
+    timeout.unwrap_or_default() + "in the table, at most 2 late messages per client"
+}
+
+fn scope(check: &CheckResult) -> String {
+    let mut parts = Vec::from_iter(check.cut_off().map(|limit| format!("CUT OFF by {limit}")));
+    parts.push(assumptions::in_brief(check));
+    if check.conclusion() != Conclusion::Fails {
+        parts.extend(check.bounds());
+        parts.extend(
+            pass::durations(check).map(|text| text.to_lowercase().trim_end_matches('.').to_owned()),
+        );
+        parts.push(storage_bounds(check));
+    }
+    parts.join("; ") + " (--verbose has all properties and assumptions)"
+}
+
+/// The command that shows a harm beyond the configured faults, and the recipe of the rule.
+pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
+    let answer = check
+        .storage_answer()
+        .filter(|_| check.conclusion() != Conclusion::Unknown)?;
+    let harm = caution(check).map(|(row, _)| table::command(check, row, invocation));
+    let own = work_of(&check.plan().model)
+        .map(|work| &*work.rule)
+        .filter(|rule| *rule != "off");
+    let recipe = advised(check, answer)
+        .or(own)
+        .map(|rule| format!("{} explain {rule}", invocation.program));
+    Some(harm.into_iter().chain(recipe).collect())
+}

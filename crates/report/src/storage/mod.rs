@@ -1,0 +1,4 @@
+//! The report of a check with `--storage`, for a user who has not seen the model.
+
+pub(crate) mod closing;
+pub(crate) mod table;
