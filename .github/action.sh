@@ -24,8 +24,8 @@ prepare() {
         # A binary does not start with an older C library than it was built with.
         getconf GNU_LIBC_VERSION 2>/dev/null || true
         find Cargo.toml Cargo.lock crates models src -type f ! -name '*.md' -exec "${hash[@]}" {} + | LC_ALL=C sort
-        # The language server embeds these pages.
-        "${hash[@]}" docs/reference/{language,properties}.md docs/guides/user-properties.md docs/start/glossary.md
+        # The language server and `explain` embed these pages.
+        "${hash[@]}" docs/reference/{language,properties,storage-rules}.md docs/guides/user-properties.md docs/start/glossary.md
     } | "${hash[@]}")
     {
         echo "key=fencepost-$RUNNER_OS-$RUNNER_ARCH-${digest%% *}"

@@ -1,6 +1,7 @@
 //! The text of `fencepost explain`.
 
 mod glossary;
+mod rules;
 mod spelling;
 mod topics;
 
@@ -25,8 +26,12 @@ pub(crate) fn list() -> String {
         .collect();
     let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
     let terms = wrapped(&terms.join(", "), "  ", "  ");
+    let rules = Vec::from_iter(rules::all().into_iter().flat_map(|rule| rule.names));
+    let rules = wrapped(&rules.join(", "), "  ", "  ");
     format!(
-        "{sections}Terms\n{terms}\n\n`fencepost explain NAME` describes one. All but the terms have an example and the usual repair.\n"
+        "{sections}Storage rules\n{rules}\n\nTerms\n{terms}\n\n\
+         `fencepost explain NAME` describes one. All but the terms have an example and the usual \
+         repair.\n"
     )
 }
 
@@ -51,6 +56,11 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
     if texts.is_empty() {
         texts = texts_of(&|it| spelling::is_same_word(it, &name));
     }
+    // A rule hides no other form of a word: `reads` is also the plural of a term.
+    let is_named = |rule: &rules::Rule| rule.names.iter().any(|known| *known == name);
+    if let Some(rule) = rules::all().into_iter().find(is_named) {
+        texts.insert(0, rule.recipe());
+    }
     match event {
         _ if texts.is_empty() => Err(unknown(words, &topics)),
         Some(_) => Ok(texts.concat()
@@ -62,7 +72,9 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
 /// Suggests the names that contain the word, or else a similar one.
 fn unknown(word: &str, topics: &[Topic]) -> String {
     let terms = Vec::from_iter(glossary::terms().into_iter().flat_map(|it| it.names));
-    let names = topics.iter().flat_map(Topic::names);
+    let rules = rules::all();
+    let rules = rules.iter().flat_map(|rule| rule.names.iter().copied());
+    let names = topics.iter().flat_map(Topic::names).chain(rules);
     let names: indexmap::IndexSet<_> = names.chain(terms.iter().map(String::as_str)).collect();
     let has_word = |name: &&str| name.split('-').any(|it| it == word);
     let mut similar = Vec::from_iter(names.iter().copied().filter(has_word));
@@ -74,7 +86,8 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
         false => format!("; did you mean {}?", listed(similar, "or")),
     };
     format!(
-        "error: {} is not a built-in property, defect, fault or term{hint}\n`fencepost explain` lists them all.",
+        "error: {} is not a built-in property, defect, fault, storage rule or term{hint}\n\
+         `fencepost explain` lists them all.",
         quoted(word)
     )
 }

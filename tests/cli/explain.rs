@@ -92,6 +92,34 @@ fn the_properties_of_check_and_audit_are_explained() {
 }
 
 #[test]
+fn a_storage_rule_gets_its_whole_recipe() {
+    let page = fencepost_test_support::manual::page("docs/reference/storage-rules.md");
+    let list = stdout(&run("explain"));
+    for (rule, part) in [
+        ("cas", "CREATE TABLE done_jobs"),
+        ("issued", "-- MySQL, once"),
+        ("reads", "read, write, value: a term"),
+        ("on", "can lose an update"),
+        ("if-match", "If-None-Match: *"),
+        ("if-match-nonce", "If-None-Match: *"),
+        ("idempotency-key", "must keep the key"),
+    ] {
+        assert!(list.split([' ', ',', '\n']).any(|name| name == rule));
+        let text = shows(&fencepost(&["explain", rule]), 0, &["a unique id", part]);
+        assert!(!text.contains("```") && !text.contains("]("), "{text}");
+        for section in page.split("\n### ").skip(1) {
+            let (heading, body) = section.split_once('\n').unwrap();
+            let mut code = body.split("```").nth(1).unwrap().lines().skip(1);
+            if heading.contains(&format!("`{rule}`")) {
+                assert!(code.all(|line| text.contains(line)), "{text}");
+            }
+        }
+        assert_eq!(text.contains("COLUMN version"), rule == "cas", "{text}");
+    }
+    shows(&run("explain if-mtach"), 2, &["did you mean `if-match`?"]);
+}
+
+#[test]
 fn a_name_gets_all_its_meanings() {
     shows(
         &run("explain crash"),
