@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lints, models, editors, action, site, playground, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, platforms, install]
+        part: [lints, models, editors, action, site, playground, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, storage, platforms, install]
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
     timeout-minutes: 360
