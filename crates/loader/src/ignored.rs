@@ -20,7 +20,7 @@ impl IgnoredOption {
     /// Those among the options of a valid configuration.
     #[must_use]
     pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
-        let ignored = |index| IgnoredOption::at(file, variant, options, index);
+        let ignored = |index| IgnoredOption::at(file, variant, options, index, None);
         (0..options.len()).filter_map(ignored).collect()
     }
 
@@ -35,12 +35,9 @@ impl IgnoredOption {
         pairs: &[[Vec<Override>; 2]],
     ) -> Result<(), SpecError> {
         let ignored = |pair: &[Vec<Override>; 2]| {
-            let [one, other] = pair
-                .each_ref()
-                .map(|options| file.model(variant, options).ok());
-            is_same(&one?, &other?).then_some(())?;
-            pair.iter()
-                .find_map(|options| IgnoredOption::at(file, variant, options, options.len() - 1))
+            let [one, other] = pair;
+            let mut both = [(one, other), (other, one)].into_iter();
+            both.find_map(|(own, other)| IgnoredOption::at(file, variant, own, own.len() - 1, Some(other)))
         };
         match pairs
             .iter()
@@ -56,11 +53,13 @@ impl IgnoredOption {
         }
     }
 
+    /// The model is compared with that of `baseline`, or else with the one without the option.
     fn at(
         file: &ModelFile,
         variant: Option<&str>,
         options: &[Override],
         index: usize,
+        baseline: Option<&[Override]>,
     ) -> Option<Self> {
         let option = &options[index];
         // That key is meant to replace the others.
@@ -102,7 +101,7 @@ impl IgnoredOption {
             with.get("parameter")?.get(&changes.first()?.key)?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
         };
-        let [with, without] = [options, &others].map(|options| file.model(variant, options).ok());
+        let [with, without] = [options, baseline.unwrap_or(&others)].map(|options| file.model(variant, options).ok());
         ignored(winners).filter(|_| {
             with.zip(without)
                 .is_some_and(|(one, other)| is_same(&one, &other))
