@@ -22,7 +22,6 @@ pub(crate) struct Plan {
     pub(crate) machine: Machine,
     pub(crate) properties: Vec<Property>,
     pub(crate) skipped: Vec<String>,
-    pub(crate) boundaries: Vec<Condition>,
     pub(crate) tests_for_real_clock: bool,
     /// In megabytes.
     pub(crate) max_memory: Limit<usize>,
@@ -77,6 +76,9 @@ impl Property {
     ) -> Result<Option<Evidence>, Failure> {
         match self {
             _ if world.failure.is_some() => Ok(None),
+            _ if world.is_beyond_boundary && !matches!(self, Property::NeverLongerThan(..)) => {
+                Ok(None)
+            }
             Property::BuiltIn(property) => {
                 let own = world.ledger.evidence.iter().filter(|it| it.0 == *property);
                 Ok(own.map(|it| it.1).max())
@@ -107,14 +109,16 @@ impl Property {
 }
 
 impl Plan {
-    /// Whether a state is within the boundaries. One that has failed is, so that it is reported.
+    /// Whether a state is searched: it is within the boundaries, has a time limit that began
+    /// within them, or has a failure to report.
     pub(crate) fn contains(&self, world: &World) -> Result<bool, Failure> {
-        for boundary in &self.boundaries {
-            if world.failure.is_none() && !boundary.holds(&self.machine.settings, world)? {
-                return Ok(false);
-            }
+        if world.failure.is_some() {
+            Ok(true)
+        } else if world.is_beyond_boundary {
+            Ok(world.watchdogs.iter().any(|left| *left != Countdown::Never))
+        } else {
+            self.machine.is_within_boundaries(world)
         }
-        Ok(true)
     }
 
     /// The first message of a link that has too many.

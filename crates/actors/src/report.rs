@@ -5,9 +5,9 @@ use std::fmt;
 use fencepost_escape::printable;
 
 use crate::error::Error;
-use crate::output::assumptions;
 use crate::output::timeline::Timeline;
 use crate::output::wording::count;
+use crate::output::{assumptions, warnings};
 use crate::plan::{PANIC, Plan, Property};
 use crate::search::findings::Findings;
 use crate::search::pass::{OnViolation, search};
@@ -134,10 +134,21 @@ impl Report {
                 };
                 (entry, path.cloned())
             });
-        let (entries, paths) = entries.unzip();
+        let (entries, paths): (Vec<_>, _) = entries.unzip();
+        let mut warnings = warnings::early_sends(plan);
+        if entries.iter().all(|entry| entry.verdict == Verdict::Proved) {
+            warnings.extend(warnings::common_start(plan));
+        }
+        if findings.is_complete {
+            let settings = &plan.machine.settings;
+            warnings.extend(warnings::cut_timers(
+                settings,
+                &findings.cut_timers.never_fired(settings),
+            ));
+        }
         let report = Report {
             entries,
-            assumptions: assumptions::describe(plan),
+            assumptions: assumptions::describe(plan, warnings),
             states: findings.states,
         };
         if plan.tests_for_real_clock && (findings.is_complete || report.has(Verdict::Proved)) {
@@ -248,10 +259,6 @@ fn decide<'a>(
             (Verdict::Proved, reason, Some(path))
         }
         (_, Some((reason, path))) => (Verdict::Unknown, reason, path),
-        (Some(_), None) if findings.never_ends(plan, property) => {
-            let reason = "the boundary ends every execution before its condition ends; widen it";
-            (Verdict::Unknown, reason.to_owned(), None)
-        }
         (Some((Evidence::Held, _)), None) => (Verdict::Proved, "never violated".to_owned(), None),
         (None, None) if is_sometimes => (Verdict::Violated, property.violation(), None),
         (None, None) => (Verdict::Vacuous, property.vacuity().to_owned(), None),

@@ -59,8 +59,9 @@ impl<A: Checkable> System<A> {
                 deadlines: Vec::new(),
                 watchdogs: Vec::new(),
                 folds_resends: false,
+                boundaries: Vec::new(),
+                has_conditions: false,
             },
-            boundaries: Vec::new(),
             tests_for_real_clock: true,
             max_memory: Limit::AtMost(4096),
             properties: Vec::new(),
@@ -90,6 +91,15 @@ impl<A: Checkable> System<A> {
             });
         self.plan.machine.settings.names = distinct.collect();
         self.with_new_handlers()
+    }
+
+    /// Lets these actors start at any time or never, instead of together with the others.
+    ///
+    /// Until then an actor is down, and misses the messages that arrive. A further call adds actors.
+    pub fn late_starts(mut self, actors: impl IntoIterator<Item = impl Into<Id>>) -> Self {
+        let late = &mut self.plan.machine.settings.late_starters;
+        *late = indices(late.iter().copied().chain(indices(actors)));
+        self
     }
 
     /// Names the timers that stand for a comparison with the clock, such as `now() < valid_until`.
@@ -126,7 +136,8 @@ impl<A: Checkable> System<A> {
 /// All are off by default. A `count` applies to a whole execution, and is shared by the actors of that call. A further
 /// call adds a count of its own.
 impl<A: Checkable> System<A> {
-    /// Lets these actors pause between two handlers, each time for up to `length`.
+    /// Lets these actors pause, each time for up to `length`. A pause begins between two handlers,
+    /// or after a handler has run and before its messages leave.
     ///
     /// The messages and timeouts of a paused actor wait for it. One pause can follow another at once.
     pub fn pauses(
@@ -260,6 +271,7 @@ impl<A: Checkable> System<A> {
     }
 
     fn property(mut self, property: Property) -> Self {
+        self.plan.machine.has_conditions = true;
         self.plan.properties.push(property);
         self.plan.update_watchdogs();
         self
@@ -282,12 +294,17 @@ impl<A: Checkable> System<A> {
     /// Searches only the states in which `holds` is true, like stateright's `within_boundary`.
     ///
     /// The report prints `description` among its bounds. A further call adds a boundary.
+    /// A [time limit](Self::never_longer_than) that is running is followed to its end.
     pub fn boundary(
         mut self,
         description: &str,
         holds: impl Fn(&State<A>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.plan.boundaries.push(condition(description, holds));
+        self.plan.machine.has_conditions = true;
+        self.plan
+            .machine
+            .boundaries
+            .push(condition(description, holds));
         self
     }
 

@@ -10,7 +10,7 @@ use crate::plan::{Plan, Property};
 use crate::semantics::property::BuiltIn;
 use crate::semantics::settings::{FaultKind, Settings};
 
-pub(crate) fn describe(plan: &Plan) -> String {
+pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
     let settings = &plan.machine.settings;
     let (faults, absent) = faults(settings);
     let actors = format!(
@@ -23,11 +23,12 @@ pub(crate) fn describe(plan: &Plan) -> String {
         unchecked.push(plan.skipped.join(", "));
     }
     let boundaries = plan
+        .machine
         .boundaries
         .iter()
         .map(|boundary| format!("boundary: {}", boundary.name));
     let sections = [
-        ("Warning", warnings(plan)),
+        ("Warning", warnings),
         (
             "Bounds",
             [vec![actors], faults, boundaries.collect()].concat(),
@@ -43,28 +44,6 @@ pub(crate) fn describe(plan: &Plan) -> String {
         }
     }
     text
-}
-
-fn warnings(plan: &Plan) -> Vec<String> {
-    let settings = &plan.machine.settings;
-    let mut senders = Vec::from_iter(plan.machine.handlers.early_senders());
-    senders.retain(|actor| {
-        settings
-            .faults
-            .iter()
-            .any(|fault| fault.crashes(*actor) && !fault.count.is_zero())
-    });
-    if senders.is_empty() || settings.crashes_before_saves {
-        return Vec::new();
-    }
-    vec![
-        format!(
-            "a handler of {} sends before it saves",
-            settings.list(&senders)
-        ),
-        "no crash between the two was searched; save first, or add `crashes_before_saves`"
-            .to_owned(),
-    ]
 }
 
 /// A line for each fault that can happen, and the names of the others.
@@ -130,12 +109,29 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     } else {
         "is atomic"
     };
+    let starters = if settings.late_starters.is_empty() {
+        "all actors"
+    } else {
+        "the other actors"
+    };
     let mut lines = vec![match settings.tick {
         Some(tick) => format!(
-            "a tick is {tick:?}; all actors start together; a handler {atomic} and takes no time"
+            "a tick is {tick:?}; {starters} start together; a handler {atomic} and takes no time"
         ),
         None => format!("a timer can fire at any time; a handler {atomic}"),
     }];
+    if !settings.late_starters.is_empty() {
+        lines.insert(
+            0,
+            format!(
+                "{} can start at any time",
+                settings.list(&settings.late_starters)
+            ),
+        );
+    }
+    if settings.tick.is_some() && !absent_faults.contains(&"pauses") {
+        lines.push("a pause keeps back all of a handler's messages, or none".to_owned());
+    }
     let untested = if plan.tests_for_real_clock {
         ""
     } else {

@@ -4,4 +4,5 @@ pub(crate) mod assumptions;
 pub(crate) mod drawing;
 mod repeats;
 pub(crate) mod timeline;
+pub(crate) mod warnings;
 pub(crate) mod wording;

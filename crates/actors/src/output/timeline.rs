@@ -95,10 +95,18 @@ impl<'a> Timeline<'a> {
             .next_with(&self.world, step, &mut |next, events| {
                 made.push((next.clone(), events.to_vec()));
             });
-        // A start is worth a row only if it has events, crashes or fails.
+        // A start is worth a row only if it is late, has events, crashes or fails.
         let failed = made.pop_if(|_| self.world.failure.is_some());
         made.retain(|(next, events)| {
-            next.input != Input::Start || next.crash.is_some() || !events.is_empty()
+            next.input != Input::Start
+                || self
+                    .plan
+                    .machine
+                    .settings
+                    .late_starters
+                    .contains(&next.actor)
+                || next.crash.is_some()
+                || !events.is_empty()
         });
         made.extend(failed);
         let sentences = sentences(&self.plan.machine.settings, &made);
@@ -202,7 +210,10 @@ impl<'a> Timeline<'a> {
         for (name, process) in names.iter().zip(&self.world.actors) {
             if process.pause.is_some() {
                 parts.push(format!("{name} paused"));
-            } else if process.state.is_none() && self.world.failure.is_none() {
+            } else if process.state.is_none()
+                && !process.is_unstarted
+                && self.world.failure.is_none()
+            {
                 parts.push(format!("{name} down"));
             }
         }

@@ -28,7 +28,8 @@ pub(crate) fn step(settings: &Settings, step: &Step) -> String {
 pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
     let mut names: Vec<_> = settings.names.iter().map(String::as_str).collect();
     let separate = made.iter().map(|it| sentence(&names, it)).collect();
-    if made.len() < 2 || made.len() != settings.lockstep.len() {
+    let has_hold = made.iter().any(|(next, _)| next.is_hold());
+    if has_hold || made.len() < 2 || made.len() != settings.lockstep.len() {
         return separate;
     }
     for server in &settings.lockstep {
@@ -62,6 +63,7 @@ fn sentence(names: &[&str], (made, events): &Made) -> String {
         },
         Input::Choose(key, choice) => format!("chooses {choice:?} for {key}"),
         Input::Pause(_) => "pauses".to_owned(),
+        Input::Hold(_) => "pauses before its messages leave".to_owned(),
         Input::Resume => "resumes".to_owned(),
         Input::Crash => "crashes".to_owned(),
         Input::Restart => "restarts".to_owned(),
@@ -93,6 +95,7 @@ pub(crate) fn actor_state(name: &str, process: &Process) -> String {
     match &process.state {
         Some(state) if process.pause.is_some() => format!("{name} (paused): {state:?}"),
         Some(state) => format!("{name}: {state:?}"),
+        None if process.is_unstarted => format!("{name} has not started"),
         None => format!("{name} is down"),
     }
 }
@@ -125,7 +128,11 @@ pub(crate) fn state(settings: &Settings, world: &World) -> String {
                 "  {:?} from {} arrives {}",
                 sent.msg,
                 settings.names[sent.src],
-                within(sent.latest)
+                if sent.is_held {
+                    "after its sender resumes".to_owned()
+                } else {
+                    within(sent.latest)
+                }
             ));
         }
     }

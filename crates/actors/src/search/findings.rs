@@ -1,9 +1,9 @@
 //! What a search finds out.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use super::cut_timers::CutTimers;
 use crate::plan::{Plan, Property};
-use crate::semantics::countdown::Countdown;
 use crate::semantics::failure::Failure;
 use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::Path;
@@ -51,11 +51,10 @@ impl Fact {
                 client,
             };
             match checked {
+                _ if world.is_beyond_boundary => {}
                 Property::BuiltIn(BuiltIn::GrantOverlap) => {
-                    let peers = &settings.interchangeable;
                     for lease in &world.ledger.leases {
-                        let is_peer = peers.contains(&lease.server);
-                        let server = if is_peer { peers[0] } else { lease.server };
+                        let server = settings.representative(lease.server);
                         facts.push(holder(Some(server), lease.client));
                     }
                 }
@@ -183,24 +182,10 @@ pub(crate) struct Findings {
     /// Whether every reachable state was covered, up to the full links.
     pub(crate) is_complete: bool,
     pub(crate) states: usize,
-    /// The watchdogs whose condition has ended in some step.
-    pub(super) ended: BTreeSet<usize>,
+    pub(crate) cut_timers: CutTimers,
 }
 
 impl Findings {
-    pub(super) fn note_ended_conditions(&mut self, before: &World, after: &World) {
-        let is_running = |world: &World, index: usize| world.watchdogs[index] != Countdown::Never;
-        let has_ended = |index: &usize| is_running(before, *index) && !is_running(after, *index);
-        self.ended
-            .extend((0..after.watchdogs.len()).filter(has_ended));
-    }
-
-    /// Whether the property limits the time of a condition that no step has ended.
-    pub(crate) fn never_ends(&self, plan: &Plan, property: &Property) -> bool {
-        let index = plan.machine.watchdog_of(property.name());
-        index.is_some_and(|index| !self.ended.contains(&index))
-    }
-
     pub(crate) fn is_in_doubt(&self, property: usize) -> bool {
         self.unconfirmed
             .keys()

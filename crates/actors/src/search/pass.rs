@@ -143,19 +143,16 @@ impl Pass {
 
         let is_covered = self.store.covers(key, &world, &zone);
         let is_new_world = is_covered.is_none();
-        if is_new_world && self.plan.contains(&world) == Ok(false) {
-            if let Some(from) = from
-                && self.findings.confirmed.lacks(&Fact::StoppedClock)
-                && keeps_delivering(&self.plan.machine, world)
-            {
-                self.confirm(vec![Fact::StoppedClock], |store| {
-                    store.trails(Some(from.number))
-                });
+        let is_cut = is_new_world && self.plan.contains(&world) == Ok(false);
+        if is_cut || world.is_beyond_boundary {
+            if let Some(from) = from {
+                self.leave_boundary(from, &world);
             }
-            return None;
-        }
-        if let Some(from) = from {
-            self.findings.note_ended_conditions(&from.world, &world);
+            if is_cut || self.findings.confirmed.stopped_clock.is_some() {
+                return None;
+            }
+        } else if let Some(step) = step {
+            self.findings.cut_timers.add_step(step);
         }
         if let Some(from) = from
             && step.is_some_and(|step| is_instant_delivery(&self.plan.machine, step))
@@ -188,6 +185,19 @@ impl Pass {
                 zone,
             }
         })
+    }
+
+    fn leave_boundary(&mut self, from: &Node, outside: &World) {
+        if !from.world.is_beyond_boundary {
+            self.findings.cut_timers.add_cut(&from.world);
+        }
+        if self.findings.confirmed.lacks(&Fact::StoppedClock)
+            && keeps_delivering(&self.plan.machine, outside)
+        {
+            self.confirm(vec![Fact::StoppedClock], |store| {
+                store.trails(Some(from.number))
+            });
+        }
     }
 
     /// Returns whether the limits allow another state.

@@ -20,6 +20,7 @@ const MAX_DELIVERIES: usize = 200;
 
 pub(super) fn is_instant_delivery(machine: &Machine, step: &Step) -> bool {
     machine.settings.delay == AtMost(Duration::ZERO)
+        && !step.moves().iter().any(Move::is_hold)
         && matches!(
             step.moves(),
             [
@@ -35,7 +36,7 @@ pub(super) fn is_instant_delivery(machine: &Machine, step: &Step) -> bool {
 }
 
 /// A loop that counts its rounds leaves the boundary instead of closing a cycle. This follows it.
-pub(super) fn keeps_delivering(machine: &Machine, outside: World) -> bool {
+pub(super) fn keeps_delivering(machine: &Machine, outside: &World) -> bool {
     let next = |world: &World| {
         let steps = enabled(machine, world);
         let first = steps
@@ -43,9 +44,10 @@ pub(super) fn keeps_delivering(machine: &Machine, outside: World) -> bool {
             .find(|step| is_instant_delivery(machine, step))?;
         Some(machine.next(world, first))
     };
-    iter::successors(Some(outside), next)
-        .nth(MAX_DELIVERIES)
-        .is_some()
+    machine.settings.delay == AtMost(Duration::ZERO)
+        && iter::successors(Some(outside.clone()), next)
+            .nth(MAX_DELIVERIES)
+            .is_some()
 }
 
 #[derive(Default)]

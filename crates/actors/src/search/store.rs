@@ -27,6 +27,7 @@ pub(super) fn key(world: &World) -> u64 {
         choices,
         network,
         deferred,
+        is_beyond_boundary,
         watchdogs,
         ledger,
         failure,
@@ -34,7 +35,15 @@ pub(super) fn key(world: &World) -> u64 {
     } = world;
     debug_assert!(ledger.evidence.is_empty());
     hash(&(
-        actors, timers, choices, network, deferred, watchdogs, ledger, failure,
+        actors,
+        timers,
+        choices,
+        network,
+        deferred,
+        watchdogs,
+        ledger,
+        failure,
+        is_beyond_boundary,
     ))
 }
 

@@ -121,6 +121,9 @@ fn random_system(seed: u64) -> System<Random> {
         8 => system.delay(Unlimited).reordering(),
         _ => system.pauses([0], 1, 3 * SECOND).crashes([0], 1),
     };
+    if roll(5) == 0 {
+        system = system.late_starts([1]);
+    }
     (0..8).fold(system, |system, number| {
         system.invariant(&number.to_string(), move |state| {
             dice((state.actor(0), state.actors().sum::<u32>()))(40) != number

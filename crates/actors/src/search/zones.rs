@@ -74,7 +74,16 @@ pub(super) fn successors(
                 }
             });
         } else if let Some(guard) = guard(settings, world, zone, first.actor, &first.input) {
-            arrive(Some(step), machine.next(world, step), &guard);
+            let next = machine.next(world, step);
+            if step.holds(first.actor) {
+                let suspended = next.pending().filter(|input| input.is_suspended);
+                let clocks = Vec::from_iter(suspended.filter_map(|input| input.latest.clock()));
+                split(&guard, &clocks, &mut Vec::new(), &mut |part, at_zero| {
+                    arrive(Some(step), run_out(next.clone(), at_zero), part);
+                });
+            } else {
+                arrive(Some(step), next, &guard);
+            }
         }
     }
     if zone.clocks() > 0 && world.failure.is_none() && world.due_actors().next().is_none() {
@@ -195,7 +204,9 @@ fn assign_clocks(settings: &Settings, world: &mut World, old: &Zone) -> (Vec<Opt
             clocks.add_exact(&mut timer.window.earliest);
             clocks.add(&mut timer.window.latest, 0);
         } else {
-            clocks.add_window(&mut timer.window);
+            // A pause lasts at least a tick, so a timer that waits for it need not end sooner.
+            let is_suspended = world.actors[timer.actor].pause.is_some() && !timer.is_deadline;
+            clocks.add_window(&mut timer.window, u32::from(is_suspended));
         }
     }
     for message in &mut world.network.messages {
@@ -208,7 +219,7 @@ fn assign_clocks(settings: &Settings, world: &mut World, old: &Zone) -> (Vec<Opt
         .iter_mut()
         .flat_map(|process| &mut process.pause)
     {
-        clocks.add_window(pause);
+        clocks.add_window(pause, 1);
     }
     let leases = world
         .ledger
@@ -257,10 +268,10 @@ impl Clocks {
         self.add(countdown, countdown.ticks().unwrap_or(0));
     }
 
-    fn add_window(&mut self, window: &mut Window) {
+    fn add_window(&mut self, window: &mut Window, at_least: u32) {
         match window.earliest {
             Countdown::Ticks(fewest @ 1..) => self.push(&mut window.latest, fewest),
-            _ => self.add(&mut window.latest, 0),
+            _ => self.add(&mut window.latest, at_least),
         }
         window.earliest = Countdown::ZERO;
     }

@@ -1,6 +1,9 @@
 //! Which moves a state allows.
 
+use std::slice;
+
 use super::countdown::Countdown;
+use super::hold::{can_pause_first, with_holds};
 use super::network::Message;
 use super::settings::{FaultKind, Settings};
 use super::step::{CrashBeforeSave, Envelope, Input, Move, Step};
@@ -11,24 +14,30 @@ use crate::limit::Limit;
 /// A longer link delivers its ignored messages, so that they do not fill it.
 const SHORT_LINK: usize = 8;
 
-/// The first steps, from `Machine::before_start`. There are several if `on_start` can crash.
+/// The first steps, from `Machine::before_start`. There are several if `on_start` can have a fault.
 pub(crate) fn starts(machine: &Machine) -> Vec<Step> {
     let world = machine.before_start();
     let mut starts = vec![Vec::<Move>::new()];
-    for actor in 0..world.actors.len() {
+    for actor in (0..world.actors.len()).filter(|actor| !world.actors[*actor].is_unstarted) {
         let start = Move::new(actor, Input::Start);
-        let mut crashing = Vec::new();
+        let mut faulty = Vec::new();
         for moves in &mut starts {
             let mut world = world.clone();
             for crash in moves.iter().filter_map(|earlier| earlier.crash) {
                 world.faults_left[crash.fault].count_down();
             }
             for crash in crashes_within(machine, &world, &start) {
-                crashing.push([moves.as_slice(), &[crash]].concat());
+                faulty.push([moves.as_slice(), &[crash]].concat());
+            }
+            for pause in moves.iter().filter_map(|earlier| earlier.fault) {
+                world.faults_left[pause].count_down();
+            }
+            for held in with_holds(machine, &world, slice::from_ref(&start)) {
+                faulty.push([moves.as_slice(), &held].concat());
             }
             moves.push(start.clone());
         }
-        starts.extend(crashing);
+        starts.extend(faulty);
     }
     starts.into_iter().map(Step::Moves).collect()
 }
@@ -47,11 +56,18 @@ pub(crate) fn enabled(machine: &Machine, world: &World) -> Vec<Step> {
             .flat_map(|whole| crashes_within(machine, world, whole));
         moves.extend(Vec::from_iter(crashes));
     }
+    let mut groups = group(settings, moves);
+    let held = groups
+        .iter()
+        .flat_map(|moves| with_holds(machine, world, moves));
+    groups.extend(Vec::from_iter(held));
+    groups.into_iter().map(Step::Moves).collect()
+}
+
+/// Joins the matching moves of the actors in lockstep.
+fn group(settings: &Settings, moves: Vec<Move>) -> Vec<Vec<Move>> {
     if settings.lockstep.is_empty() {
-        return moves
-            .into_iter()
-            .map(|only| Step::Moves(vec![only]))
-            .collect();
+        return moves.into_iter().map(|only| vec![only]).collect();
     }
     let mut groups: Vec<Vec<Move>> = Vec::new();
     for next in moves {
@@ -61,7 +77,7 @@ pub(crate) fn enabled(machine: &Machine, world: &World) -> Vec<Step> {
             None => groups.push(vec![next]),
         }
     }
-    groups.into_iter().map(Step::Moves).collect()
+    groups
 }
 
 pub(crate) fn can_wait(settings: &Settings, world: &World, ticks: u32) -> bool {
@@ -73,6 +89,11 @@ pub(crate) fn can_wait(settings: &Settings, world: &World, ticks: u32) -> bool {
 /// Whether a search can leave out the step, and still reach the same states of the actors.
 pub(crate) fn is_redundant(machine: &Machine, world: &World, step: &Step) -> bool {
     let settings = &machine.settings;
+    if let [moves @ .., last] = step.moves()
+        && last.is_hold()
+    {
+        return can_pause_first(machine, world, moves);
+    }
     let [Move { actor, input, .. }] = step.moves() else {
         return false;
     };
@@ -138,7 +159,11 @@ fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
         } else {
             &link[..1]
         };
-        for (position, message) in deliverable.iter().enumerate() {
+        for (position, message) in deliverable
+            .iter()
+            .take_while(|sent| !sent.is_held)
+            .enumerate()
+        {
             let Message { src, dst, .. } = *message;
             let envelope = || Envelope {
                 src,
@@ -173,6 +198,8 @@ fn ordinary_moves(settings: &Settings, world: &World) -> Vec<Move> {
     for (actor, process) in world.actors.iter().enumerate() {
         if process.pause.is_some_and(|pause| pause.earliest.is_zero()) {
             moves.push(Move::new(actor, Input::Resume));
+        } else if process.is_unstarted {
+            moves.push(Move::new(actor, Input::Start));
         } else if process.state.is_none() {
             moves.push(Move::new(actor, Input::Restart));
         }

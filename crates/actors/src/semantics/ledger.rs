@@ -138,9 +138,32 @@ impl Ledger {
         }
     }
 
-    /// `sender` is that of the message which causes the release. If a client did not ask for it, the release may hide
-    /// an overlap. But a server may end a lease without a duration by itself, as when a session times out.
-    pub(crate) fn release(&mut self, server: usize, client: usize, sender: Option<usize>) {
+    /// Before a grant, marks the messages that are older than its request. If the server is not
+    /// receiving that request, it is taken to be the newest message that the server has acted on.
+    pub(crate) fn mark_older_messages(
+        &self,
+        network: &mut Network,
+        lease: Lease,
+        received: Option<usize>,
+    ) {
+        let link = network.link(lease.client, lease.server);
+        let request = received.filter(|index| link.contains(index));
+        let is_extension = self.find_lease(lease.server, lease.client).is_some();
+        for index in link {
+            let context = &mut network.messages[index].context;
+            context.predates_lease &= is_extension;
+            context.predates_lease |=
+                request.map_or(context.is_overtaken, |request| index < request);
+        }
+    }
+
+    /// If the client did not send the `cause`, the release may hide an overlap. But a server may
+    /// end a lease without a duration by itself, as when a session times out.
+    pub(crate) fn release(&mut self, server: usize, client: usize, cause: Option<&Message>) {
+        if cause.is_some_and(|request| request.src == client && request.context.predates_lease) {
+            return;
+        }
+        let sender = cause.map(|message| message.src);
         let Some(lease) = self.remove_lease(server, client) else {
             return;
         };
@@ -249,24 +272,16 @@ impl Ledger {
 
     /// A read tells the version only after a write that had none. So a resource that serves an old
     /// value does not make it current.
-    pub(crate) fn read(&mut self, resource: usize, client: usize, number: Option<u64>) {
-        match (self.find_version(resource), number) {
-            (Ok(index), _) => {
-                self.versions[index]
-                    .request
-                    .take_if(|(writer, _)| *writer == client);
-            }
-            (Err(index), Some(number)) if self.written.contains(resource) => {
-                self.versions.insert(
-                    index,
-                    Version {
-                        resource,
-                        number,
-                        request: None,
-                    },
-                );
-            }
-            _ => {}
+    pub(crate) fn read(&mut self, resource: usize, number: Option<u64>) {
+        if let (Err(index), Some(number)) = (self.find_version(resource), number)
+            && self.written.contains(resource)
+        {
+            let version = Version {
+                resource,
+                number,
+                request: None,
+            };
+            self.versions.insert(index, version);
         }
     }
 
@@ -342,19 +357,30 @@ impl Ledger {
                 .and(self.clients[dst].newest_grant),
             answer_is_outdated: answers_read.then_some(false),
             basis_is_outdated: self.clients[src].outdated_at.contains(dst),
-            ends_basis: false,
+            ..Context::default()
         }
     }
 
+    /// The recipient acts on the message at `index`.
     pub(crate) fn receive(&mut self, network: &mut Network, index: usize) {
-        let message = &network.messages[index];
-        let Some(client) = self.clients.get_mut(message.dst) else {
+        let Message {
+            src, dst, context, ..
+        } = network.messages[index];
+        let Some(client) = self.clients.get_mut(dst) else {
             return;
         };
-        client.under = client.under.max(message.context.announces);
-        if let Some(is_outdated) = message.context.answer_is_outdated {
-            client.outdated_at.set(message.src, is_outdated);
-            network.end_basis(message.dst, message.src);
+        client.under = client.under.max(context.announces);
+        if let Some(is_outdated) = context.answer_is_outdated {
+            client.outdated_at.set(src, is_outdated);
+            network.end_basis(dst, src);
+            if let Ok(version) = self.find_version(src) {
+                self.versions[version]
+                    .request
+                    .take_if(|(writer, _)| *writer == dst);
+            }
+        }
+        for earlier in network.link(src, dst).start..index {
+            network.messages[earlier].context.is_overtaken = true;
         }
     }
 

@@ -5,6 +5,7 @@ pub(crate) mod countdown;
 pub(crate) mod enabled;
 pub(crate) mod failure;
 pub(crate) mod handlers;
+pub(crate) mod hold;
 pub(crate) mod ledger;
 pub(crate) mod network;
 pub(crate) mod property;

@@ -15,6 +15,8 @@ pub(crate) struct Message {
     pub(crate) latest: Countdown,
     /// Whether it stands for one or more equal messages. See `Machine::folds_resends`.
     pub(crate) is_repeated: bool,
+    /// Whether it leaves only when its sender resumes.
+    pub(crate) is_held: bool,
     pub(crate) context: Context,
 }
 
@@ -27,6 +29,7 @@ impl Hash for Message {
             ref msg,
             latest,
             is_repeated,
+            is_held,
             context,
         } = *self;
         let Context {
@@ -35,6 +38,8 @@ impl Hash for Message {
             answer_is_outdated,
             basis_is_outdated,
             ends_basis,
+            is_overtaken,
+            predates_lease,
         } = context;
         let is_plain = under.is_none() && announces.is_none() && answer_is_outdated.is_none();
         let has_countdown = latest != Countdown::Never;
@@ -44,6 +49,9 @@ impl Hash for Message {
             is_repeated,
             basis_is_outdated,
             ends_basis,
+            is_held,
+            is_overtaken,
+            predates_lease,
         ];
         let word = flags
             .into_iter()
@@ -72,6 +80,10 @@ pub(crate) struct Context {
     /// Whether the sender read or crashed before its next message on this link. Later writes then do not descend
     /// from this one.
     pub(crate) ends_basis: bool,
+    /// Whether the recipient has acted on a later message of this link.
+    pub(crate) is_overtaken: bool,
+    /// Whether it was sent before the request for its sender's lease on the recipient.
+    pub(crate) predates_lease: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -114,6 +126,20 @@ impl Network {
         let removed = self.messages.remove(index);
         if index > self.link(removed.src, removed.dst).start {
             self.messages[index - 1].context.ends_basis |= removed.context.ends_basis;
+        }
+    }
+
+    pub(crate) fn held_by(&self, src: usize) -> impl Iterator<Item = &Message> {
+        self.messages
+            .iter()
+            .filter(move |message| message.is_held && message.src == src)
+    }
+
+    pub(crate) fn send_held(&mut self, src: usize, latest: Countdown) {
+        for message in &mut self.messages {
+            if message.is_held && message.src == src {
+                (message.is_held, message.latest) = (false, latest);
+            }
         }
     }
 

@@ -22,6 +22,7 @@ pub(crate) struct Settings {
     pub(crate) faults: Vec<Fault>,
     /// Actors, and the percentage by which their timers can be wrong.
     pub(crate) drifts: Vec<(Vec<usize>, u32)>,
+    pub(crate) late_starters: Vec<usize>,
     pub(crate) lockstep: Vec<usize>,
     pub(crate) interchangeable: Vec<usize>,
     pub(crate) crashes_before_saves: bool,
@@ -64,6 +65,7 @@ impl Settings {
             reordering: false,
             faults: Vec::new(),
             drifts: Vec::new(),
+            late_starters: Vec::new(),
             lockstep: Vec::new(),
             interchangeable: Vec::new(),
             crashes_before_saves: false,
@@ -115,6 +117,9 @@ impl Settings {
                 FaultKind::Crash(actors) => self.require_targets("`crashes`", actors)?,
                 FaultKind::Loss | FaultKind::Duplicate => {}
             }
+        }
+        if !self.late_starters.is_empty() {
+            self.require_targets("`late_starts`", &self.late_starters)?;
         }
         for (actors, percent) in &self.drifts {
             self.require_targets("`drift`", actors)?;
@@ -221,6 +226,21 @@ impl Settings {
                 "{what} of {duration:?} has too many ticks of {tick:?}; choose a longer tick"
             ))
         })
+    }
+
+    pub(crate) fn can_crash(&self, actor: usize) -> bool {
+        self.faults
+            .iter()
+            .any(|fault| fault.crashes(actor) && !fault.count.is_zero())
+    }
+
+    /// The actor, or the first one that is interchangeable with it.
+    pub(crate) fn representative(&self, actor: usize) -> usize {
+        if self.interchangeable.contains(&actor) {
+            self.interchangeable[0]
+        } else {
+            actor
+        }
     }
 
     pub(crate) fn list(&self, actors: &[usize]) -> String {

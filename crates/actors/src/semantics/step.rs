@@ -12,7 +12,7 @@ pub(crate) type Path = Vec<Step>;
 pub(crate) enum Step {
     /// So many ticks pass.
     Wait(u32),
-    /// One move, or the matching moves of the actors in lockstep.
+    /// One move, or the matching moves of the actors in lockstep. An `Input::Hold` can follow.
     Moves(Vec<Move>),
 }
 
@@ -46,6 +46,8 @@ pub(crate) enum Input {
     Timeout(Value),
     Choose(String, Value),
     Pause(Limit<Duration>),
+    /// A pause that keeps back what its actor has sent in the earlier moves of the step.
+    Hold(Limit<Duration>),
     Resume,
     Crash,
     Restart,
@@ -60,6 +62,13 @@ pub(crate) struct Envelope {
 }
 
 impl Step {
+    /// Whether the actor pauses before the messages of this step leave.
+    pub(crate) fn holds(&self, actor: usize) -> bool {
+        self.moves()
+            .iter()
+            .any(|made| made.actor == actor && made.is_hold())
+    }
+
     pub(crate) fn moves(&self) -> &[Move] {
         match self {
             Step::Wait(_) => &[],
@@ -76,6 +85,10 @@ impl Move {
             crash: None,
             fault: None,
         }
+    }
+
+    pub(crate) fn is_hold(&self) -> bool {
+        matches!(self.input, Input::Hold(_))
     }
 
     /// Whether the moves differ only in which of the `servers` takes part.

@@ -25,6 +25,9 @@ pub(crate) struct Machine {
     pub(crate) settings: Settings,
     pub(crate) handlers: Arc<Handlers>,
     pub(crate) deadlines: Vec<TimerFilter>,
+    pub(crate) boundaries: Vec<Condition>,
+    /// Whether a property or a boundary reads the states of the actors.
+    pub(crate) has_conditions: bool,
     /// Conditions, and how long each may last.
     pub(crate) watchdogs: Vec<(Condition, Duration)>,
     /// If a move can be repeated at once, lets each of its messages stand for one or more copies.
@@ -38,8 +41,12 @@ pub(crate) type Listener<'a> = &'a mut dyn FnMut(&Move, &[Event]);
 impl Machine {
     pub(crate) fn before_start(&self) -> World {
         let actors = self.settings.names.len();
+        let process = |actor| Process {
+            is_unstarted: self.settings.late_starters.contains(&actor),
+            ..Process::default()
+        };
         World {
-            actors: vec![Process::default(); actors],
+            actors: (0..actors).map(process).collect(),
             watchdogs: vec![Countdown::Never; self.watchdogs.len()],
             faults_left: self
                 .settings
@@ -80,7 +87,7 @@ impl Machine {
         } else if world.failure.is_none() {
             let result = step.moves().iter().try_for_each(|next| {
                 let mut events = Vec::new();
-                let result = self.make_move(&mut world, next, &mut events);
+                let result = self.make_move(&mut world, next, step.holds(next.actor), &mut events);
                 listener(next, &events);
                 result
             });
@@ -103,9 +110,23 @@ impl Machine {
         }
     }
 
+    pub(crate) fn is_within_boundaries(&self, world: &World) -> Result<bool, Failure> {
+        for boundary in &self.boundaries {
+            if !boundary.holds(&self.settings, world)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Beyond a boundary no watchdog starts, so an execution goes on there for a limited time.
     fn set_watchdogs(&self, world: &mut World) -> Result<(), Failure> {
+        if !self.watchdogs.is_empty() && !world.is_beyond_boundary {
+            world.is_beyond_boundary = !self.is_within_boundaries(world)?;
+        }
         for (index, (condition, longest)) in self.watchdogs.iter().enumerate() {
-            if !condition.holds(&self.settings, world)? {
+            let is_idle = matches!(world.watchdogs[index], Countdown::Never | Countdown::ZERO);
+            if (world.is_beyond_boundary && is_idle) || !condition.holds(&self.settings, world)? {
                 world.watchdogs[index] = Countdown::Never;
             } else if world.watchdogs[index] == Countdown::Never {
                 world.watchdogs[index] = self.watchdog(*longest)?;
@@ -118,11 +139,16 @@ impl Machine {
         &self,
         world: &mut World,
         next: &Move,
+        is_held: bool,
         events: &mut Vec<Event>,
     ) -> Result<(), Failure> {
         let actor = next.actor;
         let calls = handlers_of(world, actor, &next.input);
         let received = self.take_input(world, next)?;
+        if next.input == Input::Resume && !is_held {
+            let latest = self.settings.limit("the delay", self.settings.delay)?;
+            world.network.send_held(actor, latest);
+        }
         for (handler, call) in calls.into_iter().enumerate() {
             if world.is_paused(actor) {
                 return self.defer(world, actor, call);
@@ -133,7 +159,7 @@ impl Machine {
                 &reaction.before_saves[crash.save]
             });
             let is_repeated =
-                self.folds_resends && self.can_repeat(world, next, received, &reaction);
+                self.folds_resends && !is_held && self.can_repeat(world, next, received, &reaction);
             let before = world.actors[actor].state.replace(reaction.state.clone());
             if let Some(index) = received
                 && !reaction.is_idle(before.as_ref())
@@ -148,7 +174,7 @@ impl Machine {
             if let (Some(index), Input::Receive(_)) = (received, &next.input) {
                 world.network.remove(index);
             }
-            self.send(world, actor, effects, is_repeated)?;
+            self.send(world, actor, effects, is_repeated, is_held)?;
             self.execute(world, actor, &effects.commands)?;
             if let Some(crash) = crash {
                 world.faults_left[crash.fault].count_down();
@@ -167,14 +193,14 @@ impl Machine {
         }
         let index = |sent: &Envelope| world.network.link(sent.src, actor).start + sent.position;
         match &next.input {
-            Input::Start | Input::Restart => {}
+            Input::Start | Input::Restart => world.actors[actor].is_unstarted = false,
             Input::Receive(sent) | Input::ReceiveCopy(sent) => return Ok(Some(index(sent))),
             Input::Lose(sent) => world.network.remove(index(sent)),
             Input::Timeout(timer) => world.cancel_timer(actor, timer),
             Input::Choose(key, _) => world
                 .choices
                 .retain(|open| (open.actor, &open.key) != (actor, key)),
-            Input::Pause(length) => {
+            Input::Pause(length) | Input::Hold(length) => {
                 world.actors[actor].pause = Some(Window {
                     earliest: Countdown::Ticks(1),
                     latest: self.settings.limit("a pause", *length)?,
@@ -263,13 +289,18 @@ impl Machine {
                     ticks_left,
                     predates_crash: false,
                 };
+                ledger.mark_older_messages(network, lease, received);
                 ledger.grant(lease, matches!(kind, Kind::Renew(_)), self.settings.quorum);
             }
             Kind::Release => {
-                ledger.release(actor, client, received.map(|it| network.messages[it].src));
+                ledger.release(
+                    actor,
+                    client,
+                    received.map(|index| &network.messages[index]),
+                );
             }
             Kind::Token(token) => ledger.token(client, token),
-            Kind::Read(version) if commands.sends_to(client) => ledger.read(actor, client, version),
+            Kind::Read(version) if commands.sends_to(client) => ledger.read(actor, version),
             Kind::Read(_) => {
                 return invalid(format!(
                     "a read by {name} is in a step that sends it nothing; map the resource's answer, or check a \
@@ -295,6 +326,7 @@ impl Machine {
         src: usize,
         effects: &Effects,
         is_repeated: bool,
+        is_held: bool,
     ) -> Result<(), Failure> {
         let settings = &self.settings;
         for (dst, msg) in effects.commands.sends.iter().cloned() {
@@ -308,13 +340,18 @@ impl Machine {
             context
                 .under
                 .take_if(|_| settings.interchangeable.contains(&dst));
-            let latest = settings.limit("the delay", settings.delay)?;
+            let latest = if is_held {
+                Countdown::Never
+            } else {
+                settings.limit("the delay", settings.delay)?
+            };
             let message = Message {
                 src,
                 dst,
                 msg,
                 latest,
                 is_repeated,
+                is_held,
                 context,
             };
             if is_repeated {
@@ -395,6 +432,6 @@ pub(crate) fn handlers_of(world: &World, actor: usize, input: &Input) -> SmallVe
             let own = world.deferred.iter().filter(|(owner, _)| *owner == actor);
             own.map(|(_, call)| call.clone()).collect()
         }
-        Input::Lose(_) | Input::Pause(_) | Input::Crash => SmallVec::new(),
+        Input::Lose(_) | Input::Pause(_) | Input::Hold(_) | Input::Crash => SmallVec::new(),
     }
 }

@@ -25,6 +25,8 @@ pub(crate) struct World {
     pub(crate) deferred: Vec<(usize, Call)>,
     /// For each of the machine's watchdogs, the time until its condition has lasted too long.
     pub(crate) watchdogs: Vec<Countdown>,
+    /// Whether the execution has left a boundary, and goes on only for its running watchdogs.
+    pub(crate) is_beyond_boundary: bool,
     pub(crate) faults_left: FaultsLeft,
     pub(crate) ledger: Ledger,
     pub(crate) failure: Option<Failure>,
@@ -36,6 +38,8 @@ pub(crate) struct Process {
     pub(crate) state: Option<Value>,
     pub(crate) storage: Option<Value>,
     pub(crate) pause: Option<Window>,
+    /// Whether it is down because it starts late.
+    pub(crate) is_unstarted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -149,6 +153,9 @@ impl World {
         self.timers.retain(|it| it.actor != actor);
         self.choices.retain(|it| it.actor != actor);
         self.deferred.retain(|(owner, _)| *owner != actor);
+        self.network
+            .messages
+            .retain(|message| !(message.is_held && message.src == actor));
         self.ledger.crash(&mut self.network, actor);
     }
 }
