@@ -186,6 +186,10 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
+    pub(super) fn covers_everything(&self) -> bool {
+        self.is_complete && self.confirmed.full_link.is_none()
+    }
+
     pub(crate) fn is_in_doubt(&self, property: usize) -> bool {
         self.unconfirmed
             .keys()

@@ -8,6 +8,7 @@ use foldhash::fast::FixedState;
 use crate::limit::Limit::AtMost;
 use crate::plan::Plan;
 use crate::semantics::settings::Settings;
+use crate::semantics::transition::Machine;
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
@@ -32,6 +33,7 @@ pub(super) fn reached(plan: &Plan, began: Instant, states: usize) -> Option<(Str
 pub(super) struct Growth {
     actors: Vec<ActorGrowth>,
     most_messages: usize,
+    worlds_beyond_boundary: usize,
 }
 
 #[derive(Default)]
@@ -44,6 +46,7 @@ struct ActorGrowth {
 
 impl Growth {
     pub(super) fn add(&mut self, world: &World, earlier_worlds: usize) {
+        self.worlds_beyond_boundary += usize::from(world.is_beyond_boundary);
         self.most_messages = self.most_messages.max(world.network.messages.len());
         self.actors
             .resize_with(world.actors.len(), ActorGrowth::default);
@@ -59,36 +62,74 @@ impl Growth {
         }
     }
 
-    pub(super) fn advice(&self, settings: &Settings, worlds: usize, states: usize) -> String {
+    /// Wider margins help only a pass that `is_refining` what merged zones have left open.
+    pub(super) fn advice(
+        &self,
+        machine: &Machine,
+        is_refining: bool,
+        worlds: usize,
+        states: usize,
+    ) -> String {
+        let settings = &machine.settings;
+        let mut smaller = "use fewer actors".to_owned();
+        if settings.faults.iter().any(|fault| !fault.count.is_zero()) {
+            smaller += " or faults";
+        }
         let growing = self
             .actors
             .iter()
             .zip(&settings.names)
             .filter(|(actor, _)| actor.found_after > worlds / 2);
-        if let Some((actor, name)) = growing.max_by_key(|(actor, _)| actor.states.len())
+        if self.worlds_beyond_boundary > worlds / 2 {
+            "most states follow a time limit beyond the boundary; shorten it, retry less often"
+                .to_owned()
+        } else if let Some((actor, name)) = growing.max_by_key(|(actor, _)| actor.states.len())
             && let Some(newest) = &actor.newest
             && states <= 20 * worlds
         {
+            let remedy = if machine.boundaries.is_empty() {
+                "set a `boundary`".to_owned()
+            } else {
+                format!("tighten the `boundary`, {smaller}")
+            };
             format!(
-                "{name} still gains states ({} so far, the last is {newest:?}); set a `boundary`",
+                "{name} still gains states ({} so far, the last is {newest:?}); {remedy}",
                 actor.states.len()
             )
         } else if states > 4 * worlds {
-            "most states differ only in their times; widen the margins, allow fewer faults"
-                .to_owned()
-        } else if self.most_messages > 1 {
-            let symmetry = if settings.interchangeable.is_empty() {
-                ", declare servers `interchangeable`"
+            let margins = if is_refining {
+                "widen the margins, "
             } else {
                 ""
             };
+            format!("most states differ only in their times; {margins}{smaller}")
+        } else if self.most_messages > 1 {
+            if self.has_unused_symmetry(machine) {
+                smaller += ", declare servers `interchangeable`";
+            }
             format!(
-                "up to {} messages are in flight, in many orders; use fewer actors or \
-                 faults{symmetry}",
+                "up to {} messages are in flight, in many orders; {smaller}",
                 self.most_messages
             )
         } else {
-            "use fewer actors or faults".to_owned()
+            smaller
         }
+    }
+
+    /// Whether two neighbours could be declared interchangeable, as far as their handlers have run.
+    fn has_unused_symmetry(&self, machine: &Machine) -> bool {
+        machine.settings.interchangeable.is_empty()
+            && (1..self.actors.len()).any(|second| {
+                let pair = [second - 1, second];
+                let [one, other] = pair.map(|actor| &self.actors[actor].states);
+                let settings = Settings {
+                    interchangeable: pair.to_vec(),
+                    ..machine.settings.clone()
+                };
+                // An actor of another role might panic at the states of this one.
+                2 * one.intersection(other).count() > one.len().max(other.len())
+                    && settings.validate().is_ok()
+                    && machine.handlers.are_symmetric(&settings)
+            })
     }
 }

@@ -4,6 +4,7 @@ mod cut_timers;
 pub(crate) mod findings;
 mod limits;
 pub(crate) mod pass;
+mod precision;
 mod replay;
 mod stopped_clock;
 mod store;

@@ -15,15 +15,19 @@ use stateright::{Checker, Model, Property};
 
 use super::findings::{Confirmed, Fact, Findings, Sightings};
 use super::limits::{self, Growth};
+use super::precision::Precision;
 use super::replay::replay;
 use super::stopped_clock::{FirstDeliveries, is_instant_delivery, keeps_delivering};
-use super::store::{Fingerprint, Precision, Store, key};
+use super::store::{Fingerprint, Store, key};
 use super::zones::{Successor, let_time_pass, successors};
 use crate::limit::Limit::AtMost;
 use crate::plan::Plan;
 use crate::semantics::property::Evidence;
 use crate::semantics::step::Path;
 use crate::semantics::world::World;
+
+/// A search that reaches so many states also looks for deep violations, with a prompt pass.
+const PROMPT_AT: usize = 50_000;
 
 /// Is told each counterexample when it is found, with the names of the properties.
 pub(crate) type OnViolation = fn(&Plan, &[&str], &Path);
@@ -39,6 +43,9 @@ pub(super) struct Pass {
     began: Instant,
     /// The fact that another pass wants to have confirmed.
     goal: Option<Fact>,
+    /// The precisions that have yet to be tried before the exact one, from the last to the first.
+    finer: Vec<Precision>,
+    has_tried_prompt: bool,
     findings: Findings,
     has_stopped: bool,
     store: Store,
@@ -69,6 +76,8 @@ impl Pass {
             on_violation,
             began: Instant::now(),
             goal: None,
+            finer: vec![Precision::Phased, Precision::Ordered],
+            has_tried_prompt: false,
             has_stopped: false,
             store: Store::default(),
             growth: Growth::default(),
@@ -87,7 +96,7 @@ impl Pass {
 
     fn finish(&mut self) -> Findings {
         if !self.has_stopped {
-            self.findings.is_complete = self.precision != Precision::Pruned;
+            self.findings.is_complete = !self.precision.can_miss();
         }
         if (!self.has_stopped || self.findings.limit.is_some())
             && let state @ Some(_) = mem::take(&mut self.first_deliveries).find_cycle()
@@ -112,7 +121,7 @@ impl Pass {
     fn expand(&mut self, node: Option<&Node>, admitted: &mut Vec<Node>) {
         let plan = self.plan.clone();
         if let Some(node) = node {
-            if self.precision != Precision::Pruned && self.store.is_replaced(node.number) {
+            if !self.precision.can_miss() && self.store.is_replaced(node.number) {
                 self.findings.states -= 1;
                 return;
             }
@@ -121,11 +130,21 @@ impl Pass {
             }
         }
         let state = node.map(|node| (&node.world, &*node.zone));
-        successors(&plan.machine, state, &mut |next| {
+        let is_prompt = self.precision == Precision::Prompt;
+        successors(&plan.machine, state, is_prompt, &mut |next| {
             if !self.has_stopped {
                 admitted.extend(self.visit(node, next));
             }
         });
+        if self.precision == Precision::Merged
+            && self.findings.states >= PROMPT_AT
+            && !self.has_stopped
+            && !self.has_tried_prompt
+        {
+            self.has_tried_prompt = true;
+            self.search_for(Precision::Prompt, None);
+            self.has_stopped = self.is_done();
+        }
         self.refine(self.findings.states);
     }
 
@@ -207,8 +226,16 @@ impl Pass {
             self.findings.states += 1;
             return true;
         };
-        let settings = &self.plan.machine.settings;
-        let advice = self.growth.advice(settings, self.store.worlds(), states);
+        let advice = if self.precision.can_miss() {
+            String::new()
+        } else {
+            self.growth.advice(
+                &self.plan.machine,
+                self.goal.is_some(),
+                self.store.worlds(),
+                states,
+            )
+        };
         self.findings.limit = Some(format!(
             "stopped after {limit}; {advice}, or raise `{setting}`"
         ));
@@ -262,6 +289,9 @@ impl Pass {
             );
             self.record(shown, &path);
         }
+        // Such a pass is meant to rule its goal out, which it no longer can.
+        self.has_stopped |= matches!(self.precision, Precision::Ordered | Precision::Phased)
+            && self.goal.as_ref().is_some_and(|goal| facts.contains(goal));
         self.has_stopped |= self.is_done();
     }
 
@@ -284,6 +314,15 @@ impl Pass {
             let is_open = |pass: &Pass| pass.findings.confirmed.lacks(&fact) && !pass.is_done();
             if is_open(self) {
                 self.search_for(Precision::Pruned, Some(&fact));
+            }
+            while is_open(self)
+                && let Some(precision) = self.finer.pop()
+            {
+                let finer = self.search_for(precision, Some(&fact));
+                if finer.covers_everything() {
+                    (self.findings, self.has_stopped) = (finer, true);
+                    return self.refine(usize::MAX);
+                }
             }
             if is_open(self) && self.search_exactly(Some(&fact)) {
                 return;
@@ -325,7 +364,7 @@ impl Pass {
             return false;
         }
         let exact = self.search_for(Precision::Exact, goal);
-        if exact.is_complete && exact.confirmed.full_link.is_none() {
+        if exact.covers_everything() {
             self.findings = exact;
             self.has_stopped = true;
             return true;
@@ -340,8 +379,7 @@ impl Pass {
         let mut plan = Plan::clone(&self.plan);
         // A pruned pass proves nothing, so it gets no more than a multiple of the work so far.
         let share = 10_000 + 8 * self.findings.states;
-        if precision == Precision::Pruned && !matches!(plan.max_states, AtMost(max) if max < share)
-        {
+        if precision.can_miss() && !matches!(plan.max_states, AtMost(max) if max < share) {
             plan.max_states = AtMost(share);
         }
         let mut pass = Pass::new(&plan, precision, self.on_violation);

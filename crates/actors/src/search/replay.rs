@@ -59,7 +59,7 @@ fn follow(machine: &Machine, trail: &[Fingerprint]) -> Option<Vec<Link>> {
         });
         let mut links: Vec<Link> = Vec::new();
         for (parent, state) in states.into_iter().enumerate() {
-            successors(machine, state, &mut |mut next| {
+            successors(machine, state, false, &mut |mut next| {
                 let zone = let_time_pass(&next.world, next.zone.clone());
                 let found = Fingerprint::new(&next.world, &zone);
                 if found.world != wanted.world || links.iter().any(|link| link.zone == zone) {

@@ -7,17 +7,9 @@ use std::sync::Arc;
 use fencepost_dbm::Zone;
 use foldhash::fast::FixedState;
 
+use super::precision::Precision;
 use crate::semantics::value::hash;
 use crate::semantics::world::{FaultsLeft, World};
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Precision {
-    /// The zones of a world are joined, and resends are folded. This can add executions.
-    Merged,
-    /// A zone is dropped if the join of the earlier ones covers it. This can miss executions.
-    Pruned,
-    Exact,
-}
 
 /// Identifies a world, apart from its faults left and the evidence of its last step.
 pub(super) fn key(world: &World) -> u64 {
@@ -130,7 +122,7 @@ impl Store {
                 continue;
             }
             first = old.first;
-            if precision != Precision::Exact && !zone.includes(old.zone()) {
+            if precision.joins(world, &zone, old.zone()) && !zone.includes(old.zone()) {
                 Arc::make_mut(&mut zone).join(old.zone());
                 self.has_joined = true;
             }
@@ -150,14 +142,7 @@ impl Store {
             faults_left: world.faults_left.clone(),
             zone: Some(zone.clone()),
         });
-        (
-            number,
-            if precision == Precision::Pruned {
-                exact
-            } else {
-                zone
-            },
-        )
+        (number, if precision.can_miss() { exact } else { zone })
     }
 
     pub(super) fn is_replaced(&self, number: usize) -> bool {

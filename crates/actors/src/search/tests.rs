@@ -11,7 +11,7 @@ use stateright::actor::{Actor, Id, Out, model_timeout};
 
 use super::findings::{Confirmed, Fact};
 use super::pass::Pass;
-use super::store::Precision;
+use super::precision::Precision;
 use crate::event::{Event, Observation};
 use crate::limit::Limit::Unlimited;
 use crate::plan::Plan;

@@ -13,7 +13,7 @@ use super::symmetry::{Renaming, sort_servers};
 use crate::semantics::countdown::{Countdown, Window};
 use crate::semantics::enabled::{can_pause, enabled, is_redundant, starts};
 use crate::semantics::settings::Settings;
-use crate::semantics::step::{Input, Step};
+use crate::semantics::step::{Input, Move, Step};
 use crate::semantics::transition::Machine;
 use crate::semantics::world::World;
 
@@ -30,10 +30,12 @@ pub(super) struct Successor<'a> {
     pub(super) zone: Zone,
 }
 
-/// Visits the successors of a state, or else the initial states.
+/// Visits the successors of a state, or else the initial states. If `is_prompt`, leaves out
+/// those that `keep_prompt` does.
 pub(super) fn successors(
     machine: &Machine,
     state: Option<(&World, &Zone)>,
+    is_prompt: bool,
     visit: &mut dyn FnMut(Successor<'_>),
 ) {
     let settings = &machine.settings;
@@ -59,11 +61,13 @@ pub(super) fn successors(
         }
         return;
     };
-    for step in &enabled(machine, world) {
+    let mut steps = enabled(machine, world);
+    steps.retain(|step| !is_redundant(machine, world, step));
+    if is_prompt {
+        keep_prompt(&mut steps);
+    }
+    for step in &steps {
         let first = &step.moves()[0];
-        if is_redundant(machine, world, step) {
-            continue;
-        }
         if let Input::Pause(_) = first.input {
             let own = world.pending().filter(|input| input.actor == first.actor);
             let clocks = Vec::from_iter(own.filter_map(|input| input.latest.clock()));
@@ -94,6 +98,20 @@ pub(super) fn successors(
             if !at_zero.is_empty() {
                 arrive(None, run_out(world.clone(), at_zero), part);
             }
+        });
+    }
+}
+
+/// While a message can arrive, keeps only the steps that deliver or lose the first one, and the
+/// faults of its recipient. Few messages are then in flight, so a search gets far ahead in time.
+fn keep_prompt(steps: &mut Vec<Step>) {
+    let link = |made: &Move| Some((made.input.envelope()?.src, made.actor));
+    if let Some(first @ (_, recipient)) = steps.iter().find_map(|step| link(&step.moves()[0])) {
+        steps.retain(|step| {
+            let made = &step.moves()[0];
+            link(made).map_or(made.actor == recipient && made.fault.is_some(), |own| {
+                own == first
+            })
         });
     }
 }

@@ -100,6 +100,19 @@ impl Handlers {
         early.map(|((actor, _), _)| *actor).collect()
     }
 
+    /// Whether every call so far allows the interchangeable servers of these settings.
+    pub(crate) fn are_symmetric(&self, settings: &Settings) -> bool {
+        let Cache {
+            values, reactions, ..
+        } = &mut *self.cache();
+        reactions.iter().all(|((actor, call), result)| {
+            result.as_ref().is_ok_and(|reaction| {
+                self.require_symmetry(settings, *actor, call, reaction, values)
+                    .is_ok()
+            })
+        })
+    }
+
     fn cache(&self) -> MutexGuard<'_, Cache> {
         self.cache.lock().expect("panics are caught")
     }

@@ -77,6 +77,15 @@ impl Step {
     }
 }
 
+impl Input {
+    pub(crate) fn envelope(&self) -> Option<&Envelope> {
+        match self {
+            Input::Receive(sent) | Input::ReceiveCopy(sent) | Input::Lose(sent) => Some(sent),
+            _ => None,
+        }
+    }
+}
+
 impl Move {
     pub(crate) fn new(actor: usize, input: Input) -> Self {
         Move {
