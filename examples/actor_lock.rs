@@ -321,11 +321,15 @@ fn system(options: Options) -> System<Node> {
         pausing.extend(servers.clone());
     }
     let pause = options.pause.map(|ticks| Limit::AtMost(ticks * TICK));
+    let unfenced = ["stale-overwrite", "lost-update"]
+        .into_iter()
+        .filter(|_| config.fencing != Fencing::Reads);
     System::new(TICK)
         .actors(Node::all(config, Id::vec_from(0..servers.end)))
         .pauses(pausing, options.pauses, pause.unwrap_or(Limit::Unlimited))
         .delay(options.delay * TICK)
         .events(move |seen| event(seen, config.lease * TICK))
+        .suggest_fix(unfenced, "Fence reads and writes: `--fencing reads`")
         .quorum(majority(servers.len()))
         .interchangeable(servers.clone().filter(|_| !options.lockstep))
         .lockstep(servers.filter(|_| options.lockstep))

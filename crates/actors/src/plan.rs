@@ -1,5 +1,6 @@
 //! A system with its properties and the limits of its search.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use fencepost_escape::printable;
@@ -22,6 +23,8 @@ pub(crate) struct Plan {
     pub(crate) machine: Machine,
     pub(crate) properties: Vec<Property>,
     pub(crate) skipped: Vec<String>,
+    /// The user's advice, by the name of the violated property.
+    pub(crate) repairs: BTreeMap<String, String>,
     pub(crate) tests_for_real_clock: bool,
     /// In megabytes.
     pub(crate) max_memory: Limit<usize>,
@@ -184,6 +187,7 @@ impl Plan {
             }
             taken.push(name);
         }
+        self.require_known(&Vec::from_iter(self.repairs.keys().cloned()))?;
         self.require_known(&self.skipped)
     }
 

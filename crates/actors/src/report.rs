@@ -7,7 +7,7 @@ use fencepost_escape::printable;
 use crate::error::Error;
 use crate::output::timeline::Timeline;
 use crate::output::wording::count;
-use crate::output::{assumptions, warnings};
+use crate::output::{assumptions, cause, warnings};
 use crate::plan::{PANIC, Plan, Property};
 use crate::search::findings::Findings;
 use crate::search::pass::{OnViolation, search};
@@ -63,17 +63,29 @@ pub(crate) struct Entry {
     pub(crate) execution: Option<Execution>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+impl Entry {
+    fn timeline(&self) -> Option<&str> {
+        Some(&self.execution.as_ref()?.timeline)
+    }
+}
+
+#[derive(Clone, Debug)]
 pub(crate) struct Execution {
     steps: usize,
     pub(crate) timeline: String,
+    /// The cause and the fix, if it is a counterexample.
+    explanation: String,
 }
 
 impl Execution {
-    pub(crate) fn new(plan: &Plan, path: &Path) -> Self {
+    pub(crate) fn new(plan: &Plan, path: &Path, violated: Option<&str>) -> Self {
+        let timeline = Timeline::replay(plan, path);
         Execution {
             steps: path.len() - 1,
-            timeline: Timeline::replay(plan, path).to_string(),
+            timeline: timeline.to_string(),
+            explanation: violated
+                .and_then(|name| cause::explain(&timeline, name))
+                .map_or(String::new(), |fields| format!("\n{fields}")),
         }
     }
 
@@ -83,7 +95,10 @@ impl Execution {
             _ => "What prevents a proof of",
         };
         let (names, steps) = (printable(&names.join(", ")), count(self.steps, "step"));
-        format!("{heading} {names} ({steps}):\n{}\n", self.timeline)
+        format!(
+            "{heading} {names} ({steps}):\n{}{}\n",
+            self.timeline, self.explanation
+        )
     }
 }
 
@@ -126,11 +141,12 @@ impl Report {
         let entries = decisions
             .into_iter()
             .map(|(name, (verdict, reason, path))| {
+                let violated = (verdict == Verdict::Violated).then_some(name);
                 let entry = Entry {
                     name: name.to_owned(),
                     verdict,
                     summary: format!("{verdict}: {}", printable(&reason)),
-                    execution: path.map(|path| Execution::new(plan, path)),
+                    execution: path.map(|path| Execution::new(plan, path, violated)),
                 };
                 (entry, path.cloned())
             });
@@ -228,7 +244,7 @@ impl Report {
         );
     }
 
-    fn has(&self, verdict: Verdict) -> bool {
+    pub(crate) fn has(&self, verdict: Verdict) -> bool {
         self.entries.iter().any(|it| it.verdict == verdict)
     }
 }
@@ -309,8 +325,9 @@ fn obstacle<'a>(
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, entry) in self.entries.iter().enumerate() {
-            let is_same =
-                |it: &Entry| (it.verdict, &it.execution) == (entry.verdict, &entry.execution);
+            let is_same = |other: &Entry| {
+                (other.verdict, other.timeline()) == (entry.verdict, entry.timeline())
+            };
             if let Some(execution) = &entry.execution
                 && entry.verdict != Verdict::Proved
                 && !self.entries[..index].iter().any(is_same)

@@ -3,16 +3,21 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::marker::PhantomData;
+use std::sync::Arc;
 
 use stateright::actor::Id;
 
+use crate::output::wording;
 use crate::semantics::reaction::Checkable;
+use crate::semantics::settings::Settings;
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
 /// A state of a [`System`](crate::System), as an invariant sees it. Compare only states of the same system.
 pub struct State<A> {
     pub(crate) world: World,
+    /// In the Explorer, which prints a state with `Debug`, these give the names and the times.
+    pub(crate) settings: Option<Arc<Settings>>,
     actor: PhantomData<fn() -> A>,
 }
 
@@ -20,6 +25,7 @@ impl<A: Checkable> State<A> {
     pub(crate) fn new(world: World) -> Self {
         State {
             world,
+            settings: None,
             actor: PhantomData,
         }
     }
@@ -45,7 +51,10 @@ impl<A: Checkable> State<A> {
 // Deriving these would require them of `A`.
 impl<A: Checkable> Clone for State<A> {
     fn clone(&self) -> Self {
-        State::new(self.world.clone())
+        State {
+            settings: self.settings.clone(),
+            ..State::new(self.world.clone())
+        }
     }
 }
 
@@ -65,6 +74,9 @@ impl<A> Hash for State<A> {
 
 impl<A> fmt::Debug for State<A> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.world.fmt(f)
+        match &self.settings {
+            Some(settings) => f.write_str(&wording::state(settings, &self.world)),
+            None => self.world.fmt(f),
+        }
     }
 }

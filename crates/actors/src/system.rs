@@ -1,6 +1,6 @@
 //! The builder of a system.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -66,6 +66,7 @@ impl<A: Checkable> System<A> {
             max_memory: Limit::AtMost(4096),
             properties: Vec::new(),
             skipped: Vec::new(),
+            repairs: BTreeMap::new(),
             max_states: Limit::AtMost(2_000_000),
             max_in_flight: 16,
             timeout: Limit::AtMost(Duration::from_secs(300)),
@@ -274,6 +275,18 @@ impl<A: Checkable> System<A> {
         self.plan.machine.has_conditions = true;
         self.plan.properties.push(property);
         self.plan.update_watchdogs();
+        self
+    }
+
+    /// Sets what the report gives as the `Fix` for these properties, in place of the usual repair.
+    pub fn suggest_fix<'a>(
+        mut self,
+        properties: impl IntoIterator<Item = &'a str>,
+        advice: &str,
+    ) -> Self {
+        for name in properties {
+            self.plan.repairs.insert(name.to_owned(), advice.to_owned());
+        }
         self
     }
 

@@ -1,6 +1,7 @@
 //! Shows a checked system in stateright's Explorer.
 
 use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use fencepost_escape::markup;
 use stateright::{Model, Path, Property};
@@ -95,7 +96,11 @@ impl<A: Checkable> Model for Viewer<A> {
     type Action = Action;
 
     fn init_states(&self) -> Vec<State<A>> {
-        self.system.init_states()
+        let mut states = self.system.init_states();
+        for state in &mut states {
+            state.settings = Some(Arc::new(self.system.plan.machine.settings.clone()));
+        }
+        states
     }
 
     fn actions(&self, state: &State<A>, actions: &mut Vec<Action>) {
@@ -103,7 +108,9 @@ impl<A: Checkable> Model for Viewer<A> {
     }
 
     fn next_state(&self, state: &State<A>, action: Action) -> Option<State<A>> {
-        self.system.next_state(state, action)
+        let mut next = self.system.next_state(state, action)?;
+        next.settings.clone_from(&state.settings);
+        Some(next)
     }
 
     /// The page fails without a property. This one ends the Explorer's own search at once.

@@ -8,6 +8,7 @@
 mod explorer;
 mod junit;
 mod memory;
+mod next;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -105,7 +106,10 @@ impl SearchOptions {
             .map_or(plan.max_memory, Limit::AtMost);
         let (report, paths) = Report::check(plan, |plan, names, path| {
             // If printing fails, it fails again for the verdicts below.
-            _ = print(&Execution::new(plan, path).with_heading(Verdict::Violated, names));
+            _ = print(
+                &Execution::new(plan, path, names.first().copied())
+                    .with_heading(Verdict::Violated, names),
+            );
         })?;
         print(&report.clone().without_counterexamples().to_string())?;
         Ok((report, paths))
@@ -153,7 +157,16 @@ fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Resu
         fs::write(&file, junit::xml(&suite, &result))
             .map_err(|error| Error(format!("cannot write {file:?}: {error}")))?;
     }
-    Ok(result?.exit_code())
+    let report = result?;
+    if report.has(Verdict::Violated) {
+        let words = env::args_os().map(|word| word.to_string_lossy().into_owned());
+        print(&format!(
+            "{:13}{}\n",
+            "Explore",
+            printable(&next::explore(words))
+        ))?;
+    }
+    Ok(report.exit_code())
 }
 
 fn explore<A: Checkable>(

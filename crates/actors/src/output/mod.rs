@@ -1,6 +1,8 @@
 //! Executions and assumptions, as text and drawings.
 
 pub(crate) mod assumptions;
+pub(crate) mod cause;
+mod columns;
 pub(crate) mod drawing;
 mod repeats;
 pub(crate) mod timeline;

@@ -1,12 +1,12 @@
 //! Replays an execution with absolute times.
 
-use std::fmt;
 use std::time::Duration;
 
 use fencepost_escape::printable;
 
 use super::repeats::{self, Repeat};
-use super::wording::{self, Made, actor_state, count, sentences};
+use super::wording::{self, Made, count, sentences};
+use crate::event::Event;
 use crate::plan::{Plan, Property};
 use crate::semantics::failure::Failure;
 use crate::semantics::ledger::Lease;
@@ -17,11 +17,23 @@ use crate::semantics::world::World;
 pub(crate) struct Timeline<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) rows: Vec<Row>,
-    world: World,
-    now: Duration,
+    /// Every move, including those of the rows that are folded.
+    pub(super) history: Vec<Record>,
+    /// When a lease has expired, and whose.
+    pub(super) expiries: Vec<(Duration, usize)>,
+    pub(super) world: World,
+    pub(super) now: Duration,
     /// The ticks that the last row stands for.
     idle_ticks: u32,
     violated: Vec<&'a str>,
+}
+
+pub(super) struct Record {
+    pub(super) time: Duration,
+    pub(super) made: Move,
+    pub(super) events: Vec<Event>,
+    /// Whether it receives a message that is older than the request for its sender's lease.
+    pub(super) predates_lease: bool,
 }
 
 pub(crate) struct Row {
@@ -32,7 +44,7 @@ pub(crate) struct Row {
     pub(crate) moves: Vec<Move>,
     /// The state after the row.
     pub(crate) world: World,
-    status: String,
+    pub(super) leases: String,
 }
 
 impl<'a> Timeline<'a> {
@@ -40,6 +52,8 @@ impl<'a> Timeline<'a> {
         let mut timeline = Timeline {
             plan,
             rows: Vec::new(),
+            history: Vec::new(),
+            expiries: Vec::new(),
             world: plan.machine.before_start(),
             now: Duration::ZERO,
             idle_ticks: 0,
@@ -83,6 +97,7 @@ impl<'a> Timeline<'a> {
                     1 => self.add(format!("{name}'s lease expires")),
                     servers => self.add(format!("{name}'s lease expires on {servers} servers")),
                 };
+                self.expiries.push((self.now, leases[0].client));
             }
         }
     }
@@ -94,6 +109,17 @@ impl<'a> Timeline<'a> {
             .machine
             .next_with(&self.world, step, &mut |next, events| {
                 made.push((next.clone(), events.to_vec()));
+                let network = &self.world.network;
+                let predates_lease = next.input.envelope().is_some_and(|sent| {
+                    let link = &network.messages[network.link(sent.src, next.actor)];
+                    link[sent.position].context.predates_lease
+                });
+                self.history.push(Record {
+                    time: self.now,
+                    made: next.clone(),
+                    events: events.to_vec(),
+                    predates_lease,
+                });
             });
         // A start is worth a row only if it is late, has events, crashes or fails.
         let failed = made.pop_if(|_| self.world.failure.is_some());
@@ -116,7 +142,7 @@ impl<'a> Timeline<'a> {
         }
     }
 
-    fn is_violated(&self, property: &Property) -> bool {
+    pub(super) fn is_violated(&self, property: &Property) -> bool {
         property.evidence(&self.plan.machine, &self.world) == Ok(Some(Evidence::Violated))
     }
 
@@ -139,7 +165,6 @@ impl<'a> Timeline<'a> {
         let row = self.add(text);
         row.is_violation = true;
         row.time.clear();
-        row.status.clear();
     }
 
     /// Replaces the repeats of a block by one row. The waits between its steps may differ.
@@ -184,12 +209,12 @@ impl<'a> Timeline<'a> {
             is_violation: false,
             moves: Vec::new(),
             world: self.world.clone(),
-            status: self.status(),
+            leases: self.leases(),
         });
         self.rows.last_mut().expect("a row was added")
     }
 
-    fn status(&self) -> String {
+    fn leases(&self) -> String {
         let names = &self.plan.machine.settings.names;
         let is_alike = |a: &Lease, b: &Lease| (a.client, a.ticks_left) == (b.client, b.ticks_left);
         let mut parts = Vec::new();
@@ -207,76 +232,14 @@ impl<'a> Timeline<'a> {
                 servers => format!("{name} until {end} (x{servers})"),
             });
         }
-        for (name, process) in names.iter().zip(&self.world.actors) {
-            if process.pause.is_some() {
-                parts.push(format!("{name} paused"));
-            } else if process.state.is_none()
-                && !process.is_unstarted
-                && self.world.failure.is_none()
-            {
-                parts.push(format!("{name} down"));
-            }
-        }
         parts.join(", ")
     }
 }
 
-fn time(since_start: Duration) -> String {
+pub(super) fn time(since_start: Duration) -> String {
     if since_start.is_zero() {
         "0s".to_owned()
     } else {
         format!("{since_start:?}")
-    }
-}
-
-impl fmt::Display for Timeline<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut lines = vec![["time", "step", "leases and pauses"]];
-        lines.extend(
-            self.rows
-                .iter()
-                .map(|row| [&*row.time, &row.text, &row.status]),
-        );
-        let width = lines
-            .iter()
-            .map(|it| it[1].chars().count())
-            .max()
-            .unwrap_or(0);
-        // One long message must not push every status off the screen.
-        let width = width.min(80);
-        let time_width = lines
-            .iter()
-            .map(|[time, ..]| time.chars().count())
-            .fold(0, usize::max);
-        for [time, text, status] in lines {
-            writeln!(
-                f,
-                "{}",
-                format!("{time:>time_width$}  {text:width$}  {status}").trim_end()
-            )?;
-        }
-        if self
-            .plan
-            .checked()
-            .any(|property| !property.is_built_in() && self.is_violated(property))
-        {
-            writeln!(f, "The actors' states at the end:")?;
-            for (name, process) in self
-                .plan
-                .machine
-                .settings
-                .names
-                .iter()
-                .zip(&self.world.actors)
-            {
-                let saved = process
-                    .storage
-                    .as_ref()
-                    .map(|saved| format!(", saved {saved:?}"));
-                let line = actor_state(name, process) + &saved.unwrap_or_default();
-                writeln!(f, "  {}", printable(&line))?;
-            }
-        }
-        Ok(())
     }
 }

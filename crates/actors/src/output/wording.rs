@@ -16,6 +16,20 @@ pub(crate) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
+/// Breaks a text between its words. A word that is too long gets a line of its own.
+pub(super) fn wrap(text: &str, width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + word.chars().count() < width => {
+                line.extend([" ", word]);
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines
+}
+
 pub(crate) fn step(settings: &Settings, step: &Step) -> String {
     if let Step::Wait(ticks) = step {
         return format!("time passes: {:?}", settings.duration(*ticks));
@@ -51,7 +65,7 @@ pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
     }
 }
 
-fn sentence(names: &[&str], (made, events): &Made) -> String {
+pub(super) fn sentence(names: &[&str], (made, events): &Made) -> String {
     let action = match &made.input {
         Input::Start => "starts".to_owned(),
         Input::Receive(it) => format!("receives {:?} from {}", it.msg, names[it.src]),

@@ -14,7 +14,7 @@ use super::pass::Pass;
 use super::precision::Precision;
 use crate::event::{Event, Observation};
 use crate::limit::Limit::Unlimited;
-use crate::plan::Plan;
+use crate::plan::{Plan, Property};
 use crate::semantics::enabled::{can_wait, enabled, starts};
 use crate::semantics::step::Step;
 use crate::semantics::value::hash;
@@ -204,6 +204,34 @@ fn compare_all(seeds: Range<u64>) {
         2 * compared > seeds.count(),
         "only {compared} systems were small enough"
     );
+}
+
+/// Without conditions, the search leaves out most pauses that keep messages back.
+#[test]
+#[ignore = "slow"]
+fn random_actors_agree_on_the_built_in_properties_alone() {
+    for seed in 0..40 {
+        let mut plan = random_system(seed).plan;
+        plan.properties.retain(Property::is_built_in);
+        plan.update_watchdogs();
+        plan.machine.has_conditions = false;
+        let can_pause = plan
+            .machine
+            .settings
+            .faults
+            .iter()
+            .any(|fault| fault.pauses(0));
+        if can_pause && let Some(expected) = search_ticks(&plan) {
+            let found = Pass::new(&plan, Precision::Merged, |_, _, _| {}).run();
+            for property in 0..expected.evidence.len() {
+                assert_eq!(
+                    found.confirmed.worst(property),
+                    expected.worst(property),
+                    "seed {seed}"
+                );
+            }
+        }
+    }
 }
 
 #[test]

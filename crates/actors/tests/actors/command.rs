@@ -93,6 +93,7 @@ fn a_printed_link_leads_to_the_drawing_of_the_violation() {
     explorer.wait().unwrap();
     for part in [
         "actor 0 restarts",
+        "\"state\":\"actor 0: 0\"",
         "\"properties\":", // The page needs this field.
         "^ violates &lt;up&gt;</text>",
         "<b>&lt;up&gt;</b> violated",

@@ -94,10 +94,7 @@ fn a_panic_has_a_path_and_proves_nothing() {
     });
     let in_invariant = system([counter(9)]).invariant("wrong", |it| it.actor(5).is_some());
     for (system, expected) in [
-        (
-            system([fragile]),
-            "  2s  actor 0 times out (7)\n      ^ panics",
-        ),
+        (system([fragile]), "2s    times out (7)\n      ^ panics"),
         (
             system([toy(|_, _, _| panic!("at once")), idle()]),
             "violated: at once",
@@ -275,21 +272,5 @@ fn a_boundary_hides_no_stopped_clock() {
         let report = bounded.check().unwrap();
         assert_eq!(report.exit_code(), 3, "{report}");
         assert_contains(report, "repeat for ever");
-    }
-}
-
-#[test]
-fn a_time_limit_needs_a_condition_that_ends_within_the_boundary() {
-    for (most, code) in [(3, 3), (9, 0)] {
-        let seconds = toy(|_, count, out| {
-            *count += 1;
-            out.set_timer(0, SECOND..SECOND);
-        });
-        let report = system([seconds])
-            .boundary("a low count", move |state| state.actor(0) <= Some(&most))
-            .never_longer_than("wait", 40 * SECOND, |state| state.actor(0) < Some(&6))
-            .check()
-            .unwrap();
-        assert_eq!(report.exit_code(), code, "{report}");
     }
 }

@@ -69,14 +69,15 @@ fn a_deadline_changes_the_state_in_a_pause_but_sends_only_afterwards() {
 
 #[test]
 #[ignore = "slow"]
-fn a_check_of_the_elapsed_time_differs_from_its_absence() {
+fn a_check_of_the_elapsed_time_does_not_protect_a_write() {
     let with = |check| {
         majority::system(1, check)
             .pauses([0, 1], 1, 11 * SECOND)
             .check()
             .unwrap()
     };
-    with(true).assert_passed();
+    assert_contains(with(true), "between a handler and its messages");
+    with(true).assert_violated("stale-overwrite");
     with(false).assert_violated("stale-overwrite");
 }
 
