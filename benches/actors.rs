@@ -86,6 +86,8 @@ fn check(system: &str) -> Fallible<()> {
         "refresh-bug" => _ = protocols::refresh::system(false).main(),
         "refresh-fix" => _ = protocols::refresh::system(true).main(),
         "redlock" => _ = protocols::majority::system(5, true).main(),
+        "stepdown" => _ = protocols::stepdown::system(9000).main(),
+        "shutdown" => _ = protocols::shutdown::system(3).main(),
         "untimed" => {
             _ = System::untimed()
                 .actors(voters)
@@ -145,6 +147,9 @@ fn main() -> Fallible<()> {
         ("election --tick 1ms", "Passed"),
         ("election --drift 1", "Passed"),
         ("election --renew-deadline 16s", "FAILED"),
+        ("election --renew-deadline 14900ms", "Passed"),
+        ("stepdown", "Passed"),
+        ("shutdown", "FAILED"),
         ("refresh-bug", "FAILED"),
         ("refresh-fix", "Passed"),
         ("redlock", "Passed"),

@@ -1,5 +1,6 @@
 //! Verdicts and state counts: the search engines against each other, stateright and SPIN.
 
+mod actors;
 mod against_stateright;
 mod cancellation;
 mod catalogue;

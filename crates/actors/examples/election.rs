@@ -157,3 +157,13 @@ fn the_longest_safe_renew_deadline_is_exact() {
     check("15700ms").assert_passed();
     check("15800ms").assert_violated("one-leader");
 }
+
+/// Only the rounds of the retries make this safe. Exact zones would need far more states.
+#[test]
+#[ignore = "slow"]
+fn a_narrow_margin_is_proved_with_merged_zones() {
+    let options = Options::parse_from(["", "--renew-deadline=14900ms"]);
+    let report = system(options).check().expect("a valid system");
+    report.assert_passed();
+    assert!(report.states().abs_diff(98_953) < 9_895, "{report}");
+}

@@ -11,3 +11,5 @@ mod reductions;
 mod search;
 mod time;
 mod toy;
+mod verdicts;
+mod work;

@@ -2,4 +2,6 @@
 
 pub(crate) mod majority;
 pub(crate) mod refresh;
+pub(crate) mod shutdown;
+pub(crate) mod stepdown;
 mod time;
