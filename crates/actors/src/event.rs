@@ -102,7 +102,7 @@ impl Event {
     /// `server` ends the lease of `client`, if it has one. A lease with a duration expires without this event.
     ///
     /// For a request, `client` is its sender, even if the server frees another client's lock: that client still relies
-    /// on its lease. A release that was sent before the request for a lease does not end that lease.
+    /// on its lease. A release does not end a lease that was requested after it was sent.
     pub fn release(server: Id, client: Id) -> Self {
         Self::new(server, client, Kind::Release)
     }

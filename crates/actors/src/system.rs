@@ -96,7 +96,7 @@ impl<A: Checkable> System<A> {
 
     /// Lets these actors start at any time or never, instead of together with the others.
     ///
-    /// Until then an actor is down, and misses the messages that arrive. A further call adds actors.
+    /// Until then an actor is down, and misses its messages. A further call adds actors.
     pub fn late_starts(mut self, actors: impl IntoIterator<Item = impl Into<Id>>) -> Self {
         let late = &mut self.plan.machine.settings.late_starters;
         *late = indices(late.iter().copied().chain(indices(actors)));
