@@ -137,9 +137,9 @@ fn the_sentence_names_the_outcome_that_a_fix_changes() {
 
 #[test]
 fn a_further_step_is_no_difference() {
-    let step = "if changed\n             look: store.read(token)\n  save:    store.write(token)";
-    let model = changed("save:    store.write(token)", step, "fenced = false");
-    let model = model.replacen("\n  if changed", "\n           if changed", 1);
+    let step = "if changed\n             look: store.read(token)\n    save:  store.write(token)";
+    let model = changed("save:  store.write(token)", step, "fenced = false");
+    let model = model.replacen("\n    if changed", "\n           if changed", 1);
     let same = replay(&model, "--variant unfenced --compare other");
     assert!(
         same.contains("to its end with the same outcomes, and stale-overwrite is still violated."),

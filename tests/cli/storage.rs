@@ -45,7 +45,7 @@ fn each_storage_gets_a_fix_that_it_offers_and_that_passes() {
 
 #[test]
 fn a_proof_with_the_token_says_where_to_get_it() {
-    let output = run("check redisson --storage sql --fencing reads");
+    let output = run("check redisson --storage sql --fencing reads --verbose");
     shows(&output, 0, &["token-order always", "lockAndGetToken()"]);
 }
 

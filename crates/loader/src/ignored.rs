@@ -37,7 +37,9 @@ impl IgnoredOption {
         let ignored = |pair: &[Vec<Override>; 2]| {
             let [one, other] = pair;
             let mut both = [(one, other), (other, one)].into_iter();
-            both.find_map(|(own, other)| IgnoredOption::at(file, variant, own, own.len() - 1, Some(other)))
+            both.find_map(|(own, other)| {
+                IgnoredOption::at(file, variant, own, own.len() - 1, Some(other))
+            })
         };
         match pairs
             .iter()
@@ -101,7 +103,8 @@ impl IgnoredOption {
             with.get("parameter")?.get(&changes.first()?.key)?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
         };
-        let [with, without] = [options, baseline.unwrap_or(&others)].map(|options| file.model(variant, options).ok());
+        let [with, without] =
+            [options, baseline.unwrap_or(&others)].map(|options| file.model(variant, options).ok());
         ignored(winners).filter(|_| {
             with.zip(without)
                 .is_some_and(|(one, other)| is_same(&one, &other))
