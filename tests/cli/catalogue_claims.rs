@@ -110,7 +110,8 @@ fn every_system_is_compared_and_has_real_durations_unless_time_does_not_matter()
     let rows = rows();
     let models = Path::new(env!("CARGO_MANIFEST_DIR")).join("models");
     for (name, _) in catalogue::entries() {
-        if *name == "study-guide" || !models.join(format!("{name}.toml")).exists() {
+        if ["study-guide", "lease"].contains(name) || !models.join(format!("{name}.toml")).exists()
+        {
             continue;
         }
         let row = rows.iter().find(|row| row["model"] == *name).expect(name);

@@ -309,7 +309,7 @@ fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
-        &["carried out twice"],
+        &["carried out twice", "A pause of up to 2 s safe"],
     );
     assert!(
         ["outside-call", "(line", "succeeds"]
@@ -324,7 +324,7 @@ fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
 fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
     for (options, code, phrase) in [
         (
-            "lease --storage s3 --set only-fault=late-request",
+            "lease --storage s3 --set only-fault=late-request --set network.store.under-way=1",
             1,
             "FAILED lost-update",
         ),
@@ -332,6 +332,16 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
             "lease --storage s3 --set only-fault=lost-answer --fencing if-match",
             0,
             "safe within the bounds",
+        ),
+        (
+            "lease --clients 1 --set only-fault=late-request --property duplicate-effect",
+            1,
+            "not safe",
+        ),
+        (
+            "lease --set pause=0s",
+            0,
+            "BUT it loses an update with a pause of any length",
         ),
         ("lease --set work=45s", 1, "For the lock: `--set ttl="),
         (
@@ -405,4 +415,21 @@ fn the_common_keys_read_durations_alike() {
         }
     }
     shows(&run("check k8s --storage s3"), 2, &["`kubernetes-lease`"]);
+}
+
+#[test]
+fn a_schedule_of_release_0_9_runs_on_the_work_of_the_library() {
+    let schedule = r#"model = "redisson"
+set = { "resource.storage" = "api" }
+path = [
+  "0s A/worker runs lock", "0s A/worker runs load", "0s A/worker runs save", "0s A pauses",
+  "10s A's renewal has waited 10 s", "30s A's lease expires",
+  "30s B/worker runs lock", "30s B/worker runs load", "30s B/worker runs save",
+]"#;
+    let directory = directory_with(&[("s.toml", schedule)]);
+    shows(
+        &run_in(&directory, "run s.toml"),
+        1,
+        &["calls the service again"],
+    );
 }

@@ -33,8 +33,9 @@ struct Extended {
 }
 
 impl Source {
-    pub(crate) fn extend(&mut self, procedure: &str, call: Span) {
-        let (own_length, code) = (self.code().len(), format!("{}\n{procedure}", self.code()));
+    /// `own` replaces the code, and has the same offsets.
+    pub(crate) fn extend(&mut self, own: &str, procedure: &str, call: Span) {
+        let (own_length, code) = (own.len(), format!("{own}\n{procedure}"));
         self.extended = Some(Arc::new(Extended {
             code,
             own_length,

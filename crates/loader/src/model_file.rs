@@ -410,7 +410,9 @@ impl ModelFile {
             self.variant(name)?.apply(document)?;
         }
         let settings = storage::table::settings(document, "set")?;
-        let mut all = [storage::default_pause(choice)].into_iter().chain(settings);
+        let mut all = [storage::single_fault::default_pause(choice)]
+            .into_iter()
+            .chain(settings);
         all.try_for_each(|entry| form::apply(document, &entry, variant::LAYER))
     }
 }

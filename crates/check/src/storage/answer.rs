@@ -3,6 +3,8 @@
 use fencepost_loader::{Override, SingleFault};
 use fencepost_semantics::property::PropertyId;
 
+use crate::plan::CheckPlan;
+
 /// It changes no verdict and no exit code.
 #[derive(Debug)]
 pub struct StorageAnswer {
@@ -18,8 +20,8 @@ pub struct StorageAnswer {
 #[derive(Debug)]
 pub struct StorageRow {
     pub fault: SingleFault,
-    /// The option that selects the fault.
-    pub option: Override,
+    /// The check with only that fault, if the lock has it.
+    pub plan: Option<CheckPlan>,
     pub as_it_is: Cell,
     pub with_rule: Option<Cell>,
 }

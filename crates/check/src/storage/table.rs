@@ -16,6 +16,8 @@ use crate::try_faults::with_settings;
 /// The limit of each cell.
 const STATES: usize = 400_000;
 
+const NO_DELAY: &str = "storage-delay=0";
+
 /// Gives a single configuration with a storage its [`StorageAnswer`].
 pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let base = &*check.plan;
@@ -38,7 +40,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         .enumerate()
         .map(|(index, (word, fault))| StorageRow {
             fault,
-            option: Override::new(SingleFault::KEY, word),
+            plan: cells.plan(&[], word),
             as_it_is: own[index],
             with_rule: fixed.map(|column| column[index]),
         });
@@ -62,11 +64,10 @@ struct Cells<'a> {
 impl Cells<'_> {
     fn plan(&self, settings: &[String], fault: &str) -> Option<CheckPlan> {
         let option = format!("{}={fault}", SingleFault::KEY);
-        let plan = with_settings(
-            self.base,
-            self.base.file()?,
-            &[settings, std::slice::from_ref(&option)].concat(),
-        );
+        let mut settings = [settings, std::slice::from_ref(&option)].concat();
+        // That finds most violations, in a fraction of the states.
+        settings.extend((fault == "late-request").then(|| "network.store.under-way=1".to_owned()));
+        let plan = with_settings(self.base, self.base.file()?, &settings);
         Some(
             plan.ok()?
                 .metered(&self.base.meter, Some(Purpose::Fault(option))),
@@ -76,7 +77,7 @@ impl Cells<'_> {
     fn column(&mut self, settings: &[String]) -> [Cell; SingleFault::ALL.len()] {
         // Late messages cover the other faults too.
         let alone = self
-            .plan(settings, "none")
+            .plan(&[settings, &[NO_DELAY.to_owned()]].concat(), "none")
             .and_then(|plan| alone::plan(&plan, true));
         let needs_no_lock = alone.is_some_and(|plan| self.check(plan) == Cell::Holds);
         SingleFault::ALL.map(|(word, fault)| {
@@ -98,7 +99,7 @@ impl Cells<'_> {
     }
 
     fn lock(&mut self, settings: &[String]) -> Cell {
-        let unfenced = [settings, &[format!("{FENCING}=off")]].concat();
+        let unfenced = [settings, &[format!("{FENCING}=off"), NO_DELAY.to_owned()]].concat();
         self.plan(&unfenced, "none")
             .map_or(Cell::NotModelled, |plan| {
                 let own = [Property::BeliefOverlap, Property::StuckLock].map(PropertyId::from);

@@ -38,7 +38,7 @@ pub(crate) fn select(code: &mut Code, chosen: Chosen) {
             match &mut item.node {
                 Item::State { fields, .. } => fields.retain(|field| field.name.node != "last-job"),
                 Item::Operation { params, .. } => {
-                    params.retain(|param| param.name.node != "job-id")
+                    params.retain(|param| param.name.node != "job-id");
                 }
                 _ => {}
             }

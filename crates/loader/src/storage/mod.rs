@@ -85,15 +85,6 @@ pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// One pause of any length, which outlasts every lease.
-pub(crate) fn default_pause(origin: &Entry) -> Entry {
-    let entries = vec![
-        derived(origin, "count", Value::Whole(1)),
-        derived(origin, "length", Value::Text("any".into())),
-    ];
-    derived(origin, "adversary.pauses", Value::Table(Table { entries }))
-}
-
 /// Reads `work`, `pause` and the storage's own keys alike. Any zero becomes 0.
 pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
     let (text, is_timed) = (entry.node.text(), root.get("time").is_some());

@@ -58,11 +58,23 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
     {
         text = text.replace(TIMEOUT, &timeout(root));
     }
-    if !code[at + NAME.len()..].starts_with('(') {
-        text = text.replace("(token: counter)", "").replace("(token)", "");
+    // The read itself evaluates the token. Copying it first would be a step of its own.
+    let rest = code[at + NAME.len()..]
+        .split(['\n', '#'])
+        .next()
+        .unwrap_or_default();
+    let (argument, mut own) = (rest.trim_end(), code.to_owned());
+    if argument.is_empty() || names(code).filter(|(_, name)| *name == NAME).count() == 1 {
+        text = text
+            .replace("(token: counter)", "")
+            .replace("(token)", argument);
+        own.replace_range(
+            at + NAME.len()..at + NAME.len() + argument.len(),
+            &" ".repeat(argument.len()),
+        );
     }
     if !defines("compute") {
-        text = text.replace("  if succeeds\n    compute\n", "");
+        text = text.replace("    compute\n", "");
     }
     let first = code
         .lines()
@@ -70,7 +82,7 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         .unwrap_or_default();
     let indent = &first[..first.len() - first.trim_start().len()];
     let text = String::from_iter(text.lines().map(|line| format!("{indent}{line}\n")));
-    source.extend(&text, at..at + NAME.len());
+    source.extend(&own, &text, at..at + NAME.len());
     true
 }
 

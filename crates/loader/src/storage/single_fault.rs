@@ -2,7 +2,7 @@
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
-use fencepost_document::node::{Entry, Node, Value};
+use fencepost_document::node::{Entry, Node, Table, Value};
 
 use super::table;
 use crate::settings::derived;
@@ -50,11 +50,6 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
         fault == SingleFault::Pause && known.key == "pauses" && is_on(&known.node)
     });
     retain(root.get_mut("clock"), &|_| false);
-    // The storage's own delay has its row.
-    retain(
-        root.get_mut("network").and_then(|all| all.get_mut("store")),
-        &|_| false,
-    );
     retain(root.get_mut("network"), &|known| {
         known.key == "delay" && known.node.text() != Some("any")
     });
@@ -62,7 +57,7 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
         derived(entry, key, value)
     });
     Ok(match fault {
-        SingleFault::Pause if !has_pauses => vec![set("adversary.pauses", Value::Whole(1))],
+        SingleFault::Pause if !has_pauses => vec![default_pause(entry)],
         SingleFault::None | SingleFault::Pause => Vec::new(),
         SingleFault::Crash => {
             let kinds = root.entries_of("client").iter();
@@ -78,7 +73,7 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
         SingleFault::LateRequest => {
             vec![
                 set("network.store.delay", any),
-                set("network.store.under-way", Value::Whole(1)),
+                set("network.store.under-way", Value::Whole(2)),
             ]
         }
         SingleFault::LostAnswer => vec![set("network.store.lost-answers", Value::Whole(1))],
@@ -93,4 +88,13 @@ fn retain(node: Option<&mut Node>, keeps: &dyn Fn(&Entry) -> bool) -> bool {
             .retain_mut(|entry| keeps(entry) || retain(Some(&mut entry.node), keeps));
         !table.entries.is_empty()
     })
+}
+
+/// One pause of any length, which outlasts every lease.
+pub(crate) fn default_pause(origin: &Entry) -> Entry {
+    let entries = vec![
+        derived(origin, "count", Value::Whole(1)),
+        derived(origin, "length", Value::Text("any".into())),
+    ];
+    derived(origin, "adversary.pauses", Value::Table(Table { entries }))
 }

@@ -83,6 +83,9 @@ fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
         Cell::Violates(id) if id == Property::StuckLock.into() => {
             "The lock can get stuck without any fault."
         }
+        Cell::Violates(id) if id != Property::BeliefOverlap.into() => {
+            "Even without a fault, the lock does not protect the work."
+        }
         Cell::Violates(_) if stalls => {
             "The lock lets two clients in without any fault, and the work can stop for ever."
         }

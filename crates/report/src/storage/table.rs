@@ -1,7 +1,7 @@
 //! What each single fault does to the data, as it is and with the best rule.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{Cell, CheckResult, Conclusion, StorageRow};
+use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_loader::{SingleFault, Storage, storage_of};
@@ -24,7 +24,7 @@ pub(crate) fn rule_in_words(rule: &str) -> &'static str {
 fn fault(check: &CheckResult, row: &StorageRow) -> String {
     match row.fault {
         SingleFault::None => "No fault",
-        SingleFault::Pause => return pause(check),
+        SingleFault::Pause => return pause(row.plan.as_ref().unwrap_or(check.plan())),
         SingleFault::Crash => "A crashed holder",
         SingleFault::LostRenewals => "Lost renewals",
         SingleFault::LateRequest => "A late request",
@@ -33,8 +33,8 @@ fn fault(check: &CheckResult, row: &StorageRow) -> String {
     .to_owned()
 }
 
-fn pause(check: &CheckResult) -> String {
-    let program = &check.plan().model.program;
+fn pause(plan: &CheckPlan) -> String {
+    let program = &plan.model.program;
     let lengths = program.adversary.pauses.iter().map(|rule| rule.length);
     let longest = lengths
         .collect::<Option<Vec<_>>>()
@@ -108,7 +108,7 @@ pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value
             "fault": fault(check, row),
             "as_it_is": cell(check, row.as_it_is),
             "with_rule": row.with_rule.map(|fixed| cell(check, fixed)),
-            "command": command(check, row, invocation),
+            "command": row.plan.as_ref().map(|_| command(check, row, invocation)),
         })
     });
     Some(json!({ "rule": answer.rule, "rows": Value::from_iter(rows) }))
@@ -116,10 +116,7 @@ pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value
 
 /// The check with only that fault.
 pub(crate) fn command(check: &CheckResult, row: &StorageRow, invocation: &Invocation) -> String {
-    let mut plan = check.plan().clone();
-    plan.overrides.retain(|own| own.key() != row.option.key());
-    plan.overrides.push(row.option.clone());
-    invocation.command("check", &plan, &[])
+    invocation.command("check", row.plan.as_ref().unwrap_or(check.plan()), &[])
 }
 
 /// For a pass, the first row with a harm, and "it pays twice with a crashed holder".
