@@ -42,7 +42,7 @@ use crate::resolve::{self, Input, Skipped};
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
-  fencepost check redisson --storage sql a known lock, and the storage that it protects
+  fencepost check lease --storage sql    a lock, and the storage that it protects
   fencepost check --fencing reads --clients any
   fencepost check --fencing reads --try-faults
   fencepost check                        every variant of the study guide

@@ -27,7 +27,7 @@ const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
         Some("duplicate-effect"),
         Some("--fencing idempotency-key"),
     ),
-    (1, LOST, Some("--fencing cas")),
+    (1, LOST, Some("--set locking=transaction --fencing cas")),
     (0, None, None),
     (0, LOST, Some("--fencing reads")),
 ];
@@ -56,7 +56,7 @@ fn the_suggested_checks_run() {
         for name in [harm.unwrap_or("lost-update"), "stuck-lock"] {
             let property = properties.iter().find(|it| it["name"] == name).expect(name);
             let verdict = property["verdict"].as_str().unwrap();
-            let expected = if harm == Some(name) {
+            let expected = if harm == Some(name) || line.contains("pooled=true") {
                 "violated"
             } else {
                 "proved"

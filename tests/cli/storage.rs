@@ -56,7 +56,7 @@ fn the_work_the_pause_and_the_delay_are_upper_bounds() {
     shows(
         &run(&format!("{base} pause=0")),
         0,
-        &["No faults were tried", "ttl=30s", "work=5s"],
+        &["passed without faults", "ttl=30s", "work=5s"],
     );
     for (settings, code) in [
         ("pause=20s", 0),
@@ -364,7 +364,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
 fn the_proof_without_the_lock_does_not_cover_a_model_that_touches_the_store() {
     let text = fencepost::catalogue::text("lease").unwrap();
     for meddling in [
-        "store.read\n    seen = store.read\n    if seen is not none\n      store.write(seen)",
+        "look: seen = store.read\n    if seen is not none\n      put: store.write(seen)",
         "loaded = none",
     ] {
         let text = text.replace(

@@ -33,7 +33,27 @@ impl Selection {
 
     /// Tries the storage's rules, the nearest variants, and then single flags and choices.
     pub(super) fn search(&mut self, own: &Configuration, assessor: &mut Assessor) {
-        self.try_changes(own, &[], switches::rules(&own.check.plan), assessor);
+        let repair = own
+            .check
+            .storage_answer
+            .iter()
+            .flat_map(|answer| &answer.repair);
+        let repair = Vec::from_iter(repair.map(|option| Change {
+            key: option.key().to_owned(),
+            value: Some(option.entry().node.value.written()),
+        }));
+        let mut rules = switches::rules(&own.check.plan);
+        // No other rule makes up for a broken lock either.
+        rules.truncate(if repair.is_empty() { rules.len() } else { 1 });
+        self.try_changes(own, &[], rules.clone(), assessor);
+        if !repair.is_empty()
+            && self
+                .best
+                .as_ref()
+                .is_some_and(|fix| !fix.effect.failing.is_empty())
+        {
+            self.try_changes(own, &repair, rules, assessor);
+        }
         for source in own.nearest_sources() {
             if self.best.is_none() {
                 self.try_variant(own, &source, assessor);

@@ -123,8 +123,8 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
             let change = fix
                 .candidate
                 .changes
-                .first()
-                .filter(|change| change.key == "store.fencing")?;
+                .iter()
+                .find(|change| change.key == "store.fencing")?;
             Some(change.value.as_ref()?.trim_matches('"'))
         }
         None => answer.rule.filter(|_| {
