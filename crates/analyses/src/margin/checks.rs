@@ -110,9 +110,6 @@ impl<E> Checker for Checks<'_, E> {
             self.extended.insert(value);
             return Ok(Probe::Passed);
         }
-        // The extension has reached a violation here, but no execution confirms that.
-        let is_beyond = self.likely_edge().is_some_and(|(safe, _)| value > safe);
-        self.separates_wakeups |= is_beyond && self.sketch.is_some() && !self.seems_violated(value);
         let pauses = self.longer_pauses();
         let Some(check) = self.search(plan, pauses).map_err(Some)? else {
             return Ok(Probe::Passed);
