@@ -390,6 +390,8 @@ fn a_write_returns_its_version_and_a_key_is_separate_from_its_job() {
     let api = super::format_6::model("cli/models/version-column")
         .replace("library/sql", "library/api")
         .replace("\"cas\"", "\"idempotency-key\"");
+    let as_job = api.replace("store.write(loaded)", "store.call(token)");
+    shows(&check_text(&as_job, &[]), 2, &["call-with-key(job, token)"]);
     for (key, code) in [("loaded", 0), ("token", 1)] {
         let call = format!("store.call-with-key(loaded, {key})\n  record:  store.record(loaded)");
         let text = api.replace("store.write(loaded)", &call);

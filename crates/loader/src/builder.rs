@@ -50,6 +50,7 @@ impl ModelBuilder {
         };
         model.check_marks().map_err(|error| vec![error])?;
         super::threads::check(&model)?;
+        model.check_jobs().map_err(|error| vec![error])?;
         model.check_handlers().map_err(|error| vec![error])?;
         let model = model.with_requirements(root).map_err(|error| vec![error])?;
         let model = model.with_accepted(root).map_err(|error| vec![error])?;
