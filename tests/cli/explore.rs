@@ -29,6 +29,15 @@ fn a_ui_directory_in_the_working_directory_is_not_served() {
 }
 
 #[test]
+fn the_address_to_open_stands_alone_before_the_others() {
+    let mut server = Server::start("study-guide");
+    // The server has taken its address from the first line.
+    assert_eq!(server.next_line(), "");
+    assert!(server.next_line().contains("you need no other address"));
+    assert!(server.printed_link("lost-update").contains("#/steps/0/"));
+}
+
+#[test]
 fn one_request_returns_a_whole_path() {
     let server = Server::start("study-guide");
     let response = request(server.addr, "GET", "/way/0/1");

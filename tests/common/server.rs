@@ -50,6 +50,11 @@ impl Server {
         }
     }
 
+    /// Reads the next line of the output.
+    pub(crate) fn next_line(&mut self) -> String {
+        self.lines.next().unwrap().unwrap()
+    }
+
     /// Reads the output up to this property's link to stateright's Explorer.
     pub(crate) fn printed_link(&mut self, property: &str) -> String {
         let mut lines = self.lines.by_ref().map(Result::unwrap);

@@ -7,7 +7,7 @@ use fencepost_search::Counterexample;
 use crate::address;
 use crate::options::ReportOptions;
 
-/// Links to both Explorer pages, and to the path of each of these properties.
+/// The address to open, set apart from those of the timeline page and of each property's path.
 #[must_use]
 pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
@@ -26,7 +26,8 @@ pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> Stri
 pub(crate) fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
     let mut text = format!(
-        "Open {} in a browser. Ctrl-C ends it.\n",
+        "Open {} in a browser. Ctrl-C ends it.\n\n\
+         That page leads to everything below, so you need no other address.\n",
         address::stateright_start(addr)
     );
     let links = |text: &mut String, page: usize| {
