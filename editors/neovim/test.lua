@@ -106,7 +106,7 @@ local function first_model(model)
   end
 end
 
--- The verdicts that the quick fix finds are those that the tutorial lists.
+-- The verdicts that the quick fix finds are those of the tutorial's finished file.
 local function second_model(model)
   open("second.toml", model:match("^(.*)%[variant.expect%]"))
   underlined({ "[[variant]]" })
@@ -147,9 +147,9 @@ end
 
 local ok, failure = xpcall(function()
   local tutorial = table.concat(vim.fn.readfile(vim.env.TUTORIAL), "\n")
-  local models = tutorial:gmatch("```toml\n(.-)```")
-  local first, second = models(), models()
-  first_model(first)
+  first_model(tutorial:match("```toml\n(.-)```"))
+  local finished = vim.fn.fnamemodify(vim.env.TUTORIAL, ":h:h") .. "/examples/second.toml"
+  local second = table.concat(vim.fn.readfile(finished), "\n") .. "\n"
   second_model(second)
   code_file(second)
   other_files()

@@ -10,9 +10,7 @@ use crate::process::{command, fencepost, wait};
 
 #[test]
 fn the_verdicts_that_it_adds_are_those_of_the_tutorial() {
-    let tutorial = fencepost_test_support::manual::page("docs/start/tutorial.md");
-    let model = tutorial.split("```toml\n").nth(2).unwrap();
-    let model = model.split("```").next().unwrap();
+    let model = fencepost_test_support::manual::page("docs/examples/second.toml");
     let (text, table) = model.rsplit_once("\n[variant.expect]").unwrap();
 
     let mut server = command(&["lsp", "--stdio"]);

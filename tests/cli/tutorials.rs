@@ -112,7 +112,10 @@ fn the_check_of_a_model_prints_what_its_tutorial_quotes() {
     for (name, (_, model)) in ["first.toml", "second.toml"].into_iter().zip(models) {
         fs::write(directory.path().join(name), model).unwrap();
     }
-    assert_eq!(follow(page, |line| shell(directory.path(), line)), [1, 0]);
+    let codes = follow(page, |line| shell(directory.path(), line));
+    assert_eq!(codes, [1, 0, 1]);
+    let second = fs::read_to_string(directory.path().join("second.toml")).unwrap();
+    assert!(manual::page("docs/examples/second.toml").starts_with(&second));
 }
 
 #[test]

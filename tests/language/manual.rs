@@ -78,7 +78,7 @@ fn name(text: &str) -> &str {
 
 /// The named sample, without its variants.
 fn sample(wanted: &str) -> String {
-    let text = blocks("toml").into_iter().find(|it| name(it) == wanted);
+    let text = models().into_iter().find(|it| name(it) == wanted);
     let text = text.unwrap_or_else(|| panic!("no sample named {wanted}"));
     text.split("[[variant]]").next().unwrap().to_owned()
 }
@@ -201,6 +201,20 @@ fn recipes_pass_and_fail_as_stated() {
         codes.push(code);
     }
     assert_eq!(codes, [0, 1, 0, 1, 0, 1, 0, 0, 0, 1, 0, 1]);
+}
+
+#[test]
+fn each_recipe_quotes_lines_of_its_model() {
+    let page = fencepost_test_support::manual::page("docs/guides/recipes.md");
+    let recipes = Vec::from_iter(page.split("From [`").skip(1));
+    assert_eq!(recipes.len(), 6);
+    for recipe in recipes {
+        let model = sample(recipe.split('.').next().unwrap());
+        let (_, quoted) = recipe.split_once("```text\n").unwrap();
+        for line in quoted.split_once("```").unwrap().0.lines() {
+            assert!(model.contains(line), "no {line:?} in\n{model}");
+        }
+    }
 }
 
 /// A model whose clients call each operation of this service in turn.

@@ -103,15 +103,12 @@ fn a_restart_chooses_volatile_values_again() {
     assert_eq!(restarts, 1);
 }
 
-/// The sample in the language reference.
+/// The example that the language reference links to.
 #[test]
 fn a_leftover_lock_file_violates_stuck_lock() {
-    let page = fencepost_test_support::manual::page("docs/reference/language.md");
-    let (_, sample) = page
-        .split_once("name    = \"left-over\"")
-        .expect("it is there");
+    let sample = fencepost_test_support::manual::page("docs/examples/left-over.toml");
     let (sample, _) = sample.split_once("[[variant]]").expect("its end");
-    let (_, found) = explored(&format!("name = \"left-over\"{sample}"));
+    let (_, found) = explored(sample);
     let violated: Vec<Property> = found
         .violations
         .keys()
