@@ -4,23 +4,49 @@ use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 use fencepost_test_support::manual;
 
-use crate::process::{command, run, stdout};
+use crate::process::{run, stdout};
+
+/// Runs a command of the README that fails, and looks for each paragraph of the next quotation.
+fn assert_is_quoted(line: &str) {
+    let (_, rest) = manual::page("README.md").split_once(line).unwrap();
+    let (_, quoted) = rest.split_once("```text\n").unwrap();
+    let (quoted, _) = quoted.split_once("```").unwrap();
+    let output = run(line);
+    let printed = stdout(&output);
+    assert_eq!(output.status.code(), Some(1), "{printed}");
+    for paragraph in quoted.split("\n\n") {
+        assert!(printed.contains(paragraph), "{printed}");
+    }
+}
 
 #[test]
 fn the_counterexample_is_quoted_exactly() {
-    let (_, quoted) = manual::page("README.md").split_once("```text\n").unwrap();
-    let (quoted, _) = quoted.split_once("```").unwrap();
-    let printed = stdout(&command(&["check", "--fencing", "off"]).output().unwrap());
-    for paragraph in quoted.split("\n\n") {
-        assert!(printed.contains(paragraph), "{printed}");
+    assert_is_quoted("check --fencing off");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_answer_for_a_storage_is_quoted_exactly() {
+    assert_is_quoted("check redis-single --storage sql --set ttl=30s --set work=45s");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_ways_in_exit_as_stated() {
+    let lines = manual::page("README.md").lines();
+    let rows = Vec::from_iter(lines.filter_map(|row| row.split_once("| `cargo run -- check ")));
+    assert_eq!(rows.len(), 2);
+    for (_, row) in rows {
+        let (arguments, claim) = row.split_once('`').unwrap();
+        let code = run(&format!("check {arguments}")).status.code().unwrap();
+        assert!(claim.contains(&format!("exits with {code} ")), "{row}");
     }
 }
 
 const LOST: Option<&str> = Some("lost-update");
 
 /// For each suggested check: its exit code, the harm that the README claims, and its fix.
-const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
-    (1, LOST, Some("--fencing cas")),
+const CLAIMS: [(i32, Option<&str>, Option<&str>); 4] = [
     (1, LOST, Some("--fencing if-match")),
     (
         1,
@@ -29,7 +55,6 @@ const CLAIMS: [(i32, Option<&str>, Option<&str>); 6] = [
     ),
     (1, LOST, Some("--set locking=transaction --fencing cas")),
     (0, None, None),
-    (0, LOST, Some("--fencing reads")),
 ];
 
 #[test]
@@ -44,9 +69,10 @@ fn the_suggested_checks_run() {
         let line = row.split('`').nth(1).unwrap();
         let output = run(&format!("{line} --format json"));
         assert_eq!(output.status.code(), Some(code), "{row}");
+        assert!(row.contains(&format!("| {code} |")), "{row}");
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         assert_eq!(report["runs"][0]["fix"]["options"].as_str(), fix, "{row}");
-        if let Some(fix) = fix.filter(|_| code == 1) {
+        if let Some(fix) = fix {
             assert!(
                 run(&format!("{line} {fix}")).status.success(),
                 "{line} {fix}"
