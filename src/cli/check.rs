@@ -32,11 +32,11 @@ use crate::resolve::{self, Input, Skipped};
 
 /// Check a model's properties over all schedules
 ///
-/// By default, checks every variant against the verdicts that its file expects. With --fencing, --clients,
-/// --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
+/// By default, checks every variant against the verdicts that its file expects. With --storage, --fencing,
+/// --clients, --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
 ///
-/// --property or the model's `require` selects the required properties. Without either, every violation fails
-/// except those that the report calls a note or tolerated.
+/// --property, the model's `require` or --storage selects the required properties. Otherwise every violation fails,
+/// except notes and those that the model or --accept accepts.
 #[derive(Args)]
 #[command(mut_arg("hosts", |it| it.hide(false)), mut_arg("process", |it| it.hide(false)))]
 #[command(after_help = "Examples:

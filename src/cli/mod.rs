@@ -52,13 +52,14 @@ use result::{CliError, CliResult};
                   a model, `test` runs real code against real servers under faults, and `audit` reads the \
                   logs of a real system.",
     after_help = "Examples:
-  fencepost check --fencing off    see a paused client corrupt the data
-  fencepost study                  check the claims of the study guide
-  fencepost models                 list the built-in models
-  fencepost check my-lock.toml     check your own model
-  fencepost test billing.toml      test an application
-  fencepost test -- python3 w.py   test a lock library through a worker
-  fencepost audit a.log b.log      look for two holders in logs
+  fencepost check --fencing off         see a paused client corrupt the data
+  fencepost check lease --storage sql   check a lock with your storage
+  fencepost study                       check the claims of the study guide
+  fencepost models                      list the built-in models
+  fencepost check my-lock.toml          check your own model
+  fencepost test billing.toml           test an application
+  fencepost test -- python3 w.py        test a lock library through a worker
+  fencepost audit a.log b.log           look for two holders in logs
 
 Exit codes: 0 every required property holds, or every expectation is met; 1 a property is \
                   violated or an expectation is not met; 2 invalid arguments or a model error; 3 a property is unknown, \
