@@ -82,15 +82,15 @@ fn copy_of(directory: &str) -> TempDir {
 #[ignore = "slow"]
 fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
-        ("guides/ci", &[0, 0, 1, 1][..]),
+        ("guides/ci", &[0, 0, 1][..]),
         ("guides/data", &[1]),
         ("guides/storage", &[1, 0, 0]),
         ("guides/threads", &[1, 0, 0, 2]),
         ("reference/audit", &[1, 1, 3, 0]),
         ("reference/defects", &[0]),
-        ("reference/properties", &[0, 1, 1, 1]),
+        ("reference/properties", &[1]),
         ("start/proved", &[0]),
-        ("start/start", &[1, 0, 0, 0]),
+        ("start/start", &[1, 0, 0]),
     ] {
         let (page, directory) = (
             manual::page(&format!("docs/{path}.md")),
@@ -116,6 +116,22 @@ fn the_check_of_a_model_prints_what_its_tutorial_quotes() {
     assert_eq!(codes, [1, 0, 1]);
     let second = fs::read_to_string(directory.path().join("second.toml")).unwrap();
     assert!(manual::page("docs/examples/second.toml").starts_with(&second));
+}
+
+#[test]
+fn the_ci_step_of_getting_started_fails_without_the_fix() {
+    let page = manual::page("docs/start/start.md");
+    let (_, section) = page.split_once("## Put it in CI").unwrap();
+    let model = first_block(section, "toml file=lock.toml");
+    let step = first_block(section, "console").lines().next().unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    for (rule, expected) in [("\"reads\"", 0), ("\"off\"", 1), ("\"on\"", 1)] {
+        let edited = model.replace("\"reads\"", rule);
+        fs::write(directory.path().join("lock.toml"), edited).unwrap();
+        let mut command = shell(directory.path(), step.trim_start_matches("$ "));
+        let (code, printed) = outcome(&command.output().unwrap());
+        assert_eq!(code, expected, "{printed}");
+    }
 }
 
 #[test]
