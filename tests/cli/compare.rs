@@ -84,19 +84,13 @@ fn counterexample<'a>(run: &'a Value, name: &str) -> &'a Value {
 }
 
 #[test]
-fn the_manual_quotes_the_real_sentences() {
+fn the_manual_quotes_the_real_sentence() {
     let page = manual::page("docs/reference/checking.md");
-    let quotes = Vec::from_iter(page.split("```text\nReplay").skip(1));
-    let commands = [
-        "check --fencing off",
-        "check study-guide --variant unfenced --compare ask",
-    ];
-    assert_eq!(quotes.len(), commands.len());
-    for (quote, command) in quotes.into_iter().zip(commands) {
-        assert!(page.contains(&format!("`{command}`")));
-        let text = stdout(&run(command));
-        assert!(text.contains(quote.split_once("```").unwrap().0), "{text}");
-    }
+    let (_, quote) = page.split_once("```text\nReplay").unwrap();
+    let command = "check study-guide --variant unfenced --compare ask";
+    assert!(page.contains(&format!("`{command}`")));
+    let text = stdout(&run(command));
+    assert!(text.contains(quote.split_once("```").unwrap().0), "{text}");
 }
 
 #[test]

@@ -161,13 +161,20 @@ fn a_store_that_is_never_written_is_no_fix() {
 }
 
 #[test]
-fn the_price_is_complete_and_the_manual_quotes_it() {
+fn the_manual_quotes_a_real_fix() {
     let page = manual::page("docs/reference/checking.md");
     let (_, quoted) = page.split_once("```text\nFix").unwrap();
     let (quoted, _) = quoted.split_once("```").unwrap();
-    assert!(quoted.contains("false-rejection") && quoted.contains("work-done"));
-    let text = stdout(&run("check kafka-leader --variant acks-of-the-leader"));
+    let text = stdout(&run("check --fencing on --property lost-update"));
     assert!(text.contains(quoted), "{text}");
+}
+
+#[test]
+fn the_price_is_complete() {
+    let fix = fix_of("check kafka-leader --variant acks-of-the-leader").unwrap();
+    for name in ["it violates false-rejection", "work-done"] {
+        assert!(fix.contains(name), "{fix}");
+    }
 }
 
 #[test]

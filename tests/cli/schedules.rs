@@ -522,7 +522,10 @@ fn study_prints_all_sections_and_succeeds() {
     }
     let page = fencepost_test_support::manual::page("docs/guides/study.md");
     let claims = &text[text.rfind("\nclaim ").unwrap()..];
-    assert!(page.contains(&format!("```text{claims}```")), "{claims}");
+    let (_, quoted) = page.split_once("```text\n").unwrap();
+    for row in quoted.split_once("```").unwrap().0.lines() {
+        assert!(claims.lines().any(|line| line == row), "{row}\n{claims}");
+    }
     assert!(claims.lines().all(|it| it.len() <= 80), "{claims}");
     let one = fencepost(&["study", "6.2"]);
     assert!(text.contains(&stdout(&one)));

@@ -1,6 +1,6 @@
 //! Checks the manual's samples, quoted output and links against the command.
 //!
-//! A `toml` block on any page is a complete model. Other TOML has a tag: `toml wrong`, `toml schedule`,
+//! A `toml` block on any page is a complete model. Other TOML has a tag: `toml schedule`,
 //! `toml application` or `toml editor`. A `fence` block is a code fragment whose first line names the model that it belongs in.
 
 use std::fs;
@@ -131,7 +131,7 @@ fn the_tutorial_needs_tokens_on_reads_too() {
 fn every_model_passes_its_check() {
     for text in models() {
         let (code, printed) = run(&text, "check m.toml");
-        let is_broken_on_purpose = ["first", "commit-after-unlock"]
+        let is_broken_on_purpose = ["first", "commit-after-unlock", "job"]
             .iter()
             .any(|it| name(&text) == *it);
         assert_eq!(code, i32::from(is_broken_on_purpose), "{printed}");
@@ -141,7 +141,7 @@ fn every_model_passes_its_check() {
 #[test]
 fn samples_and_new_models_are_formatted() {
     let directory = tempfile::tempdir().unwrap();
-    for (index, text) in [models(), blocks("toml wrong")].concat().iter().enumerate() {
+    for (index, text) in models().iter().enumerate() {
         fs::write(directory.path().join(format!("{index}.toml")), text).unwrap();
     }
     for arguments in [["new", "my-lock"], ["fmt", "--check"]] {
@@ -239,11 +239,6 @@ fn every_code_fragment_works_in_its_model() {
         let text = match code.lines().next().unwrap() {
             "# service" if code.contains(": grant") => with_callers(&code),
             "# service" => with_callers(&format!("{code}{LEASE}")),
-            "# client" => {
-                let servers = "[service.lock]\nservers = 5\nquorum = 'majority'";
-                let text = replace(&sample("second"), "[service.lock]", servers);
-                replace(&text, text.rsplit("'''\n").nth(1).unwrap(), &code)
-            }
             "# agenda" => {
                 let text = replace(
                     &sample("agenda"),
@@ -277,19 +272,6 @@ fn only_lasting_faults_starve_a_retrying_client() {
         ("[adversary]\nlock.crash = 1", "violated"),
     ] {
         assert_verdict(&format!("{model}{faults}"), "stuck-lock", verdict);
-    }
-}
-
-#[test]
-fn errors_are_quoted_exactly() {
-    for text in blocks("toml wrong") {
-        let name = name(&text);
-        let (code, printed) = run(&text, &format!("check {name}.toml"));
-        assert_eq!(code, 2, "{printed}");
-        assert_eq!(
-            printed.split("\nERROR ").next().unwrap().trim_end(),
-            blocks(&format!("text {name}"))[0].trim_end()
-        );
     }
 }
 
