@@ -432,6 +432,6 @@ path = [
     shows(
         &run_in(&directory, "run s.toml"),
         1,
-        &["calls the service again"],
+        &["service again", "<-- duplicate effect"],
     );
 }
