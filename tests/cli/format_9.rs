@@ -15,9 +15,13 @@ fn accepting(name: &str) -> String {
 
 #[test]
 fn no_proof_excuses_a_broken_fence_except_in_format_8() {
-    for (name, property, repair) in [
-        ("second-write", "false-rejection", "strict=false"),
-        ("zombie-append", "stale-overwrite", "records=true"),
+    let (lone, line) = (
+        "without a rival or a fault",
+        r#"accept = ["stale-overwrite"]"#,
+    );
+    for (name, property, repair, advice) in [
+        ("second-write", "false-rejection", "strict=false", lone),
+        ("zombie-append", "stale-overwrite", "records=true", line),
     ] {
         let text = named(name);
         let report = shows(&check_text(&text, &[]), 1, &[property, repair]);
@@ -30,7 +34,7 @@ fn no_proof_excuses_a_broken_fence_except_in_format_8() {
         shows(
             &check_text(&in_format(8, &text), &["--deny-warnings"]),
             0,
-            &["Format 9 would fail", &format!("accept = [\"{property}\"]")],
+            &["Format 9 would fail", advice],
         );
     }
     let strict = "check strict-two-writes --set adversary.pauses=none";
@@ -69,6 +73,9 @@ fn a_fix_accepts_no_refusal_that_a_lone_client_meets() {
         assert_eq!(fix.contains("--accept false-rejection"), accepts, "{fix}");
         let report = shows(&check_text(text, &["--fencing", "if-match-nonce"]), 1, &[]);
         assert_eq!(report.contains("accept ="), accepts, "{report}");
+        let older = check_text(&in_format(8, text), &["--fencing", "if-match-nonce"]);
+        let report = shows(&older, 0, &["Format 9 would fail"]);
+        assert_eq!(report.contains("unless the file had"), accepts, "{report}");
     }
 }
 
@@ -203,4 +210,28 @@ fn an_option_without_effect_names_the_key_that_wins() {
             &["`adversary.worker.pauses` wins"],
         );
     }
+}
+
+#[test]
+fn the_ttl_of_a_lock_without_expiry_has_no_effect() {
+    let text = named("version-column").replace("ttl = 8", "expiry = 'never'");
+    let directory = directory_with(&[("m.toml", &text)]);
+    for (line, code) in [
+        ("check m.toml --set lock.ttl=1 --deny-warnings", 1),
+        ("check m.toml --set service.lock.ttl=3", 0),
+        ("margin m.toml lock.ttl", 2),
+        ("sweep m.toml lock.ttl=1..3", 2),
+        ("check --set lock.expiry=never --set lock.ttl=3", 0),
+    ] {
+        let output = run_in(&directory, &format!("{line} --property lost-update"));
+        shows(&output, code, &["NO EFFECT, because `lock.expiry` wins"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_fix_that_makes_a_flag_irrelevant_causes_no_warning() {
+    let line = "check postgres-locks --storage sql --set pooled=true --deny-warnings";
+    let fixed = format!("{line} --set locking=transaction --fencing cas");
+    shows(&run(&fixed), 0, &["PASSED"]);
 }

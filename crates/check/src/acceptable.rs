@@ -13,7 +13,7 @@ use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
     let is_acceptable = |row: &PropertyResult| match row.id.built_in() {
         Some(Property::StaleOverwrite) => !has_blind_write(&check.plan.model.program),
-        Some(Property::FalseRejection) => needs_fault_or_rival(row),
+        Some(Property::FalseRejection) => !is_lone_refusal(row),
         _ => false,
     };
     let lost = check
@@ -26,14 +26,15 @@ pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
     defects.filter(|_| applies).map(|row| row.id).collect()
 }
 
-/// Judged by its cheapest counterexample.
-fn needs_fault_or_rival(row: &PropertyResult) -> bool {
-    row.trace().is_some_and(|trace| {
+/// Whether one client alone is refused without a fault, judged by the cheapest counterexample.
+pub fn is_lone_refusal(row: &PropertyResult) -> bool {
+    let needs_fault_or_rival = row.trace().is_some_and(|trace| {
         let seen = trace.steps.iter().flat_map(|step| &step.seen);
         let holders = BTreeSet::from_iter(seen.filter_map(|seen| match seen {
             Observation::Granted { client, .. } => Some(client),
             _ => None,
         }));
         trace.faults().total() > 0 || holders.len() > 1
-    })
+    });
+    row.id == Property::FalseRejection.into() && !needs_fault_or_rival
 }

@@ -44,7 +44,7 @@ mod try_faults;
 pub mod verdict_words;
 mod warnings;
 
-pub use acceptable::acceptable;
+pub use acceptable::{acceptable, is_lone_refusal};
 pub use advice::{Advice, Assessment, Candidate, CheckedFix};
 pub use budget::Budget;
 pub use clients::{AbstractionFailure, ClientScope};

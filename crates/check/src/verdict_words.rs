@@ -77,8 +77,12 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
         }
     }
     let impossible = (!impossible.is_empty()).then(|| joined(impossible, "and") + IMPOSSIBLE);
-    let others = (!others.is_empty()).then(|| joined(others, "and"));
-    Vec::from_iter(impossible.into_iter().chain(others)).join(", and ")
+    match (impossible, others.len()) {
+        (None, _) => joined(others, "and"),
+        (Some(impossible), 0) => impossible,
+        (Some(impossible), 1) => format!("{impossible}, and {}", others[0]),
+        (Some(impossible), _) => format!("{impossible}, {}", joined(others, "and")),
+    }
 }
 
 /// For a counterexample or a model error that no search in lockstep has found.

@@ -1,7 +1,7 @@
 //! Finds the options that have no effect, because another key wins or nothing reads them.
 
 use fencepost_document::SpecError;
-use fencepost_document::node::Node;
+use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
@@ -97,18 +97,28 @@ impl IgnoredOption {
             }
         }
         let changed = changes.first().map_or(option.key(), |change| &change.key);
+        let parameter = with.get("parameter").and_then(|all| all.get(changed));
         let winners = if is_fault(changed) {
             Some(rival_keys(&with, changed)).filter(|keys| !keys.is_empty())?
+        } else if let Some(expiry) = disabled_expiry(&with, changed) {
+            vec![expiry]
         } else {
-            with.get("parameter")?.get(&changes.first()?.key)?;
+            parameter.filter(|_| !changes.is_empty())?;
             replaced_uses(&file.changed(None, &[]).ok()?, &settings, changed)
         };
-        let [with, without] =
-            [options, baseline.unwrap_or(&others)].map(|options| file.model(variant, options).ok());
-        ignored(winners).filter(|_| {
-            with.zip(without)
-                .is_some_and(|(one, other)| is_same(&one, &other))
-        })
+        let agree = |one: &[Override], other: &[Override]| {
+            let models = file
+                .model(variant, one)
+                .ok()
+                .zip(file.model(variant, other).ok());
+            models.is_some_and(|(one, other)| is_same(&one, &other))
+        };
+        // A flag can name a circumstance, such as a pooler, that another option is meant to cure.
+        let is_flag = parameter
+            .is_some_and(|node| matches!(node.get("value").unwrap_or(node).value, Value::Flag(_)));
+        let is_cured = || is_flag && winners.is_empty() && !agree(&options[index..=index], &[]);
+        let has_no_effect = agree(options, baseline.unwrap_or(&others)) && !is_cured();
+        ignored(winners).filter(|_| has_no_effect)
     }
 
     /// "`pause` has NO EFFECT, because `adversary.worker.pauses` wins".
@@ -148,6 +158,14 @@ fn is_same(one: &Model, other: &Model) -> bool {
         && one.accepted == other.accepted
         && broken_limits(one).len() == broken_limits(other).len()
         && one.rounded == other.rounded
+}
+
+/// For the `ttl` of a lock from the library, the key that keeps its leases from expiring.
+fn disabled_expiry(root: &Node, key: &str) -> Option<String> {
+    let expiry = format!("{}.expiry", key.strip_suffix(".ttl")?);
+    let mut all = leaves(root).into_iter();
+    all.any(|(other, node)| other == expiry && node.text() == Some("never"))
+        .then_some(expiry)
 }
 
 /// The keys that set the same fault to another value for some of the same targets, as

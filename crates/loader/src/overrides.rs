@@ -460,10 +460,8 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let meanings = entries(root, "parameter")
         .filter(|known| !(has_storage && storage::table::replaces(root, &known.key)))
         .map(|known| (&*known.key, comments::beside(&known.key_place)))
-        .chain(has_storage.then_some((
-            storage::DELAY,
-            "the longest delay of a message to or from the storage",
-        )))
+        .filter(|(key, _)| !(has_storage && storage::KEYS.iter().any(|(common, _)| common == key)))
+        .chain(storage::KEYS.into_iter().filter(|_| has_storage))
         .filter(|(_, meaning)| !meaning.is_empty())
         .map(|(key, meaning)| format!("`{key}`: {meaning}"));
     meanings

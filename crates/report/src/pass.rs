@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harmless,
+    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harmless, is_lone_refusal,
 };
 use fencepost_document::duration;
 use fencepost_document::wording::joined;
@@ -29,17 +29,7 @@ pub(super) fn result(check: &CheckResult) -> String {
             .min_by_key(|row| row.id != Property::LostUpdate.into())
             .and_then(|row| why_it_passes(check, row)),
     );
-    let is_inferred = |row: &&PropertyResult| {
-        !row.plan.accepts(row.id) && (row.status == Status::Finding || is_harmless(check, row.id))
-    };
-    let inferred = tolerated(check).into_iter().filter(is_inferred);
-    let inferred = Vec::from_iter(inferred.map(|row| row.id));
-    if !inferred.is_empty() {
-        let line = accept::line(check, &inferred);
-        sentences.push(format!(
-            "Format 9 would fail this check, unless the file had `{line}`."
-        ));
-    }
+    sentences.extend(in_format_9(check));
     let undecided = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
@@ -53,6 +43,26 @@ pub(super) fn result(check: &CheckResult) -> String {
         sentences.extend((!items.is_empty()).then(|| format!("{label}: {}.", items.join(", "))));
     }
     sentences.join(" ")
+}
+
+/// For an older file that passes by a rule which format 9 lacks.
+fn in_format_9(check: &CheckResult) -> Option<String> {
+    let mut inferred = tolerated(check);
+    inferred.retain(|row| {
+        !row.plan.accepts(row.id) && (row.status == Status::Finding || is_harmless(check, row.id))
+    });
+    let ids = Vec::from_iter(inferred.iter().map(|row| row.id));
+    let condition = if inferred.iter().any(|row| is_lone_refusal(row)) {
+        "because a client is refused without a rival or a fault".to_owned()
+    } else if check
+        .rows()
+        .any(|row| changed_meaning::label(row).is_some())
+    {
+        "as the first line says".to_owned()
+    } else {
+        format!("unless the file had `{}`", accept::line(check, &ids))
+    };
+    (!ids.is_empty()).then(|| format!("Format 9 would fail this check, {condition}."))
 }
 
 /// "faults" or "pauses", if the check passes without any.
@@ -156,7 +166,13 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     }
     let reason = match (row.status, model.fencing()) {
         _ if row.status == Status::Good || row.waiver.is_some() => return None,
-        _ if row.plan.accepts(id) => format!("the model accepts {id}"),
+        _ if row.plan.accepts(id) => {
+            let accepted = tolerated(check)
+                .into_iter()
+                .filter(|other| row.plan.accepts(other.id));
+            let names = accepted.map(PropertyResult::name).collect();
+            format!("the model accepts {}", joined(names, "and"))
+        }
         (Status::Finding, Some(Fencing::Cas)) => {
             "`--fencing cas` only claims to stop lost updates".to_owned()
         }

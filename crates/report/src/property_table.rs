@@ -193,8 +193,8 @@ fn brief_meaning(row: &PropertyResult) -> String {
     };
     match row.status {
         Status::Note if row.is_warning() => text + " (warning)",
-        Status::Note => text + " (note)",
-        Status::Finding => text + " (tolerated)",
+        Status::Note if !matches!(row.verdict, Verdict::Violated(_)) => text + " (note)",
+        Status::Note | Status::Finding => text + " (tolerated)",
         _ => text,
     }
 }

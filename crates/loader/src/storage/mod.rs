@@ -29,6 +29,24 @@ pub const STORAGE: &str = "resource.storage";
 pub(crate) const DELAY: &str = "storage-delay";
 pub(crate) const DELAY_IN_FULL: &str = "network.store.delay";
 
+/// The keys that every lock has with a storage, and their meanings.
+pub(crate) const KEYS: [(&str, &str); 5] = [
+    ("work", "the longest time between the read and the write"),
+    ("pause", "the longest pause"),
+    (
+        DELAY,
+        "the longest delay of a message to or from the storage",
+    ),
+    (
+        procedure::TIMEOUT,
+        "the longest wait for the answer to a write",
+    ),
+    (
+        single_fault::SingleFault::KEY,
+        "a row of the table of faults, in place of the model's faults",
+    ),
+];
+
 /// The service of the component.
 pub(crate) const SERVICE: &str = "store";
 

@@ -21,8 +21,8 @@ const INTRODUCTION: &str = "## Choosing a lock\n\n\
 const STORAGES: &str = "## Your lock with your storage\n\n\
     ```sh\nfencepost check LOCK --storage sql --fencing cas\n```\n\n\
     These are the [rules](../docs/guides/storage.md) with which a check passes: the client as it \
-    ships, with one pause. Every other rule fails, `off` included, or needs a token that the lock \
-    lacks.\n\n| Lock | `sql` | `s3` | `api` |\n|---|---|---|---|\n";
+    ships, with one pause and its model's other faults. Every other rule fails, `off` included, \
+    or needs a token that the lock lacks.\n\n| Lock | `sql` | `s3` | `api` |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

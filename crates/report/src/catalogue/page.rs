@@ -111,7 +111,11 @@ fn with_storage(model: &ModelFile) -> String {
         return String::new();
     }
     let command = format!("fencepost check {} --storage sql", model.name);
-    format!("Check it with [your storage](../docs/guides/storage.md): `{command}`\n\n")
+    format!(
+        "Check it with [your storage](../docs/guides/storage.md): `{command}`\n\n\
+         A [rule of the storage](README.md#your-lock-with-your-storage), such as a version column, \
+         protects the data whatever this lock does.\n\n"
+    )
 }
 
 fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
