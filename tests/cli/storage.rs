@@ -306,6 +306,8 @@ fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
         0,
         &["::notice", "--fencing idempotency-key"],
     );
+    let junit = run(&format!("{command} --format junit"));
+    shows(&junit, 0, &["notice: The check passes, but it pays twice"]);
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
@@ -344,6 +346,23 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
             "BUT it loses an update with a pause of any length",
         ),
         ("lease --set work=45s", 1, "For the lock: `--set ttl="),
+        (
+            "lease --set pause=0 --set storage-delay=20s",
+            1,
+            "For the lock: `--set ttl=",
+        ),
+        ("lease --set work=any", 1, "For the lock: `--set renew="),
+        (
+            "lease --fencing issued --set network.store.duplicates=1 --set storage-delay=1s \
+             --property duplicate-effect",
+            0,
+            "PASSED",
+        ),
+        (
+            "kubernetes-lease --storage sql --set pause=2s",
+            0,
+            "--set 'only-fault=late-request'",
+        ),
         (
             "postgres-locks --storage sql --set pooled=true --fencing cas",
             1,

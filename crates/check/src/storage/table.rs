@@ -18,6 +18,10 @@ const STATES: usize = 400_000;
 
 const NO_DELAY: &str = "storage-delay=0";
 
+/// This shows most harms of a late request, in a fraction of the states. It proves nothing, because
+/// no write can then overtake the same client's last.
+const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
+
 /// Gives a single configuration with a storage its [`StorageAnswer`].
 pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let base = &*check.plan;
@@ -26,26 +30,38 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         return;
     };
     let mut cells = Cells { base, session };
-    let (own, work) = (cells.column(&[]), work_of(&base.model));
-    let has_harm = own.iter().any(|cell| matches!(cell, Cell::Violates(_)));
+    let (mut own, work) = (cells.column(&[]), work_of(&base.model));
+    // The check of one row has no limit on its states.
+    let violated = |id: &PropertyId| {
+        let row = check.properties.get(id);
+        row.is_some_and(|row| Assessment::of(row, false) == Assessment::Violated)
+    };
+    let harm = harms(&base.model).into_iter().find(violated);
+    let last = base.overrides.last().map(Override::argument);
+    for (row, (word, _)) in own.iter_mut().zip(SingleFault::ALL) {
+        if let Some(harm) = harm.filter(|_| last == Some(only(word))) {
+            row.as_it_is = Cell::Violates(harm);
+        }
+    }
+    let has_harm = own
+        .iter()
+        .any(|row| matches!(row.as_it_is, Cell::Violates(_)));
     let rule = Some(storage.rules()[1])
         .filter(|best| has_harm && work.is_none_or(|work| work.rule != *best));
-    let fixed = rule.map(|rule| cells.column(&[format!("{FENCING}={rule}")]));
+    if let Some(rule) = rule {
+        for (row, fixed) in own
+            .iter_mut()
+            .zip(cells.column(&[format!("{FENCING}={rule}")]))
+        {
+            row.with_rule = Some(fixed.as_it_is);
+        }
+    }
     let lock = cells.lock(&[]);
     let mut repairs = work.iter().flat_map(|work| &work.repairs);
     let repair =
         repairs.find(|set| matches!(lock, Cell::Violates(_)) && cells.lock(set) == Cell::Holds);
-    let rows = SingleFault::ALL
-        .into_iter()
-        .enumerate()
-        .map(|(index, (word, fault))| StorageRow {
-            fault,
-            plan: cells.plan(&[], word),
-            as_it_is: own[index],
-            with_rule: fixed.map(|column| column[index]),
-        });
     check.storage_answer = Some(StorageAnswer {
-        rows: rows.collect(),
+        rows: own.into(),
         rule,
         lock,
         repair: repair
@@ -61,46 +77,53 @@ struct Cells<'a> {
     session: &'a mut Session,
 }
 
+fn only(fault: &str) -> String {
+    format!("{}={fault}", SingleFault::KEY)
+}
+
 impl Cells<'_> {
-    fn plan(&self, settings: &[String], fault: &str) -> Option<CheckPlan> {
-        let option = format!("{}={fault}", SingleFault::KEY);
-        let mut settings = [settings, std::slice::from_ref(&option)].concat();
-        // That finds most violations, in a fraction of the states.
-        settings.extend((fault == "late-request").then(|| "network.store.under-way=1".to_owned()));
-        let plan = with_settings(self.base, self.base.file()?, &settings);
-        Some(
-            plan.ok()?
-                .metered(&self.base.meter, Some(Purpose::Fault(option))),
-        )
+    /// `later` settings apply to the fault itself.
+    fn plan(&self, settings: &[String], fault: &str, later: Option<&str>) -> Option<CheckPlan> {
+        let mut settings = [settings, &[only(fault)]].concat();
+        settings.extend(later.map(str::to_owned));
+        let plan = with_settings(self.base, self.base.file()?, &settings).ok()?;
+        Some(plan.metered(&self.base.meter, Some(Purpose::Fault(only(fault)))))
     }
 
-    fn column(&mut self, settings: &[String]) -> [Cell; SingleFault::ALL.len()] {
+    fn column(&mut self, settings: &[String]) -> [StorageRow; SingleFault::ALL.len()] {
         // Late messages cover the other faults too.
         let alone = self
-            .plan(&[settings, &[NO_DELAY.to_owned()]].concat(), "none")
+            .plan(&[settings, &[NO_DELAY.to_owned()]].concat(), "none", None)
             .and_then(|plan| alone::plan(&plan, true));
         let needs_no_lock = alone.is_some_and(|plan| self.check(plan) == Cell::Holds);
         SingleFault::ALL.map(|(word, fault)| {
-            if needs_no_lock {
-                return Cell::Holds;
-            }
-            let Some(plan) = self.plan(settings, word) else {
-                return Cell::NotModelled;
+            let mut row = |later| {
+                let plan = self.plan(settings, word, later);
+                let as_it_is = match &plan {
+                    _ if needs_no_lock => Cell::Holds,
+                    None => Cell::NotModelled,
+                    Some(plan) => self.check(CheckPlan {
+                        properties: harms(&plan.model),
+                        ..plan.clone()
+                    }),
+                };
+                StorageRow {
+                    fault,
+                    plan,
+                    as_it_is,
+                    with_rule: None,
+                }
             };
-            match self.check(CheckPlan {
-                properties: harms(&plan.model),
-                ..plan
-            }) {
-                // With one message in flight, no write can overtake the same client's last.
-                Cell::Holds if fault == SingleFault::LateRequest => Cell::Undecided,
-                cell => cell,
-            }
+            let probe = (fault == SingleFault::LateRequest).then(|| row(Some(ONE_IN_FLIGHT)));
+            probe
+                .filter(|probe| matches!(probe.as_it_is, Cell::Violates(_)))
+                .unwrap_or_else(|| row(None))
         })
     }
 
     fn lock(&mut self, settings: &[String]) -> Cell {
-        let unfenced = [settings, &[format!("{FENCING}=off"), NO_DELAY.to_owned()]].concat();
-        self.plan(&unfenced, "none")
+        let unfenced = [settings, &[format!("{FENCING}=off")]].concat();
+        self.plan(&unfenced, "none", None)
             .map_or(Cell::NotModelled, |plan| {
                 let own = [Property::BeliefOverlap, Property::StuckLock].map(PropertyId::from);
                 let mut properties = [&harms(&plan.model)[..], &own].concat();

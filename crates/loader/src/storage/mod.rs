@@ -146,10 +146,9 @@ pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
     };
     let longer = table::text(root, "lease").and_then(|lease| {
         let work = length(table::parameter_for(root, "work").unwrap_or("work"))?;
-        Some(vec![format!(
-            "{lease}={}",
-            duration::literal(2 * work.max(length(lease)?))
-        )])
+        let longest = work.max(length(lease)?);
+        let setting = |factor| format!("{lease}={}", duration::literal(factor * longest));
+        Some([2, 4].map(|factor| vec![setting(factor)]))
     });
     let stated = table::settings(root, "repair")
         .unwrap_or_default()
@@ -163,6 +162,7 @@ pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
     });
     longer
         .into_iter()
+        .flatten()
         .chain([stated.collect()])
         .filter(|all| !all.is_empty())
         .collect()

@@ -45,14 +45,9 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         workflow_command("notice", variant_place(&row.plan), &title, &message, base)
     });
     let cautions = checks.iter().filter_map(|check| {
-        let (row, harm) = storage::table::caution(check)?;
-        let fix = storage::closing::rule(check, check.storage_answer()?).unwrap_or_default();
-        let command = storage::table::command(check, row, invocation);
-        let message = with_command(
-            &format!("The check passes, but {harm}. {fix}"),
-            Some(&command),
-        );
-        let title = title(check.plan(), "another fault harms the data");
+        let notice = storage::closing::notice(check, invocation)?;
+        let message = with_command(&notice.message, Some(&notice.command));
+        let title = title(check.plan(), notice.title);
         Some(workflow_command(
             "notice",
             variant_place(check.plan()),

@@ -89,6 +89,12 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
                 Outcome::Passed(format!("notice: {message}\n")),
             )
         }));
+        cases.extend(
+            crate::storage::closing::notice(check, invocation).map(|notice| {
+                let text = format!("notice: {}\n{}\n", notice.message, notice.command);
+                of_model(check, notice.title, Outcome::Passed(text))
+            }),
+        );
     }
     for check in checks {
         cases.extend(empty_check(check).map(|it| of_model(check, "model", it)));

@@ -4,8 +4,9 @@ use fencepost_check::prelude::*;
 use fencepost_check::{
     Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, WithoutLock,
 };
-use fencepost_loader::{Override, work_of};
-use fencepost_semantics::property::Property;
+use fencepost_loader::{Override, Storage, storage_of, work_of};
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use super::table::{self, caution, rule_in_words};
 use crate::block::Block;
@@ -68,10 +69,11 @@ fn data(check: &CheckResult) -> String {
     match caution(check) {
         _ if !is_proved => "Whether the data is safe is not decided.".to_owned(),
         Some((_, harm)) => format!("The data is safe only with the configured faults: {harm}."),
-        None => format!(
-            "The data is safe {}.",
-            whatever_the_lock(check.without_lock())
-        ),
+        None => {
+            let doubt = table::doubt(check).map(|(_, fault)| format!(" Not decided: {fault}."));
+            let extent = whatever_the_lock(check.without_lock());
+            format!("The data is safe {extent}.{}", doubt.unwrap_or_default())
+        }
     }
 }
 
@@ -160,16 +162,50 @@ pub(crate) fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String
             None if fix.effect.worse.iter().any(is_open) => {
                 "; run it to check progress.".to_owned()
             }
-            None => ".".to_owned(),
+            None => {
+                at_bound(check).map_or(".".to_owned(), |id| format!(", but {id} may stay unknown."))
+            }
         };
     }
     Some(text + &instruction(check, "store.fencing", rule))
 }
 
+/// A required property that a bound keeps from being proved.
+fn at_bound(check: &CheckResult) -> Option<PropertyId> {
+    let row = check.rows().find(|row| {
+        row.plan.model.requires(row.id)
+            && matches!(row.verdict, Verdict::Unknown(Undecided::Cutoff(_)))
+    });
+    row.map(|row| row.id)
+}
+
+/// For the formats of CI, if the check passes and a row of the table has a harm.
+pub(crate) fn notice(check: &CheckResult, invocation: &Invocation) -> Option<Notice> {
+    let (row, harm) = caution(check)?;
+    let fix = rule(check, check.storage_answer()?).unwrap_or_default();
+    Some(Notice {
+        title: "another fault harms the data",
+        message: format!("The check passes, but {harm}. {fix}"),
+        command: table::command(check, row, invocation),
+    })
+}
+
+pub(crate) struct Notice {
+    pub title: &'static str,
+    pub message: String,
+    pub command: String,
+}
+
 fn storage_bounds(check: &CheckResult) -> String {
-    let timeout =
-        work_of(&check.plan().model).map(|work| format!("storage-timeout={}; ", work.timeout));
-    timeout.unwrap_or_default() + "in the table, at most 2 late messages per client"
+    let model = &check.plan().model;
+    let work = work_of(model).map(|work| {
+        let retry = match storage_of(model) {
+            Some(Storage::Api) => "",
+            _ => "a retried job first looks for its own write; ",
+        };
+        format!("{retry}storage-timeout={}; ", work.timeout)
+    });
+    work.unwrap_or_default() + "in the table, at most 2 late messages per client"
 }
 
 fn scope(check: &CheckResult) -> String {
@@ -190,7 +226,8 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<V
     let answer = check
         .storage_answer()
         .filter(|_| check.conclusion() != Conclusion::Unknown)?;
-    let harm = caution(check).map(|(row, _)| table::command(check, row, invocation));
+    let row = caution(check).or_else(|| table::doubt(check));
+    let harm = row.map(|(row, _)| table::command(check, row, invocation));
     let own = work_of(&check.plan().model)
         .map(|work| &*work.rule)
         .filter(|rule| *rule != "off");

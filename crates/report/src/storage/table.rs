@@ -119,20 +119,22 @@ pub(crate) fn command(check: &CheckResult, row: &StorageRow, invocation: &Invoca
     invocation.command("check", row.plan.as_ref().unwrap_or(check.plan()), &[])
 }
 
+fn first_row(check: &CheckResult, is_wanted: impl Fn(Cell) -> bool) -> Option<&StorageRow> {
+    let answer = check
+        .storage_answer()
+        .filter(|_| check.conclusion() == Conclusion::Holds)?;
+    answer.rows.iter().find(|row| is_wanted(row.as_it_is))
+}
+
 /// For a pass, the first row with a harm, and "it pays twice with a crashed holder".
 pub(crate) fn caution(check: &CheckResult) -> Option<(&StorageRow, String)> {
-    let mut rows = check
-        .storage_answer()
-        .filter(|_| check.conclusion() == Conclusion::Holds)?
-        .rows
-        .iter();
-    let row = rows.find(|row| matches!(row.as_it_is, Cell::Violates(_)))?;
-    Some((
-        row,
-        format!(
-            "it {} with {}",
-            cell(check, row.as_it_is),
-            fault(check, row).to_lowercase()
-        ),
-    ))
+    let row = first_row(check, |cell| matches!(cell, Cell::Violates(_)))?;
+    let (harm, fault) = (cell(check, row.as_it_is), fault(check, row).to_lowercase());
+    Some((row, format!("it {harm} with {fault}")))
+}
+
+/// For a pass, the first row that is undecided, and "a late request".
+pub(crate) fn doubt(check: &CheckResult) -> Option<(&StorageRow, String)> {
+    let row = first_row(check, |cell| cell == Cell::Undecided)?;
+    Some((row, fault(check, row).to_lowercase()))
 }
