@@ -7,7 +7,8 @@ use std::fmt;
 
 use clap::ValueEnum;
 
-use crate::schedule::{Millis, name_of, worker_name};
+use crate::names::{name_of, worker_name};
+use crate::time::Millis;
 
 /// What a worker or a server did wrong. Reports list them in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]

@@ -13,9 +13,11 @@ use fencepost_document::{Errors, SourceText, SpecError, toml};
 
 use crate::defect::Defect;
 use crate::error::Result;
+use crate::fault_kind::Kind;
+use crate::names::{name_of, named};
 use crate::policy::Policy;
 use crate::property::Property;
-use crate::schedule::{Kind, Schedule, name_of, named};
+use crate::schedule::Schedule;
 
 const WHAT: &str = "the expectations file";
 

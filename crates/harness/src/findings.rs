@@ -9,8 +9,10 @@ use fencepost_document::wording::truncated;
 
 use crate::application::Baseline;
 use crate::defect::{Defect, Evidence};
+use crate::fault_kind::Kind;
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Millis, Schedule};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 /// A line of a timeline.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -12,9 +12,12 @@ mod application;
 mod defect;
 mod error;
 mod expectations;
+mod fault;
+mod fault_kind;
 mod findings;
 mod fork;
 mod ignored_requests;
+mod names;
 mod options;
 mod partition;
 mod policy;
@@ -30,6 +33,8 @@ mod server_file;
 mod server_kind;
 #[cfg(virtual_time)]
 mod subject;
+mod time;
+mod workload;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;

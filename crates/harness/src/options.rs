@@ -14,15 +14,18 @@ use crate::application::{Application, DURATIONS};
 use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
+use crate::fault::Trigger;
+use crate::fault_kind::Kind;
 use crate::fork::{FORK_ADVICE, ForkedCommand};
+use crate::names::{MOST_WORKERS, name_of};
 use crate::partition::Partition;
 use crate::policy::Policy;
 use crate::property::Property;
-use crate::schedule::{
-    Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, duration_literal, name_of,
-};
+use crate::schedule::Schedule;
 use crate::server_file::ServerFile;
 use crate::server_kind::{ServerKind, ServerParser};
+use crate::time::{Millis, duration_literal};
+use crate::workload::{Work, Workload};
 
 const APPLICATIONS: &str = "Only for an application (FILE)";
 const WORKERS: &str = "Only for workers (-- COMMAND)";

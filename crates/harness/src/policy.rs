@@ -7,9 +7,11 @@ use std::collections::BTreeSet;
 use fencepost_audit::Property as Audited;
 
 use crate::defect::Defect;
+use crate::fault::Trigger;
+use crate::fault_kind::Kind;
 use crate::findings::{Class, Example, Traits};
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Trigger, Work};
+use crate::workload::Work;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Policy {

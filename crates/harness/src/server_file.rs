@@ -10,8 +10,9 @@ use fencepost_document::wording::quoted;
 use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 
 use crate::error::Error;
+use crate::fault_kind::Kind;
 use crate::ignored_requests::IgnoredRequests;
-use crate::schedule::{Kind, Millis};
+use crate::time::Millis;
 
 /// The commented server file that `fencepost new --server` writes.
 pub const SERVER_TEMPLATE: &str = include_str!("../servers/template.toml");

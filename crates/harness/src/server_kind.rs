@@ -6,7 +6,8 @@ use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};
 use fencepost_document::wording::for_a_shell;
 
-use crate::schedule::{Kind, name_of};
+use crate::fault_kind::Kind;
+use crate::names::name_of;
 use crate::server_file::{SHIPPED, ServerFile};
 
 /// The name of [`ServerKind::Recorder`].

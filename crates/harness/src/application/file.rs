@@ -10,9 +10,9 @@ use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 
 use super::{Application, Check, DURATIONS, Server, trimmed};
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server_file::ServerFile;
 use crate::server_kind::{self, RECORDER, ServerKind};
+use crate::time::Millis;
 
 const WHAT: &str = "the application file";
 const KEYS: &[Key] = &[

@@ -8,8 +8,8 @@ use std::path::PathBuf;
 
 use fencepost_document::wording::truncated;
 
-use crate::schedule::Millis;
 use crate::server_kind::ServerKind;
+use crate::time::Millis;
 
 /// The commented application file that `fencepost new --application` writes.
 pub const APPLICATION_TEMPLATE: &str = include_str!("../../templates/application.toml");

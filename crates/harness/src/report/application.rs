@@ -5,9 +5,11 @@ use super::wording::{count, field, joined, paragraph};
 use super::{Report, timeline};
 use crate::application::{Application, Check};
 use crate::defect::Defect;
+use crate::fault_kind::Kind;
 use crate::findings::{Example, Failure, Premise, Sequel, Step};
+use crate::names::{name_of, worker_name};
 use crate::property::Property;
-use crate::schedule::{Kind, Millis, duration_literal, name_of, shown_duration, worker_name};
+use crate::time::{Millis, duration_literal, shown_duration};
 
 /// How many further wrong values a failed check lists.
 const SHOWN_VALUES: usize = 4;

@@ -5,9 +5,11 @@ use serde_json::{Value, json};
 use super::defects::Found;
 use super::{Report, Status};
 use crate::defect::{Defect, Evidence, Reason};
+use crate::fault_kind::Kind;
 use crate::findings::{Example, Step};
+use crate::names::{name_of, worker_name};
 use crate::property::Property;
-use crate::schedule::{Kind, Schedule, name_of, worker_name};
+use crate::schedule::Schedule;
 
 const FORMAT: u32 = 1;
 

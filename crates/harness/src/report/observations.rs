@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::Report;
 use crate::findings::Ambiguity;
-use crate::schedule::shown_duration;
+use crate::time::shown_duration;
 
 fn advice(ambiguity: Ambiguity) -> &'static str {
     match ambiguity {

@@ -6,7 +6,7 @@ use super::Report;
 use super::text::heading;
 use super::timeline::{Line, annotated, lines, seconds};
 use crate::findings::{Action, Step};
-use crate::schedule::worker_name;
+use crate::names::worker_name;
 
 /// One row of a timeline.
 #[derive(Clone, Debug, Default)]

@@ -4,9 +4,10 @@ use fencepost_document::collections::IntoTree;
 
 use super::wording::{count, joined};
 use super::{Report, Status};
+use crate::fault_kind::Kind;
+use crate::names::{name_of, worker_name};
 use crate::policy::Policy;
 use crate::property::Property;
-use crate::schedule::{Kind, name_of, worker_name};
 use crate::server_kind::ServerKind;
 
 fn alternatives(texts: &[String]) -> String {

@@ -5,8 +5,8 @@ use clap::{Parser, ValueEnum};
 use super::*;
 use crate::defect::{Evidence, Reason};
 use crate::findings::{EarlyEnd, UndelayedCommit, Violation};
+use crate::names::named;
 use crate::property::Cause;
-use crate::schedule::named;
 
 #[derive(Parser)]
 struct Arguments {
@@ -185,9 +185,9 @@ fn every_property_and_fault_is_explained() {
     .concat();
     let lists = text.lines().filter_map(|it| it.strip_prefix("names = "));
     let explained: Vec<_> = lists.flat_map(|it| it.split([' ', '"'])).collect();
-    let faults = crate::schedule::Kind::value_variants()
+    let faults = crate::fault_kind::Kind::value_variants()
         .iter()
-        .map(crate::schedule::name_of);
+        .map(crate::names::name_of);
     for name in Property::all()
         .chain([Property::CopyRecovery])
         .map(|it| it.name().to_owned())
@@ -201,7 +201,7 @@ fn every_property_and_fault_is_explained() {
 fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
     let mut report = expecting("format = 2", &[]);
     report.options.replicas = 1;
-    assert!(report.options.tries(crate::schedule::Kind::LagFailover));
+    assert!(report.options.tries(crate::fault_kind::Kind::LagFailover));
     let warnings = report.warnings().concat();
     assert!(
         warnings.contains("omits error-reply, cancel, shutdown, "),

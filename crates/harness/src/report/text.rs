@@ -10,9 +10,10 @@ use super::rules::Standing;
 use super::wording::{field, joined, paragraph};
 use super::{Report, Verdict, timeline};
 use crate::findings::Example;
+use crate::names::{name_of, worker_name};
 use crate::options::StoreKind;
 use crate::property::Cause;
-use crate::schedule::{name_of, shown_duration, worker_name};
+use crate::time::shown_duration;
 
 /// The run that these examples share, with each violation and its evidence in their places.
 fn annotated(examples: &[&Example], omitted: &Omitted) -> String {

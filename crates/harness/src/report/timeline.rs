@@ -4,7 +4,8 @@ use fencepost_document::collections::OrderBy;
 
 use super::wording::count;
 use crate::findings::{Example, Step};
-use crate::schedule::{Millis, worker_name};
+use crate::names::worker_name;
+use crate::time::Millis;
 
 pub(super) enum Line<'a> {
     Step(&'a Step),

@@ -13,8 +13,8 @@ use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::expectations::Expected;
 use crate::findings::{EarlyEnd, Example, UndelayedCommit};
+use crate::names::name_of;
 use crate::property::Property;
-use crate::schedule::name_of;
 
 pub(super) enum Verdict {
     Violated,

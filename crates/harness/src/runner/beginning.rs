@@ -2,7 +2,9 @@
 
 use fencepost_document::wording::truncated;
 
-use crate::schedule::{Fault, Kind, worker_name};
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
+use crate::names::worker_name;
 
 /// The text of a fault ends with its request, which can be long.
 const LONGEST_SENTENCE: usize = 110;

@@ -9,7 +9,8 @@ use nix::libc::O_NONBLOCK;
 use nix::sys::stat::Mode;
 use nix::unistd::mkfifo;
 
-use crate::schedule::{Kind, name_of};
+use crate::fault_kind::Kind;
+use crate::names::name_of;
 
 pub(crate) struct Commands {
     pub(crate) path: PathBuf,

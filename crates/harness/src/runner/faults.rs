@@ -2,8 +2,10 @@
 
 use super::proxy::Connection;
 use super::record::Record;
-use crate::schedule::{Fault, Kind, Millis, Trigger};
+use crate::fault::{Fault, Trigger};
+use crate::fault_kind::Kind;
 use crate::server::node::{PRIMARY, STORE};
+use crate::time::Millis;
 
 /// Where a fault strikes, and for how long.
 #[derive(Clone, Copy)]

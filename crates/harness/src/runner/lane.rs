@@ -10,12 +10,12 @@ use super::settings::Settings;
 use super::worker::program::Program;
 use super::worker::{self, Worker};
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::PrivateDirectory;
 use crate::server::node::{Node, STORE};
 use crate::server::nodes::Nodes;
 use crate::server::service::tick;
 use crate::server::socket::listen;
+use crate::time::Millis;
 
 pub(crate) const SECOND: Millis = 1000;
 

@@ -11,11 +11,14 @@ use fencepost_audit::{Event, Nanos, Op};
 
 use super::beginning::Beginning;
 use super::recording::Call;
+use crate::fault::{Fault, Trigger};
+use crate::fault_kind::Kind;
 use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step, UndelayedCommit};
+use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
-use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
 use crate::server::codec::{Completion, Reply};
 use crate::server::node::STORE;
+use crate::time::Millis;
 
 /// A position in a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use nix::unistd::geteuid;
 
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::nodes::Nodes;
 use crate::server::socket::Peer;
+use crate::time::Millis;
 
 /// A request and its reply.
 #[derive(Debug)]

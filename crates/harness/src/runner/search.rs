@@ -18,9 +18,12 @@ use super::settings::Settings;
 use super::subject::Subject;
 use super::trial::{Examples, Outcome, Priority, Trial};
 use crate::error::{Error, Result};
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Traits, Update, Violation};
+use crate::names::worker_name;
 use crate::partition::Partition;
-use crate::schedule::{Fault, Kind, Schedule, worker_name};
+use crate::schedule::Schedule;
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use crate::partition::Partition;
 use crate::policy::Policy;
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::Schedule;
 use crate::server::nodes::Layout;
+use crate::time::Millis;
 
 pub(crate) struct Settings {
     pub(crate) layout: Layout,

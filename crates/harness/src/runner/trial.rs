@@ -6,9 +6,11 @@ use std::sync::Arc;
 use fencepost_document::collections::IntoTree;
 
 use super::record::{FaultPoint, Record};
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::{Class, Example, Observations, Violation};
 use crate::policy::Policy;
-use crate::schedule::{Fault, Kind, Schedule};
+use crate::schedule::Schedule;
 
 /// Schedules run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

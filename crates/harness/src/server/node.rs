@@ -25,9 +25,9 @@ use super::service::{self, Answer, Commits, Environment, Keys, Profile, Service,
 use super::socket::Peer;
 use super::{Server, free_ports, tail};
 use crate::error::{Error, Result, check_stop};
-use crate::schedule::Millis;
 use crate::server_file::ServerFile;
 use crate::server_kind::ServerKind;
+use crate::time::Millis;
 
 /// The index of the data store among the nodes. The lock servers follow it.
 pub(crate) const STORE: usize = 0;

@@ -10,8 +10,8 @@ use fencepost_document::collections::IntoTree;
 use super::node::{Node, PRIMARY, STORE};
 use super::service::Environment;
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server_kind::ServerKind;
+use crate::time::Millis;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Store {

@@ -2,10 +2,10 @@
 
 use super::{Driver, Run};
 use crate::error::Result;
+use crate::fault::Fault;
 use crate::findings::Action;
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{FaultPoint, Origin};
-use crate::schedule::Fault;
 use crate::server::codec::{Delivery, Reply};
 use crate::server::node::STORE;
 

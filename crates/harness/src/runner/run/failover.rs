@@ -2,9 +2,10 @@
 
 use super::{Driver, Run};
 use crate::error::Result;
+use crate::fault_kind::Kind;
+use crate::names::worker_name;
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{Failover, Origin};
-use crate::schedule::{Kind, worker_name};
 use crate::server::codec::text::list;
 use crate::server::node::PRIMARY;
 

@@ -2,11 +2,12 @@
 
 use super::{Driver, Run};
 use crate::error::Result;
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::runner::beginning::Beginning;
 use crate::runner::faults::lock_node;
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{Applied, Conditions, Origin};
-use crate::schedule::{Fault, Kind};
 use crate::server::codec::Effect;
 use crate::server::node::{PRIMARY, STORE};
 use crate::server::service::{Commits, SessionWait};

@@ -16,11 +16,15 @@ use super::proxy::{Connection, Request};
 use super::record::{Origin, Record};
 use super::worker::Worker;
 use crate::error::Result;
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::EarlyEnd;
 use crate::ignored_requests::IgnoredRequests;
-use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Schedule};
+use crate::names::MOST_WORKERS;
+use crate::schedule::Schedule;
 use crate::server::service::Commits;
 use crate::server_file::ServerFile;
+use crate::time::Millis;
 
 const MOST_STEPS: usize = 100_000;
 

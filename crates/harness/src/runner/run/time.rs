@@ -4,9 +4,9 @@ use super::{Driver, Run};
 use crate::error::Result;
 use crate::runner::proxy::Connection;
 use crate::runner::record::Origin;
-use crate::schedule::Millis;
 use crate::server::codec::Timeout;
 use crate::server::node::Node;
+use crate::time::Millis;
 
 impl<D: Driver> Run<'_, D> {
     pub(crate) fn running_workers(&self) -> impl Iterator<Item = usize> {

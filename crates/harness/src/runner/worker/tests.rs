@@ -11,8 +11,8 @@ use tempfile::TempDir;
 use super::Worker;
 use super::program::Program;
 use crate::error::Result;
+use crate::names::worker_name;
 use crate::runner::worker;
-use crate::schedule::worker_name;
 
 const MECHANISMS: &[Mechanism] = match cfg!(target_arch = "x86_64") {
     true => &[Library, Tracer],

@@ -14,7 +14,7 @@ mod resp_timeout;
 pub(crate) mod sql;
 pub(crate) mod text;
 
-use crate::schedule::Millis;
+use crate::time::Millis;
 
 /// The key of the store that workers read and write.
 pub(crate) const DATA_KEY: &[u8] = b"data";

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::Timeout;
-use crate::schedule::Millis;
+use crate::time::Millis;
 
 /// `None` if the command does not block. `name` is in upper case.
 pub(super) fn timeout(name: &str, arguments: &[Vec<u8>]) -> Option<Timeout> {

@@ -14,12 +14,12 @@ use nix::unistd::Uid;
 
 use super::{Node, START_RESOLUTION, wait_for, with_free_ports};
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::service::file::client_settings;
 use crate::server::service::set_variables;
 use crate::server::socket::listen;
 use crate::server::{PrivateDirectory, connect, ending, free_ports, tail};
 use crate::server_file::{SavesData, ServerFile};
+use crate::time::Millis;
 
 /// The virtual time that a command may take.
 const TIME_LIMIT: Millis = 60_000;

@@ -9,10 +9,10 @@ use fencepost_clock::quiescence::REAL_TIME_LIMIT;
 
 use super::Node;
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server::service::Replication;
 use crate::server::socket::Peer;
 use crate::server_kind::ServerKind;
+use crate::time::Millis;
 
 /// The period of the background tasks that finish a synchronisation of Redis.
 const TICK: Millis = 100;

@@ -12,9 +12,9 @@ use super::{
     Environment, Key, Keys, Profile, Service, Start, connected, logged, replace_variables,
 };
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::codec::{Session, etcd as codec};
 use crate::server::{self, Server, Signal, find_program, free_ports};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "etcd",

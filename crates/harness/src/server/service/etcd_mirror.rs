@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::io;
 
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server::codec::etcd::messages::{
     Changes, Found, KeyValue, Leases, Number, Range, Term, Watch,
 };
 use crate::server::codec::grpc::Client;
+use crate::time::Millis;
 
 const NO_SUCH_LEASE: &str = "requested lease not found";
 

@@ -4,11 +4,11 @@ use std::process::Command;
 
 use super::{Environment, Keys, LOOPBACK, Profile, Service, Start};
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::codec::generic::{Bytes, HTTP};
 use crate::server::codec::http::Http;
 use crate::server::{Server, Signal};
 use crate::server_file::{Protocol, ServerFile, with_port};
+use crate::time::Millis;
 
 pub(super) fn profile(file: &'static ServerFile) -> Profile {
     Profile {

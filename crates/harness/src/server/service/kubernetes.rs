@@ -14,10 +14,10 @@ use super::{
     tick,
 };
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::codec::http::Http;
 use crate::server::codec::kubernetes::API;
 use crate::server::{Server, Signal, find_conda_program, free_ports};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "Kubernetes",

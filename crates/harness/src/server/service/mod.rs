@@ -21,8 +21,8 @@ use super::codec::{Codec, DATA_KEY, Session};
 use super::{Server, Signal};
 use crate::error::{Error, Result};
 use crate::findings::UndelayedCommit;
-use crate::schedule::Millis;
 use crate::server_file::ServerFile;
+use crate::time::Millis;
 
 /// The hosts that bypass an HTTP proxy. Some clients, such as fabric8 6.4, refuse `*`.
 const LOOPBACK: &str = "127.0.0.1,localhost";

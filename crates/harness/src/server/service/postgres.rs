@@ -15,13 +15,13 @@ use super::{
 };
 use crate::error::{Error, Result};
 use crate::findings::UndelayedCommit;
-use crate::schedule::Millis;
 use crate::server::codec::Session;
 use crate::server::codec::postgres::{self as codec, columns, error_text};
 use crate::server::codec::sql::Sql;
 use crate::server::codec::text::word;
 use crate::server::postgres::{self, Cluster};
 use crate::server::{Server, connect};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "PostgreSQL",

@@ -13,12 +13,12 @@ use serde_json::json;
 
 use super::{Keys, Profile, Service, Start, connected};
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server::codec::generic::HTTP;
 use crate::server::codec::http::{Api, Http, Request};
 use crate::server::codec::{Effect, Message};
 use crate::server::socket::Peer;
 use crate::server::{Server, Signal};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "the HTTP recorder",

@@ -7,10 +7,10 @@ use fencepost_document::collections::IntoTree;
 
 use super::{Answer, Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::Result;
-use crate::schedule::Millis;
 use crate::server::codec::resp::{Client, Resp};
 use crate::server::codec::resp_keys;
 use crate::server::{Server, redis};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "Redis",

@@ -12,11 +12,11 @@ use percent_encoding::percent_decode_str;
 use super::s3_client::{BUCKET, CREDENTIAL, REGION, create_bucket, on_object};
 use super::{Environment, Key, Keys, Profile, Service, Start, logged, replace_variables};
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server::codec::http::{Api, Http, Request};
 use crate::server::codec::text::word;
 use crate::server::codec::{DATA_KEY, Message};
 use crate::server::{self, Server, Signal, find_conda_program};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "MinIO",

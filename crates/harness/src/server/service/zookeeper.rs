@@ -6,12 +6,12 @@ use std::process::Command;
 
 use super::{Key, Keys, Profile, Service, Start, connected, tick};
 use crate::error::{Error, Result};
-use crate::schedule::Millis;
 use crate::server::codec::Fields;
 use crate::server::codec::jute::{
     self, DELETE, GET_CHILDREN, GET_DATA, Jute, PING, sequence_number, sized,
 };
 use crate::server::{Server, connect, zookeeper};
+use crate::time::Millis;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "ZooKeeper",

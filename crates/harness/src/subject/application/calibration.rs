@@ -13,10 +13,12 @@ use super::writes::Targets;
 use super::{ApplicationTest, second_copy};
 use crate::application::{Baseline, Check};
 use crate::error::{Error, Result};
+use crate::names::worker_name;
 use crate::runner::lane::Lane;
 use crate::runner::record::Record;
-use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
+use crate::schedule::Schedule;
 use crate::server::ending;
+use crate::time::{Millis, shown_duration};
 
 /// Without `recovery`, a lone copy gets so many times a lease and a period to pass the checks.
 const MOST_CYCLES: Millis = 8;

@@ -16,9 +16,10 @@ use crate::runner::recording::Call;
 use crate::runner::run::Run;
 use crate::runner::worker::Worker;
 use crate::runner::worker::program::Program;
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::Schedule;
 use crate::server::ending;
 use crate::server::node::PRIMARY;
+use crate::time::Millis;
 
 /// The virtual time that a command may take.
 const TIME_LIMIT: Millis = 600_000;

@@ -14,8 +14,8 @@ use super::writes::{Targets, Write, WriteKind, writes};
 use super::{leases, origin, premise};
 use crate::findings::{Comparison, Premise};
 use crate::runner::record::Record;
-use crate::schedule::Millis;
 use crate::server::codec::text::without_identifiers;
+use crate::time::Millis;
 
 /// What has gone wrong in a run.
 pub(super) struct Harm<'a> {

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use crate::application::Baseline;
+use crate::names::worker_name;
 use crate::runner::beginning::Beginning;
 use crate::runner::record::{Exchange, Moment, Record};
-use crate::schedule::worker_name;
 
 /// The exchanges since `from`, without those that an idle copy has too.
 fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Exchange> {

@@ -13,7 +13,10 @@ use nix::libc::SIGKILL;
 
 use super::ApplicationTest;
 use crate::error::Result;
+use crate::fault::{Fault, Trigger};
+use crate::fault_kind::Kind;
 use crate::ignored_requests::IgnoredRequests;
+use crate::names::MOST_WORKERS;
 use crate::runner::faults::Impact;
 use crate::runner::lane::Lane;
 use crate::runner::proxy::Request;
@@ -23,13 +26,13 @@ use crate::runner::record::{
 use crate::runner::recording::Call;
 use crate::runner::run::{Driver, Run};
 use crate::runner::worker::{SHOWN_LINES, Worker};
-use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger};
 use crate::server::codec::generic::long_runs;
 use crate::server::codec::text::key as key_text;
 use crate::server::codec::{Effect, Reply};
 use crate::server::ending;
 use crate::server::node::PRIMARY;
 use crate::server_file::{Protocol, ServerFile};
+use crate::time::Millis;
 
 /// The times of a run of an application, or of one of its commands.
 #[derive(Clone, Copy, Debug, Default)]

@@ -9,9 +9,10 @@ use fencepost_document::wording::counted;
 
 use super::fact::Fact;
 use super::writes::{Targets, place, quoted};
+use crate::names::worker_name;
 use crate::runner::record::{ErrorSource, Exchange, Record, SeenError};
-use crate::schedule::{shown_duration, worker_name};
 use crate::server::codec::text::without_identifiers;
+use crate::time::shown_duration;
 
 /// What an error shares with its repetitions.
 pub(super) fn kind(error: &SeenError) -> String {

@@ -10,7 +10,7 @@ use fencepost_document::collections::IntoTree;
 use super::driver::split_words;
 use crate::application::{ExpectedRequest, Variation};
 use crate::runner::record::{Exchange, Record, Words};
-use crate::schedule::Millis;
+use crate::time::Millis;
 
 pub(super) fn patterns(record: &Record) -> BTreeSet<&str> {
     record.exchanges.iter().map(|it| &it.pattern[..]).into_set()

@@ -10,7 +10,8 @@ use crate::findings::{Example, Sequel};
 use crate::property::Property;
 use crate::runner::lane::{Lane, SECOND};
 use crate::runner::record::Record;
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 const MINUTE: Millis = 60 * SECOND;
 

@@ -6,9 +6,10 @@ use fencepost_document::wording::counted;
 
 use super::fact::Fact;
 use super::writes::{Targets, Write, place, quoted};
+use crate::names::worker_name;
 use crate::runner::record::{Expiry, Record};
-use crate::schedule::{shown_duration, worker_name};
 use crate::server::codec::text::without_identifiers;
+use crate::time::shown_duration;
 
 /// The options, commands and scripts with which a write can require that its key is free.
 const CONDITIONS: [&str; 8] = [

@@ -5,10 +5,13 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use fencepost_document::collections::IntoTree;
 
 use super::ApplicationTest;
+use crate::fault::Trigger;
+use crate::fault_kind::Kind;
 use crate::runner::record::{Exchange, FaultPoint, Moment, Record};
 use crate::runner::trial::{Extension, Priority};
-use crate::schedule::{Kind, Millis, Schedule, Trigger};
+use crate::schedule::Schedule;
 use crate::server::node::PRIMARY;
+use crate::time::Millis;
 
 /// How many writes that differ only in their values get faults.
 const WRITE_REPEATS: usize = 4;

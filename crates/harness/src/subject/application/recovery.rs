@@ -12,13 +12,16 @@ use super::usual::{Deviation, open_exchanges};
 use super::writes::Targets;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::findings::{Findings, Premise, Violation};
+use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::lane::{Lane, SECOND};
 use crate::runner::record::Record;
 use crate::runner::trial::Trial;
-use crate::schedule::{Kind, Millis, Schedule, duration_literal, shown_duration, worker_name};
+use crate::schedule::Schedule;
 use crate::server::ending;
+use crate::time::{Millis, duration_literal, shown_duration};
 
 const LONGEST_REQUEST: usize = 80;
 

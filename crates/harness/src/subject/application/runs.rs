@@ -10,8 +10,9 @@ use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
 use crate::runner::record::Record;
 use crate::runner::run::Run;
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::Schedule;
 use crate::server::ending;
+use crate::time::Millis;
 
 /// How a copy that has run alone ended, with its output, for an error message.
 pub(super) fn conduct(lane: &Lane, copy: usize, record: &Record) -> String {

@@ -12,12 +12,14 @@ use super::plan::distinct_exchanges;
 use super::runs::conduct;
 use crate::application::{ExpectedRequest, LoneRequest};
 use crate::error::{Error, Result};
+use crate::names::worker_name;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::record::{Exchange, Record};
 use crate::runner::run::Run;
 use crate::runner::worker::shortened;
-use crate::schedule::{Millis, Schedule, worker_name};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 /// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
 /// names the copy, any of its requests may.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use fencepost_document::collections::IntoTree;
 
 use crate::runner::record::{Exchange, Exit, Operation, Record};
-use crate::schedule::Millis;
+use crate::time::Millis;
 
 #[derive(Clone, Debug)]
 pub(super) struct UsualRequest {

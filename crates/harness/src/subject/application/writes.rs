@@ -6,8 +6,8 @@ use std::fmt;
 use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
+use crate::names::worker_name;
 use crate::runner::record::{Access, Exchange, FaultPoint, Record};
-use crate::schedule::worker_name;
 use crate::server::codec::Completion;
 use crate::server::codec::text::without_identifiers;
 

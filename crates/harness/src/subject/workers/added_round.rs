@@ -9,12 +9,14 @@ use super::Workers;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::{Error, Result};
 use crate::findings::{Ambiguity, Observations, Violation};
+use crate::names::worker_name;
 use crate::options::Options;
 use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
 use crate::runner::record::{ErrorKind, Record};
 use crate::runner::trial::{Outcome, Trial};
-use crate::schedule::{AddedRound, Schedule, Work, worker_name};
+use crate::schedule::{AddedRound, Schedule};
+use crate::workload::Work;
 
 pub(super) fn schedule(options: &Options) -> Option<Schedule> {
     let mut workload = options

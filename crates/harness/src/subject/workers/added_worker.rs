@@ -5,13 +5,16 @@
 use super::setup::Setup;
 use super::{Workers, contract};
 use crate::error::{Error, Result};
+use crate::fault_kind::Kind;
 use crate::findings::{Action, Ambiguity};
+use crate::names::worker_name;
 use crate::options::Options;
 use crate::report::rules::Rules;
 use crate::runner::lane::Lane;
 use crate::runner::record::{FaultPoint, Record};
 use crate::runner::trial::{Outcome, Priority, Trial};
-use crate::schedule::{Kind, Schedule, Work, Workload, worker_name};
+use crate::schedule::Schedule;
+use crate::workload::{Work, Workload};
 
 /// At how many of its last requests behind the holder a waiter leaves. By then the other has queued behind it.
 const WAITING_REQUESTS: usize = 2;

@@ -10,12 +10,15 @@ use super::added_round::{failed_reuse, is_failure, is_new_failure};
 use super::judge::{Judge, Settings, breaks_connection, keep_first};
 use super::setup::Setup;
 use crate::error::{Error, Result};
+use crate::fault_kind::Kind;
 use crate::findings::{Observations, Violation};
+use crate::names::MOST_WORKERS;
 use crate::property::{Cause, Property};
 use crate::runner::lane::Lane;
 use crate::runner::record::{ErrorKind, Moment, Record};
 use crate::runner::trial::{Outcome, Trial};
-use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 use crate::server::node::PRIMARY;
 

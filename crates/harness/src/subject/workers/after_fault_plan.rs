@@ -4,12 +4,15 @@
 
 use super::Workers;
 use super::after_fault::{end_of_faults, start_of_round};
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::Findings;
 use crate::options::Options;
 use crate::property::Property;
 use crate::runner::record::Moment;
 use crate::runner::trial::{Outcome, Priority, Trial};
-use crate::schedule::{AddedRound, Fault, Kind, Schedule, Work};
+use crate::schedule::{AddedRound, Schedule};
+use crate::workload::Work;
 
 #[derive(Clone, Default)]
 pub(super) struct Plan {

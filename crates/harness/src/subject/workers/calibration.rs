@@ -12,13 +12,15 @@ use super::renewals::renewals;
 use super::setup::Setup;
 use super::{Workers, probes};
 use crate::error::{Error, Result};
+use crate::fault_kind::Kind;
 use crate::findings::{Action, Renewal, Step, Traits};
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::record::{End, Hold, Moment, Record};
-use crate::schedule::{Kind, Millis, Work};
 use crate::server::codec::text::word;
+use crate::time::Millis;
+use crate::workload::Work;
 
 struct SoloRun {
     hold: Hold,

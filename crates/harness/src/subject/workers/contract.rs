@@ -1,10 +1,10 @@
 //! Checks that a worker that ran alone has kept its contract. One that has not would test nothing.
 
 use crate::findings::Action;
+use crate::names::worker_name;
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::record::Record;
-use crate::schedule::worker_name;
 use crate::server::codec::DATA_KEY;
 use crate::server::codec::text::word;
 use crate::server::ending;

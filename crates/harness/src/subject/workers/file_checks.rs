@@ -3,11 +3,13 @@
 use super::Workers;
 use super::setup::Setup;
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::ignored_requests::IgnoredRequests;
 use crate::runner::lane::Lane;
 use crate::runner::record::Record;
-use crate::schedule::{Kind, Millis, Work};
 use crate::server::node::PRIMARY;
+use crate::time::Millis;
+use crate::workload::Work;
 
 /// The entries to apply. One that matches the acquisition, as `PING` does for a lock named `SHIPPING`, may match renewals and
 /// releases too, and is left out. An acquisition is the last request before `hold`, or one that keeps a rival out.

@@ -7,12 +7,13 @@ use std::collections::HashMap;
 
 use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
+use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
 use crate::runner::record::{Change, End, Grant, Hold, KeyViolation, Origin, Record, Write, nanos};
-use crate::schedule::{MOST_WORKERS, Millis, worker_name};
 use crate::server::codec::Session;
 use crate::server::codec::text::word;
 use crate::server::service::{Entries, Key, Keys};
+use crate::time::Millis;
 
 const NEVER: Millis = Millis::MAX;
 

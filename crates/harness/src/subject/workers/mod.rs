@@ -23,6 +23,8 @@ use self::added_worker::AddedWorker;
 use self::judge::{Judge, Settings, blame_clock};
 use self::setup::Setup;
 use crate::error::Result;
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::{Findings, Traits};
 use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
@@ -32,7 +34,7 @@ use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
 use crate::runner::subject::Subject;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
-use crate::schedule::{Fault, Kind, Schedule};
+use crate::schedule::Schedule;
 use crate::server::nodes::{Layout, Store};
 
 #[derive(Clone)]

@@ -1,8 +1,8 @@
 //! The order of the schedules, which makes a search useful even if it is stopped early.
 
+use crate::fault_kind::Kind;
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Priority};
-use crate::schedule::Kind;
 use crate::server::node::STORE;
 
 /// Adds its priority to each fault that can extend one run.

@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use fencepost_document::collections::IntoTree;
 
 use super::{Workers, added_round};
+use crate::fault_kind::Kind;
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Outcome, Priority, Trial};
-use crate::schedule::{Kind, Schedule, Work};
+use crate::schedule::Schedule;
+use crate::workload::Work;
 
 impl Workers {
     pub(super) fn roots(&self) -> Vec<Trial> {

@@ -5,10 +5,12 @@ use super::judge::is_lock_request;
 use super::ledger::shortest_lease;
 use super::setup::{Setup, Silence};
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::findings::Action;
 use crate::runner::lane::Lane;
 use crate::runner::record::{Moment, Record};
-use crate::schedule::{Kind, Millis, Work};
+use crate::time::Millis;
+use crate::workload::Work;
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct Session {

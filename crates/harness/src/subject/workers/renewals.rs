@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::judge::bare_request;
 use crate::findings::Renewal;
 use crate::runner::record::{Access, Moment, Record};
-use crate::schedule::Millis;
+use crate::time::Millis;
 
 /// The keys and tables that some requests name, without those that they only create.
 fn targets(record: &Record, is_wanted: impl Fn(Moment, &Access) -> bool) -> BTreeSet<&String> {

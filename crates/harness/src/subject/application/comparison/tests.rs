@@ -1,6 +1,7 @@
 use super::*;
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::runner::record::{Access, ErrorSource, Exchange, Expiry, FaultPoint};
-use crate::schedule::{Fault, Kind};
 
 /// Each request is a copy's name and a command. `GET` reads, and `BEGIN` lasts until `COMMIT`.
 /// A request with a reply changes nothing. Each step takes a second.

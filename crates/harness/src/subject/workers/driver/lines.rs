@@ -2,13 +2,17 @@
 
 use super::{LINGER, Rounds};
 use crate::error::Result;
+use crate::fault::{Fault, Trigger};
+use crate::fault_kind::Kind;
 use crate::findings::Action;
+use crate::names::named;
 use crate::runner::record::{ErrorKind, Hold, ReportedError};
 use crate::runner::run::{Driver, Run};
 use crate::runner::worker::shortened;
-use crate::schedule::{Fault, Kind, Millis, Trigger, Work, named};
 use crate::server::node::STORE;
 use crate::subject::workers::setup::Silence;
+use crate::time::Millis;
+use crate::workload::Work;
 
 /// Precedes each line of a worker's second thread.
 const SECOND: &str = "fencepost second ";

@@ -15,8 +15,11 @@ use super::contract::is_first_write;
 use super::ledger::Ledger;
 use super::setup::{BURST, Setup};
 use crate::error::Result;
+use crate::fault::Fault;
+use crate::fault_kind::Kind;
 use crate::findings::EarlyEnd;
 use crate::ignored_requests::IgnoredRequests;
+use crate::names::{MOST_WORKERS, worker_name};
 use crate::options::Options;
 use crate::runner::faults::Impact;
 use crate::runner::lane::{Lane, SECOND};
@@ -25,9 +28,11 @@ use crate::runner::record::{Origin, Record};
 use crate::runner::run::{Driver, Run};
 use crate::runner::worker::FORK_SERVER;
 use crate::runner::worker::program::Program;
-use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, worker_name};
+use crate::schedule::Schedule;
 use crate::server::node::{PRIMARY, STORE};
 use crate::server_file::ServerFile;
+use crate::time::Millis;
+use crate::workload::{Work, Workload};
 
 /// How long a worker lives on after its last round: longer than any run, and within the limit of Node's timeouts.
 const LINGER: Millis = 1_000_000_000;

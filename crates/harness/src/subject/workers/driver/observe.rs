@@ -2,9 +2,10 @@
 
 use super::{LINGER, Rounds};
 use crate::error::{Error, Result};
+use crate::fault::Trigger;
+use crate::fault_kind::Kind;
 use crate::runner::proxy::Request;
 use crate::runner::run::Run;
-use crate::schedule::{Kind, Trigger};
 use crate::server::codec::Reply;
 use crate::server::node::STORE;
 

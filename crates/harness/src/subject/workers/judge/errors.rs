@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use super::{Judge, Violation, defect, thread_name};
 use crate::defect::Defect;
+use crate::fault_kind::Kind;
 use crate::findings::Ambiguity;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Applied, End, ErrorKind, Hold, Moment, ReportedError};
-use crate::schedule::{Kind, worker_name};
 
 use crate::server::node::STORE;
 

@@ -6,11 +6,13 @@ use super::holder::breaks_connection;
 use super::settings::shortest_timeout;
 use super::{Judge, evidence};
 use crate::defect::{Evidence, Excuse, Reason};
+use crate::fault_kind::Kind;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Applied, End, Hold, Moment};
-use crate::schedule::{Kind, Millis, worker_name};
 use crate::server::node::STORE;
 use crate::subject::workers::ledger::shortest_lease;
+use crate::time::Millis;
 
 fn delays_data(applied: &Applied) -> bool {
     applied.node == STORE

@@ -6,11 +6,14 @@ use super::commands::is_subscription;
 use super::{Control, Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::findings::{Action, Ambiguity, Observations};
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{End, Hold, Moment, Record, nanos};
-use crate::schedule::{Kind, Millis, Work, worker_name};
 use crate::subject::workers::setup::Silence;
+use crate::time::Millis;
+use crate::workload::Work;
 
 /// The time from a `drop` to the end of its grant, if they come in that order.
 fn time_kept(record: &Record, hold: &Hold) -> Option<Millis> {

@@ -2,10 +2,10 @@
 
 use super::{Judge, defect};
 use crate::defect::{Defect, Evidence};
+use crate::fault_kind::Kind;
 use crate::findings::Action;
 use crate::property::Property;
 use crate::runner::record::{Applied, Change, End, ErrorKind, Grant, Hold, Moment};
-use crate::schedule::Kind;
 use crate::server::node::{PRIMARY, STORE};
 use crate::subject::workers::ledger::shortest_lease;
 

@@ -27,10 +27,13 @@ use fencepost_document::collections::OrderBy;
 use super::setup::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
+use crate::fault_kind::Kind;
 use crate::findings::{Ambiguity, Observations, Step, Traits, Violation};
+use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::record::{Applied, Change, Hold, Moment, Record};
-use crate::schedule::{Kind, Millis, Schedule, worker_name};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
     Evidence {

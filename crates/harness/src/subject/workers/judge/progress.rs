@@ -3,9 +3,10 @@
 use super::excuses::excused;
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence, Excuse};
+use crate::fault_kind::Kind;
+use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::record::{Hold, Moment};
-use crate::schedule::{Kind, worker_name};
 
 impl Judge<'_> {
     pub(super) fn progress_violations(&self) -> Vec<Violation> {

@@ -5,10 +5,13 @@ use fencepost_audit::show_duration;
 use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
 use crate::error::Result;
+use crate::fault::Trigger;
+use crate::fault_kind::Kind;
 use crate::findings::Action;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Hold, Moment, Record, nanos};
-use crate::schedule::{Kind, Millis, Trigger, worker_name};
+use crate::time::Millis;
 
 /// A time in which a worker waits, the lock is free, and no fault lasts.
 struct Idle {

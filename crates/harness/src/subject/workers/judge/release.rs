@@ -3,9 +3,10 @@
 use super::commands::is_lock_request;
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
+use crate::fault_kind::Kind;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{End, Grant, Hold, Moment};
-use crate::schedule::{Kind, worker_name};
 
 impl Judge<'_> {
     pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {

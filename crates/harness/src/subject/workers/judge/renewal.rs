@@ -7,10 +7,12 @@ use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
 use crate::error::Result;
 use crate::findings::Action;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Hold, Moment, Record, nanos};
-use crate::schedule::{Millis, Work, shown_duration, worker_name};
 use crate::subject::workers::setup::Silence;
+use crate::time::{Millis, shown_duration};
+use crate::workload::Work;
 
 /// A life keeps growing if so many of the last renewals each give the longest one so far.
 const GROWING_RENEWALS: usize = 2;

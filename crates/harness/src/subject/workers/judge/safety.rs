@@ -6,9 +6,9 @@ use super::excuses::excused;
 use super::{Blame, Judge, Violation, defect, thread_name};
 use crate::defect::{Defect, Excuse};
 use crate::error::{Error, Result};
+use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::record::{End, Hold, Moment, Write, nanos};
-use crate::schedule::worker_name;
 
 /// How long after the end of its grant a worker does something.
 fn lateness(at: Moment, (ended, end): (Moment, End)) -> String {

@@ -1,8 +1,10 @@
 //! The judge's settings, and its thresholds with their reasons.
 
+use crate::names::MOST_WORKERS;
 use crate::options::Options;
 use crate::runner::record::Moment;
-use crate::schedule::{MOST_WORKERS, Millis, Schedule};
+use crate::schedule::Schedule;
+use crate::time::Millis;
 
 /// A waiter that adds connections in this many instants gets a longer wait. Short work leaves time for no more polls.
 pub(super) const SUSPECT_GROWTH: usize = 3;

@@ -11,10 +11,11 @@ use std::process::ExitStatus;
 use clap::Parser;
 
 use super::*;
+use crate::fault::Fault;
 use crate::findings::{Action, Renewal};
+use crate::names::{name_of, named};
 use crate::options::Options;
 use crate::runner::record::{Failover, Origin, ReportedError};
-use crate::schedule::{Fault, name_of, named};
 use crate::server::node::STORE;
 use crate::server::service::{Key, Keys};
 use crate::subject::workers::ledger::Ledger;

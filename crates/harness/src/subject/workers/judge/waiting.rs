@@ -5,10 +5,12 @@ use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
 use crate::error::Result;
 use crate::findings::{Action, Wait};
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Moment, Record};
-use crate::schedule::{Millis, Work, worker_name};
 use crate::subject::workers::setup::{BURST, Silence};
+use crate::time::Millis;
+use crate::workload::Work;
 
 /// When a worker first holds or ends, or else the end of the run.
 fn end_of_wait(record: &Record, worker: usize) -> Millis {

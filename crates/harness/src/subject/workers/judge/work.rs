@@ -4,10 +4,12 @@ use fencepost_audit::show_duration;
 
 use super::{Judge, Violation, defect, thread_name};
 use crate::defect::Defect;
+use crate::fault_kind::Kind;
 use crate::findings::Ambiguity;
+use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Hold, nanos};
-use crate::schedule::{Kind, Work, worker_name};
+use crate::workload::Work;
 
 impl Judge<'_> {
     pub(super) fn has_written(&self, hold: usize) -> bool {

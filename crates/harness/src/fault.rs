@@ -1,0 +1,124 @@
+//! One fault of a schedule, and its text.
+
+use std::fmt;
+use std::str::FromStr;
+
+use crate::fault_kind::Kind;
+use crate::names::{WORKER_NAMES, name_of, named, worker_name};
+
+/// What another worker does, which can end a fault early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Trigger {
+    Hold,
+    Read,
+    Write,
+    /// Ends it a millisecond later, so after the release.
+    Drop,
+    /// The store has executed this many requests of other workers since the fault began.
+    Store(u32),
+    /// The same for all servers of an application.
+    Request(u32),
+}
+
+impl FromStr for Trigger {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Trigger, String> {
+        if let Some(Ok(requests @ 1..)) = text.strip_prefix("request-").map(str::parse) {
+            return Ok(Trigger::Request(requests));
+        }
+        match (text, text.strip_prefix("store-").map(str::parse)) {
+            ("hold", _) => Ok(Trigger::Hold),
+            ("read", _) => Ok(Trigger::Read),
+            ("write", _) => Ok(Trigger::Write),
+            ("drop", _) => Ok(Trigger::Drop),
+            (_, Some(Ok(requests @ 1..))) => Ok(Trigger::Store(requests)),
+            _ => Err(format!(
+                "`{text}` is not an event; use one of hold, read, write, drop, store-1, store-2 and so on, or request-1 and so on for an application"
+            )),
+        }
+    }
+}
+
+impl fmt::Display for Trigger {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Trigger::Hold => out.write_str("hold"),
+            Trigger::Read => out.write_str("read"),
+            Trigger::Write => out.write_str("write"),
+            Trigger::Drop => out.write_str("drop"),
+            Trigger::Store(requests) => write!(out, "store-{requests}"),
+            Trigger::Request(requests) => write!(out, "request-{requests}"),
+        }
+    }
+}
+
+/// A fault at one request of one worker.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Fault {
+    pub(crate) worker: usize,
+    /// Counted from 1, or 0 for the start of the run.
+    pub(crate) request: u32,
+    pub(crate) kind: Kind,
+    pub(crate) until: Option<Trigger>,
+}
+
+const UNTIL: &str = "-until-";
+
+impl Fault {
+    /// One that no event ends.
+    pub(crate) fn new(worker: usize, request: u32, kind: Kind) -> Fault {
+        Fault {
+            worker,
+            request,
+            kind,
+            until: None,
+        }
+    }
+}
+
+impl FromStr for Fault {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Fault, String> {
+        let [worker, request, kind] = text.split(':').collect::<Vec<_>>()[..] else {
+            return Err(format!(
+                "`{text}` is not a fault; write WORKER:REQUEST:KIND, as in A:3:pause"
+            ));
+        };
+        let (kind, until) = match kind.split_once(UNTIL) {
+            Some((kind, until)) => (kind, Some(until.parse()?)),
+            None => (kind, None),
+        };
+        let kind: Kind = named(kind, "a kind of fault")?;
+        if until.is_some() && !kind.can_end_at_event() {
+            return Err(format!("`{}` cannot end at an event", name_of(&kind)));
+        }
+        if kind.is_from_start() && request != "0" {
+            let name = name_of(&kind);
+            return Err(format!(
+                "`{name}` holds from the start; write {worker}:0:{name}"
+            ));
+        }
+        Ok(Fault {
+            worker: (WORKER_NAMES.iter().position(|name| *name == worker))
+                .ok_or_else(|| format!("`{worker}` is not a worker; use A, B, C and so on"))?,
+            request: (request
+                .parse()
+                .ok()
+                .filter(|number| *number > 0 || kind.is_from_start()))
+            .ok_or_else(|| format!("`{request}` is not the number of a request, from 1"))?,
+            kind,
+            until,
+        })
+    }
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (worker, kind) = (worker_name(self.worker), name_of(&self.kind));
+        write!(out, "{worker}:{}:{kind}", self.request)?;
+        self.until
+            .map_or(Ok(()), |until| write!(out, "{UNTIL}{until}"))
+    }
+}
