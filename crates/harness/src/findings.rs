@@ -24,8 +24,43 @@ pub(crate) struct Step {
     /// The server of a message.
     pub(crate) server: Option<String>,
     pub(crate) text: String,
-    /// For a request: what it shares with its repetitions, such as further polls.
-    pub(crate) pattern: Option<String>,
+    /// Each command or statement of a request.
+    pub(crate) commands: Vec<String>,
+    /// What the server answers to them at once, if anything.
+    pub(crate) answer: String,
+    pub(crate) pattern: Option<Pattern>,
+}
+
+/// What a step shares with its repetitions, such as further polls.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Pattern {
+    /// The server of a request that has a number.
+    pub(crate) node: Option<usize>,
+    pub(crate) request: String,
+    pub(crate) answer: Option<String>,
+}
+
+impl Pattern {
+    /// Of a step that repeats only with the same text.
+    pub(crate) fn of_text(text: &str) -> Pattern {
+        Pattern {
+            request: text.to_owned(),
+            ..Pattern::default()
+        }
+    }
+
+    pub(crate) fn has_request_of(&self, other: &Pattern) -> bool {
+        (self.node, &self.request) == (other.node, &other.request)
+    }
+}
+
+/// How reports show a request with its answer.
+pub(crate) fn with_answer(request: &str, answer: &str) -> String {
+    if answer.is_empty() {
+        request.to_owned()
+    } else {
+        format!("{request} → {answer}")
+    }
 }
 
 /// What a line of a timeline shows.
@@ -187,7 +222,7 @@ pub(crate) struct Renewal {
     /// Its [pattern](Step::pattern), without the server and the answer.
     pub(crate) request: String,
     /// The whole pattern, if it was answered within the first lease.
-    pub(crate) success: Option<String>,
+    pub(crate) success: Option<Pattern>,
     /// Whether it is sent during endless work, and not only before the write.
     pub(crate) is_periodic: bool,
     pub(crate) can_write: bool,
@@ -221,9 +256,9 @@ pub(crate) struct Traits {
     /// Whether A can run two threads that contend.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
-    pub(crate) usual_exchanges: BTreeSet<String>,
+    pub(crate) usual_exchanges: BTreeSet<Pattern>,
     /// The patterns of its requests during its work.
-    pub(crate) heartbeats: BTreeSet<String>,
+    pub(crate) heartbeats: BTreeSet<Pattern>,
     pub(crate) renewals: Vec<Renewal>,
     /// How many requests a worker sends before it asks for the lock.
     pub(crate) setup_requests: usize,

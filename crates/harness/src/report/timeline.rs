@@ -118,7 +118,7 @@ mod tests {
             worker: Some(1),
             text: text.to_owned(),
             server: is_request.then(|| "lock".to_owned()),
-            pattern: is_request.then(|| "poll".to_owned()),
+            pattern: is_request.then(|| crate::findings::Pattern::of_text("poll")),
             ..Step::default()
         };
         let mut steps: Vec<_> = (0..4).map(|it| step(it * 100, "SET", true)).collect();

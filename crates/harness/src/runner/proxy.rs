@@ -6,6 +6,7 @@ use std::net::TcpStream;
 use super::blocking::Blocking;
 use super::record::{Access, Moment};
 use crate::error::Result;
+use crate::findings::Pattern;
 use crate::ignored_requests::IgnoredRequests;
 use crate::server::codec::generic::HTTP;
 use crate::server::codec::http::{Api, Http};
@@ -107,8 +108,7 @@ impl Request {
     }
 
     /// The same, together with its server and its reply.
-    pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> String {
-        let arrow = if reply.text.is_empty() { "" } else { " → " };
+    pub(crate) fn pattern_with(&self, node: usize, reply: &Reply) -> Pattern {
         let answer = reply.pattern.clone();
         let is_random = self.has_random_reply() && !reply.is_error;
         let answer = answer.unwrap_or_else(|| match &reply.text[..] {
@@ -116,7 +116,11 @@ impl Request {
             _ if is_random => "…".to_owned(),
             text => without_counters(text),
         });
-        format!("{node} {}{arrow}{answer}", self.pattern())
+        Pattern {
+            node: Some(node),
+            request: self.pattern(),
+            answer: (!reply.text.is_empty()).then_some(answer),
+        }
     }
 
     pub(crate) fn effect(&self) -> Effect {
@@ -135,6 +139,10 @@ impl Request {
             .iter()
             .filter(|it| !(is_executed && it.text.starts_with("prepare ")));
         Vec::from_iter(shown.map(|it| it.whole_text.as_deref().unwrap_or(&it.text))).join("; ")
+    }
+
+    pub(crate) fn commands(&self) -> Vec<String> {
+        Vec::from_iter(self.messages.iter().map(|message| message.text.clone()))
     }
 
     pub(crate) fn text(&self) -> String {

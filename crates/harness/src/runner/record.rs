@@ -13,7 +13,9 @@ use super::beginning::Beginning;
 use super::recording::Call;
 use crate::fault::{Fault, Trigger};
 use crate::fault_kind::Kind;
-use crate::findings::{Action, Class, Comparison, EarlyEnd, Failure, Step, UndelayedCommit};
+use crate::findings::{
+    Action, Class, Comparison, EarlyEnd, Failure, Step, UndelayedCommit, with_answer,
+};
 use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
 use crate::server::codec::{Completion, Reply};
@@ -102,7 +104,9 @@ pub(crate) struct Exchange {
     pub(crate) point: FaultPoint,
     /// What it shares with its repetitions.
     pub(crate) pattern: String,
-    pub(crate) text: String,
+    pub(crate) request: String,
+    /// Empty if it comes later.
+    pub(crate) reply: String,
     /// Those of the request, without any that may be there by chance. Most runs never read them.
     pub(crate) words: LazyCell<Words, Box<dyn FnOnce() -> Words + Send>>,
     /// False only if it is known to have changed no data.
@@ -152,7 +156,8 @@ impl Exchange {
         Exchange {
             point,
             pattern: pattern.into(),
-            text: text.into(),
+            request: text.into(),
+            reply: String::new(),
             words: LazyCell::new(Box::new(|| words)),
             is_write,
             has_other_connection: false,
@@ -164,9 +169,8 @@ impl Exchange {
         }
     }
 
-    /// The texts of its request and of its reply.
-    pub(crate) fn parts(&self) -> (&str, &str) {
-        self.text.rsplit_once(" → ").unwrap_or((&self.text, ""))
+    pub(crate) fn text(&self) -> String {
+        with_answer(&self.request, &self.reply)
     }
 
     /// The first of `others` that shares the most words with it, on its own server if possible.
@@ -518,22 +522,17 @@ impl Record {
     }
 
     /// Adds a step in which a server executes a request or sends a message.
-    pub(crate) fn message(
-        &mut self,
-        worker: usize,
-        action: Action,
-        server: String,
-        is_lock_server: bool,
-        text: String,
-        pattern: String,
-    ) {
-        let step = self.note(Some(worker), text);
-        (step.action, step.server, step.pattern) = (action, Some(server), Some(pattern));
-        let contact = is_lock_server.then(|| self.moment());
-        self.workers[worker].contacts.extend(contact);
-        if is_lock_server && action != Action::Notice {
+    pub(crate) fn message(&mut self, worker: usize, is_lock_server: bool, step: Step) {
+        if is_lock_server && step.action != Action::Notice {
             self.workers[worker].last_request = self.now;
         }
+        self.steps.push(Step {
+            time: self.now,
+            worker: Some(worker),
+            ..step
+        });
+        let contact = is_lock_server.then(|| self.moment());
+        self.workers[worker].contacts.extend(contact);
     }
 
     pub(crate) fn add_error(&mut self, copy: usize, source: ErrorSource, text: String) {
@@ -706,11 +705,11 @@ mod tests {
         let paired = |writes: &[&Exchange]| {
             late.most_alike(writes.iter().copied())
                 .unwrap()
-                .text
+                .request
                 .clone()
         };
-        assert_eq!(paired(&[&lock, &begin, &record, &again]), record.text);
-        assert_eq!(paired(&[&lock, &begin]), begin.text);
-        assert_eq!(paired(&[&lock]), lock.text);
+        assert_eq!(paired(&[&lock, &begin, &record, &again]), record.request);
+        assert_eq!(paired(&[&lock, &begin]), begin.request);
+        assert_eq!(paired(&[&lock]), lock.request);
     }
 }

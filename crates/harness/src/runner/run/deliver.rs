@@ -3,7 +3,7 @@
 use super::{Driver, Run};
 use crate::error::Result;
 use crate::fault::Fault;
-use crate::findings::Action;
+use crate::findings::{Action, Pattern, Step, with_answer};
 use crate::runner::proxy::{Connection, Request};
 use crate::runner::record::{FaultPoint, Origin};
 use crate::server::codec::{Delivery, Reply};
@@ -179,20 +179,27 @@ impl<D: Driver> Run<'_, D> {
     pub(crate) fn add_step(&mut self, index: usize, request: &Request, reply: &Reply) {
         let Connection { worker, node, .. } = self.connections[index];
         let (name, record) = (self.server_name(node), &mut self.record);
+        let step = |action, text, pattern| Step {
+            action,
+            server: Some(name.clone()),
+            text,
+            commands: request.commands(),
+            answer: reply.text.clone(),
+            pattern: Some(pattern),
+            ..Step::default()
+        };
         if let Some(number) = request.number {
-            let (action, arrow) = match reply.text.is_empty() {
-                true => (Action::Request, ""),
-                false => (Action::Call, " → "),
+            let action = if reply.text.is_empty() {
+                Action::Request
+            } else {
+                Action::Call
             };
             self.traffic[worker].burst += 1;
             record.digest_fact((worker, node, request.shape()));
-            let text = format!(
-                "#{number} {name}: {}{arrow}{}",
-                D::describe(request),
-                reply.text
-            );
+            let exchange = with_answer(&D::describe(request), &reply.text);
+            let text = format!("#{number} {name}: {exchange}");
             let pattern = request.pattern_with(node, reply);
-            record.message(worker, action, name, node != STORE, text, pattern);
+            record.message(worker, node != STORE, step(action, text, pattern));
             record.sendings.insert(record.moment(), request.sent);
             return;
         }
@@ -201,8 +208,9 @@ impl<D: Driver> Run<'_, D> {
             record.loose_matches.insert(request.pattern(), text);
         }
         if request.concerns_others() {
-            let text = format!("   {name}: {} → {}", request.text(), reply.text);
-            record.message(worker, Action::Other, name, false, text, request.pattern());
+            let text = format!("   {name}: {}", with_answer(&request.text(), &reply.text));
+            let pattern = Pattern::of_text(&request.pattern());
+            record.message(worker, false, step(Action::Other, text, pattern));
         }
     }
 }

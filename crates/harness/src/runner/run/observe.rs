@@ -4,7 +4,7 @@ use fencepost_document::collections::OrderBy;
 
 use super::{Driver, Run};
 use crate::error::Result;
-use crate::findings::Action;
+use crate::findings::{Action, Pattern, Step};
 use crate::runner::proxy::Connection;
 use crate::runner::record::Origin;
 use crate::server::node::STORE;
@@ -102,9 +102,15 @@ impl<D: Driver> Run<'_, D> {
         for (id, worker, node, reply) in replies {
             let name = self.server_name(node);
             let text = format!("   {name} sends {}", reply.text);
-            let (record, pattern) = (&mut self.record, text.clone());
-            record.message(worker, Action::Notice, name, node != STORE, text, pattern);
-            record.add_late_reply(&reply, id);
+            let step = Step {
+                action: Action::Notice,
+                server: Some(name),
+                pattern: Some(Pattern::of_text(&text)),
+                text,
+                ..Step::default()
+            };
+            self.record.message(worker, node != STORE, step);
+            self.record.add_late_reply(&reply, id);
         }
         Ok(())
     }

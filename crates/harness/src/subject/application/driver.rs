@@ -15,6 +15,7 @@ use super::ApplicationTest;
 use crate::error::Result;
 use crate::fault::{Fault, Trigger};
 use crate::fault_kind::Kind;
+use crate::findings::{Pattern, with_answer};
 use crate::ignored_requests::IgnoredRequests;
 use crate::names::MOST_WORKERS;
 use crate::runner::faults::Impact;
@@ -366,7 +367,8 @@ impl Run<'_, Copies> {
     }
 
     fn add_repeatable_step(&mut self, copy: usize, text: String) {
-        self.record.note(Some(copy), text).pattern = Some(text.clone());
+        let pattern = Pattern::of_text(&text);
+        self.record.note(Some(copy), text).pattern = Some(pattern);
     }
 
     /// Records the bytes of a request and its reply, which must still be at the proxy, so that a command can be replayed.
@@ -415,6 +417,7 @@ impl Run<'_, Copies> {
         let is_write = self.driver.track_write(connection, &request, reply);
         let step = &mut self.record.steps[point.at.step];
         let pattern = step.pattern.clone().unwrap_or_default();
+        let pattern = with_answer(&pattern.request, &pattern.answer.unwrap_or_default());
         if is_write {
             // A timeline folds repeated steps by their pattern, but must show every write.
             step.pattern = None;
@@ -433,8 +436,9 @@ impl Run<'_, Copies> {
             point,
             connection,
             is_write,
-            pattern: format!("{pattern} {}", reply.is_in_transaction),
-            text: format!("{} → {}", request.whole_text(), reply.text),
+            pattern: format!("{} {pattern} {}", point.node, reply.is_in_transaction),
+            request: request.whole_text(),
+            reply: reply.text.clone(),
             has_other_connection: connections.filter(|it| it.worker == point.worker).count() > 1,
             operations: operations.map(|it| (point.node, it)).collect(),
             accesses: request.accesses(),

@@ -122,7 +122,7 @@ impl<'a> NewError<'a> {
     pub(super) fn collision(&self) -> Option<Fact> {
         let refused = self.request()?;
         let earlier = self.record.exchanges.iter().rfind(|it| {
-            it.point.at < refused.point.at && it.is_write && it.parts().0 == refused.parts().0
+            it.point.at < refused.point.at && it.is_write && it.request == refused.request
         })?;
         let (first, second) = (place(earlier.point), place(refused.point));
         (earlier.point.worker != refused.point.worker && !earlier.operations.is_empty()).then(
@@ -154,7 +154,7 @@ impl<'a> NewError<'a> {
         let (event, remark) = match &first.source {
             ErrorSource::Reply(index) => {
                 let request = &self.record.exchanges[*index];
-                let (place, request) = (place(request.point), quoted(request.parts().0));
+                let (place, request) = (place(request.point), quoted(&request.request));
                 (
                     format!("{place}, {request}, gets the error `{text}`"),
                     "a lone copy never gets this reply".to_owned(),

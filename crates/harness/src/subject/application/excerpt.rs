@@ -7,7 +7,7 @@ use fencepost_document::collections::IntoTree;
 use fencepost_document::wording::truncated;
 
 use super::writes::Targets;
-use crate::findings::{Action, Excerpt, Step};
+use crate::findings::{Action, Excerpt, Pattern, Step, with_answer};
 use crate::runner::record::{Exchange, Record};
 
 /// With the remarks.
@@ -31,36 +31,36 @@ enum Relevance {
 
 /// Of a long pipeline, only the commands that name a target.
 fn shortened(step: &Step, exchange: Option<&&Exchange>, targets: &Targets) -> Step {
-    let mut text = step.text.clone();
-    if let (Some(exchange), Some(server)) = (exchange, &step.server)
-        && text.len() > LONGEST_REQUEST
-        && exchange.accesses.len() > 1
-        && targets.has_any_of(exchange)
-    {
-        let named = exchange
-            .accesses
-            .iter()
-            .filter(|it| targets.has(exchange.point.node, it));
-        let named = Vec::from_iter(named.map(|it| &it.text[..])).join("; ");
-        text = format!("#{} {server}: …; {named}; …", exchange.point.request);
-    }
-    let is_error = exchange.is_some_and(|it| it.operations.is_empty());
+    let text = match (exchange, &step.server) {
+        (Some(exchange), Some(server)) => {
+            let heading = format!("#{} {server}:", exchange.point.request);
+            let request = format!("{heading} {}", exchange.request);
+            if step.text.len() > LONGEST_REQUEST
+                && exchange.accesses.len() > 1
+                && targets.has_any_of(exchange)
+            {
+                let accesses = exchange.accesses.iter();
+                let named = accesses.filter(|access| targets.has(exchange.point.node, access));
+                let named = Vec::from_iter(named.map(|access| &access.text[..])).join("; ");
+                let request = format!("{heading} …; {named}; …");
+                truncated(&request, LONGEST_REQUEST + LONGEST_REPLY)
+            } else if exchange.reply.is_empty() {
+                truncated(&request, LONGEST_REQUEST + LONGEST_REPLY)
+            } else {
+                let is_error = exchange.operations.is_empty();
+                let longest = if is_error {
+                    LONGEST_REQUEST
+                } else {
+                    LONGEST_REPLY
+                };
+                let reply = truncated(&exchange.reply, longest);
+                with_answer(&truncated(&request, LONGEST_REQUEST), &reply)
+            }
+        }
+        _ => truncated(&step.text, LONGEST_REQUEST + LONGEST_REPLY),
+    };
     Step {
-        text: match text.rsplit_once(" → ") {
-            Some((request, reply)) => format!(
-                "{} → {}",
-                truncated(request, LONGEST_REQUEST),
-                truncated(
-                    reply,
-                    if is_error {
-                        LONGEST_REQUEST
-                    } else {
-                        LONGEST_REPLY
-                    }
-                )
-            ),
-            None => truncated(&text, LONGEST_REQUEST + LONGEST_REPLY),
-        },
+        text,
         pattern: None,
         ..step.clone()
     }
@@ -93,8 +93,8 @@ pub(super) fn excerpt(
         // Writes have no pattern, but an expiry can repeat too.
         let identity = step
             .pattern
-            .as_ref()
-            .or(step.server.is_none().then_some(&step.text));
+            .clone()
+            .or_else(|| step.server.is_none().then(|| Pattern::of_text(&step.text)));
         let is_repeated = identity.is_some_and(|it| !seen.insert((step.worker, it)));
         let relevance = match () {
             () if marked.contains(&index) => Relevance::Marked,

@@ -67,7 +67,7 @@ impl<'a> LoneRuns<'a> {
     ) -> ExpectedRequest {
         let mut expected = ExpectedRequest {
             pattern: request.pattern.clone(),
-            text: request.text.clone(),
+            text: request.text(),
             words: &*request.words & shared,
             variation: None,
             due: request.point.at.time + work,

@@ -105,10 +105,10 @@ pub(super) fn left_behind<'a>(
         writes.iter().rfind(|it| it.names(node, key)).filter(|it| std::ptr::eq(*it, write))?;
         let targets = Targets::of_write(write);
         let later = record.exchanges.iter().filter(|it| it.point.at > fault.from && targets.has_any_of(it));
-        let last = later.clone().rfind(|it| !usual.contains(&it.pattern) && !it.parts().1.is_empty())?;
+        let last = later.clone().rfind(|it| !usual.contains(&it.pattern) && !it.reply.is_empty())?;
         let alike = Vec::from_iter(later.filter(|it| it.pattern == last.pattern));
         let has_expired = record.expiries.iter().any(|it| it.at > write.point.at && write.names(it.node, &it.key));
-        let (request, reply) = alike[0].parts();
+        let (request, reply) = (&alike[0].request, &alike[0].reply);
         let sentence = format!(
             "No copy changes {} after {}, {write}. From {} on, {} gets {} {}, which a lone copy never gets.",
             quoted(key), place(write.point), place(alike[0].point), quoted(request), quoted(reply), counted(alike.len(), "time"),

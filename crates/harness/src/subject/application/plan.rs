@@ -52,7 +52,7 @@ fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
             .or_default();
         let is_work = exchange.is_write && exchange.point.at.time < work_end;
         let most = if is_work { WRITE_REPEATS } else { 1 };
-        seen.len() < most && seen.insert((previous.map(|it| &it.text), &exchange.text))
+        seen.len() < most && seen.insert((previous.map(Exchange::text), exchange.text()))
     };
     (0..exchanges.len()).filter(is_distinct).collect()
 }

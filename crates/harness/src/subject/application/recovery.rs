@@ -298,7 +298,7 @@ impl ApplicationTest {
         }
         let requests = missing.iter().map(|it| &self.usual.requests[it]);
         Ok(requests.min_by_key(|it| it.interval).map(|request| {
-            let text = request.text.rsplit_once(" → ").map_or(&*request.text, |it| it.0);
+            let text = &request.text;
             let habit = match request.interval {
                 Some(interval) => format!("sends one at least every {}", shown_duration(interval)),
                 None => "keeps one open".to_owned(),

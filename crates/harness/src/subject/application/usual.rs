@@ -11,7 +11,7 @@ use crate::time::Millis;
 pub(super) struct UsualRequest {
     /// The longest time between two of them. `None` for one that stays open.
     pub(super) interval: Option<Millis>,
-    /// That of an example, with its reply.
+    /// That of an example.
     pub(super) text: String,
 }
 
@@ -49,7 +49,7 @@ pub(super) fn open_exchanges(record: &Record, copy: usize) -> impl Iterator<Item
 fn usual_requests(record: &Record, work: Millis) -> BTreeMap<Operation, UsualRequest> {
     let usual = |exchange: &Exchange, interval| UsualRequest {
         interval,
-        text: exchange.text.clone(),
+        text: exchange.request.clone(),
     };
     let mut requests = BTreeMap::new();
     for open in record.open_requests.iter().filter(|it| it.is_last) {

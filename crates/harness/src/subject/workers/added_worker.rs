@@ -156,12 +156,12 @@ pub(super) fn warn_under_old_contract(outcome: &mut Outcome, rules: Rules<'_>) {
 }
 
 /// What a worker has sent to the lock servers, without the answers.
-fn lock_requests(record: &Record, worker: usize) -> Vec<String> {
+fn lock_requests(record: &Record, worker: usize) -> Vec<(Option<String>, Vec<String>)> {
     let contacts = record.workers[worker].contacts.iter();
     contacts
         .map(|it| &record.steps[it.step - 1])
         .filter(|it| it.action != Action::Notice)
-        .filter_map(|it| it.text.split(" → ").next().map(str::to_owned))
+        .map(|step| (step.server.clone(), step.commands.clone()))
         .collect()
 }
 

@@ -13,7 +13,7 @@ use super::setup::Setup;
 use super::{Workers, probes};
 use crate::error::{Error, Result};
 use crate::fault_kind::Kind;
-use crate::findings::{Action, Renewal, Step, Traits};
+use crate::findings::{Action, Pattern, Renewal, Step, Traits};
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
@@ -39,8 +39,8 @@ struct SoloRun {
     promises_recovery: bool,
     has_format_6: bool,
     accepts_threads: bool,
-    usual_exchanges: Vec<String>,
-    heartbeats: Vec<String>,
+    usual_exchanges: Vec<Pattern>,
+    heartbeats: Vec<Pattern>,
     renewals: Vec<Renewal>,
     setup_requests: usize,
     server: String,
@@ -269,8 +269,8 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
 /// so a step counts only with the answer of the last renewal before. Its request may differ, as `EVALSHA` does from `EVAL`.
 fn usual_steps(record: &Record, held: Millis, lease: Millis) -> impl Iterator<Item = &Step> {
     fn answer(step: &Step) -> Option<&str> {
-        let pattern = step.pattern.as_deref().filter(|_| is_lock_request(step))?;
-        Some(pattern.split_once(" → ")?.1)
+        let pattern = step.pattern.as_ref().filter(|_| is_lock_request(step))?;
+        pattern.answer.as_deref()
     }
     let end = held + shortest_lease(lease);
     let (first, later) = (record.steps).split_at(record.steps.partition_point(|it| it.time <= end));

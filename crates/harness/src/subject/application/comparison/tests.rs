@@ -14,7 +14,7 @@ fn record(requests: &str) -> Record {
         if add_event(&mut record, copy, &words) {
             continue;
         }
-        let reply = text.split_once(" → ").map_or("", |it| it.1);
+        let (command, reply) = text.split_once(" → ").unwrap_or((text, ""));
         let pattern = words[..words.len().min(2)].join(" ");
         is_open[copy] = text == "BEGIN" || is_open[copy] && text != "COMMIT";
         let point = FaultPoint {
@@ -34,6 +34,8 @@ fn record(requests: &str) -> Record {
             }],
             connection: copy,
             is_in_transaction: Some(is_open[copy]),
+            request: command.into(),
+            reply: reply.into(),
             ..Exchange::of(point, &(pattern + reply), text, is_write)
         });
         if reply.starts_with("ERR") {

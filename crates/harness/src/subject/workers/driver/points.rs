@@ -1,6 +1,7 @@
 //! Records the requests at which further faults and other orders can be tried.
 
 use super::Rounds;
+use crate::findings::Pattern;
 use crate::runner::record::FaultPoint;
 use crate::runner::run::Run;
 use crate::server::node::STORE;
@@ -10,7 +11,7 @@ const HOLDER_REPEATS: usize = 2;
 
 impl Run<'_, Rounds<'_>> {
     /// Records a place for a further fault or another order, unless an earlier one was much the same or no rival is left.
-    pub(super) fn offer(&mut self, point: FaultPoint, pattern: &str) {
+    pub(super) fn offer(&mut self, point: FaultPoint, pattern: &Pattern) {
         let (record, worker) = (&self.record, point.worker);
         let has_held = |it: usize| record.last_hold(it).is_some();
         let has_rival = self

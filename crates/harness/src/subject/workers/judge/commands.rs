@@ -11,21 +11,16 @@ fn is_among(names: &[&str], word: &str) -> bool {
     names.iter().any(|it| it.eq_ignore_ascii_case(word))
 }
 
-/// The first word of each command or statement in a step such as `#1 lock: PING; DEL job → PONG; 1`.
+/// The first word of each command or statement.
 fn commands(step: &Step) -> impl Iterator<Item = &str> {
-    let request = step.text.split(" → ").next().unwrap_or_default();
-    let request = request.split_once(": ").map_or("", |it| it.1);
-    let commands = request.split("; ");
-    commands.filter_map(|it| it.split([' ', '"']).find(|it| !it.is_empty()))
+    // One message to PostgreSQL can have several statements.
+    let commands = step.commands.iter().flat_map(|text| text.split("; "));
+    commands.filter_map(|text| text.split([' ', '"']).find(|word| !word.is_empty()))
 }
 
 /// The pattern of a request, without its server and its answer.
 pub(crate) fn bare_request(step: &Step) -> &str {
-    let pattern = step.pattern.as_deref().unwrap_or_default();
-    let request = pattern.split(" → ").next().unwrap_or_default();
-    request
-        .split_once(' ')
-        .map_or("", |(_server, request)| request)
+    step.pattern.as_ref().map_or("", |pattern| &pattern.request)
 }
 
 /// Whether a step executes a [request](bare_request), alone or in a pipeline.
@@ -55,20 +50,22 @@ pub(crate) fn is_lock_request(step: &Step) -> bool {
 
 /// PostgreSQL's answer names the statement, whatever comment precedes it.
 pub(super) fn is_subscription(step: &Step) -> bool {
-    let answer = step.text.split_once(" → ").map_or("", |it| it.1);
-    answer.split("; ").any(|it| it == "LISTEN")
+    step.answer.split("; ").any(|it| it == "LISTEN")
         || commands(step).any(|it| is_among(&SUBSCRIPTIONS, it))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::findings::Pattern;
 
     fn step(text: &str, pattern: &str) -> Step {
+        let (commands, answer) = text.split_once(" → ").unwrap_or((text, ""));
         Step {
             action: Action::Call,
-            text: format!("#1 lock: {text}"),
-            pattern: Some(format!("1 {pattern}")),
+            commands: vec![commands.to_owned()],
+            answer: answer.to_owned(),
+            pattern: pattern.split(" → ").next().map(Pattern::of_text),
             ..Step::default()
         }
     }

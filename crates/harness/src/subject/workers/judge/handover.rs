@@ -213,7 +213,7 @@ impl Judge<'_> {
             it.time + self.settings.reaction_time() < next.from.time
                 && self.may_concern_lock(it)
                 && !self.traits.heartbeats.contains(self.pattern(it))
-                && earlier.any(|earlier| self.request(earlier) == self.request(it))
+                && earlier.any(|earlier| self.is_same_request(earlier, it))
         })
     }
 }

@@ -126,16 +126,16 @@ impl Judge<'_> {
 
     /// Whether the server that failed has since answered a request of a lone worker. A former primary may go on failing.
     fn has_asked_again(&self, hold: &Hold, fault: &Applied) -> bool {
-        let server = format!("{} ", fault.node.max(PRIMARY));
+        let server = Some(fault.node.max(PRIMARY));
         let mut contacts = self.contacts(hold.worker, fault.from, hold.from);
         !fault.fault.kind.promotes_replica()
             && contacts.any(|contact| {
-                let request = self.request(contact);
+                let pattern = self.pattern(contact);
                 let mut usual = self.traits.usual_exchanges.iter();
                 *self.record.sendings.get(&contact).unwrap_or(&contact) > fault.from
                     && self.step(contact).action == Action::Call
-                    && request.starts_with(&server)
-                    && usual.any(|it| it.split(" → ").next() == Some(request))
+                    && pattern.node == server
+                    && usual.any(|usual| usual.has_request_of(pattern))
             })
     }
 

@@ -28,7 +28,7 @@ use super::setup::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
 use crate::fault_kind::Kind;
-use crate::findings::{Ambiguity, Observations, Step, Traits, Violation};
+use crate::findings::{Ambiguity, Observations, Pattern, Step, Traits, Violation};
 use crate::names::worker_name;
 use crate::property::{Cause, Property};
 use crate::runner::record::{Applied, Change, Hold, Moment, Record};
@@ -287,16 +287,14 @@ impl Judge<'_> {
         &self.record.steps[contact.step - 1]
     }
 
-    fn pattern(&self, contact: Moment) -> &str {
-        self.step(contact).pattern.as_deref().unwrap_or_default()
+    fn pattern(&self, contact: Moment) -> &Pattern {
+        let pattern = self.step(contact).pattern.as_ref();
+        pattern.expect("a contact is a message")
     }
 
-    /// The pattern without its answer.
-    fn request(&self, contact: Moment) -> &str {
-        self.pattern(contact)
-            .split(" → ")
-            .next()
-            .unwrap_or_default()
+    /// Whether both have the same server and pattern, apart from the answer.
+    fn is_same_request(&self, one: Moment, other: Moment) -> bool {
+        self.pattern(one).has_request_of(self.pattern(other))
     }
 
     /// The last request that had changed the lock's key before then.

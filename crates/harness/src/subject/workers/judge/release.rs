@@ -113,7 +113,7 @@ impl Judge<'_> {
         let Some(acquisition) = earlier.next_back().filter(|_| is_waiting) else {
             return false;
         };
-        let repeats = |it: &Moment| self.request(*it) == self.request(acquisition);
+        let repeats = |it: &Moment| self.is_same_request(*it, acquisition);
         let first = self.contacts(worker, hold.from, contact).find(repeats);
         // No thread waits after the last hold, so a repetition there shows that a release looks the same.
         let is_like_release = record.holds_of(worker).next_back().is_some_and(|last| {

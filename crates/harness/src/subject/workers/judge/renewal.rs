@@ -68,7 +68,7 @@ impl Judge<'_> {
             || renewals().any(|renewal| carries(request, &renewal.request));
         is_renewal
             && !self.is_usual(contact)
-            && renewals().all(|renewal| renewal.success.as_deref() != Some(self.pattern(contact)))
+            && renewals().all(|renewal| renewal.success.as_ref() != Some(self.pattern(contact)))
     }
 
     /// Needs a run without faults. A late renewal that has done `known` harm is reported as that.

@@ -35,6 +35,15 @@ fn keys(name: &str, value: &str, key: Key) -> Keys {
     [(name.into(), key)].into()
 }
 
+/// `tries` is a `sets` that is refused.
+fn pattern(node: usize, verb: &str) -> Pattern {
+    Pattern {
+        node: Some(node),
+        request: verb.replace("tries", "sets"),
+        answer: (verb == "tries").then(|| "nil".to_owned()),
+    }
+}
+
 /// Plays one step: `TIME WORKER VERB [ARGUMENT]`, with `@NODE` after a verb that is not for the first lock server.
 /// `A2` is the second thread of A.
 fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
@@ -49,17 +58,17 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
     ledger.sessions.insert(session.into(), worker);
     record.now = now;
     record.workers[worker].has_second_thread |= is_second;
-    record.message(
-        worker,
-        Action::Call,
-        "server".to_owned(),
-        matches!(
-            verb,
-            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe" | "tries"
-        ),
-        format!("#1 server: {verb}"),
-        format!("{node} {}", verb.replace("tries", "sets → nil")),
+    let is_lock_server = matches!(
+        verb,
+        "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe" | "tries"
     );
+    let step = Step {
+        action: Action::Call,
+        commands: vec![verb.to_owned()],
+        pattern: Some(pattern(node, verb)),
+        ..Step::default()
+    };
+    record.message(worker, is_lock_server, step);
     let request = Origin::Worker { worker, sent: now };
     let mut observe = |key: Option<Key>, origin| {
         let keys = key.map(|it| keys("job", name, it)).unwrap_or_default();
@@ -148,10 +157,10 @@ fn examine(setup: &str, steps: &str) -> (Vec<Violation>, Observations) {
         ignores_work: !setup.contains("working"),
         lingers: setup.contains("lingering"),
         ends_with_connection: setup.contains("connection-bound"),
-        usual_exchanges: ["1 sets", "1 locks", "1 asks", "1 ping"]
-            .map(str::to_owned)
+        usual_exchanges: ["sets", "locks", "asks", "ping"]
+            .map(|verb| pattern(1, verb))
             .into(),
-        heartbeats: ["1 asks".to_owned()].into(),
+        heartbeats: [pattern(1, "asks")].into(),
         renewals: ["is-refused", "sets"]
             .map(|request| Renewal {
                 request: request.to_owned(),
