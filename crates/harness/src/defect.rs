@@ -123,7 +123,7 @@ impl Defect {
                 "Stop the work, wait for its writes, and only then release.",
             ),
             Defect::FailedRelease => (
-                "sends a release that does not free the lock",
+                "has a release that does not free the lock",
                 "Release with the grant's current owner, version and connection, and check the answer.",
             ),
             Defect::LeakedGrant => (

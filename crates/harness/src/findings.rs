@@ -225,7 +225,6 @@ pub(crate) struct Renewal {
     pub(crate) success: Option<Pattern>,
     /// Whether it is sent during endless work, and not only before the write.
     pub(crate) is_periodic: bool,
-    pub(crate) can_write: bool,
 }
 
 /// What the runs without rivals and faults have shown about the workers.
@@ -242,6 +241,8 @@ pub(crate) struct Traits {
     pub(crate) renews: bool,
     /// Whether those requests were seen to keep the lock for longer.
     pub(crate) extends_lease: bool,
+    /// Whether a lone holder changes a key of a lock server after its `drop`.
+    pub(crate) releases: bool,
     /// Whether a lone holder ends endless work by itself.
     pub(crate) stops_alone: bool,
     /// Whether it holds equally long whatever its work, which a worker without a support file may.

@@ -468,6 +468,8 @@ pub(crate) struct Record {
     /// Why a statement has committed at once, although the schedule delays that.
     pub(crate) undelayed_commit: Option<UndelayedCommit>,
     pub(crate) early_end: Option<EarlyEnd>,
+    /// The error of a worker that has ended a run with an added round, such as a flood of output.
+    pub(crate) breach: Option<String>,
     pub(crate) exchanges: Vec<Exchange>,
     /// Only of an application's commands.
     pub(crate) calls: Vec<Call>,

@@ -87,6 +87,8 @@ pub(crate) struct Worker {
     pub(super) is_examined: bool,
     /// Whether it has kept running when it should have come to rest.
     pub(crate) is_busy: bool,
+    /// The first line of its own error, if that has ended the run.
+    pub(crate) breach: Option<String>,
 }
 
 impl Worker {
@@ -121,6 +123,7 @@ impl Worker {
             last_timer: None,
             is_examined: false,
             is_busy: false,
+            breach: None,
         })
     }
 
@@ -161,7 +164,7 @@ impl Worker {
         self.output.clear();
         self.unread.clear();
         self.searched = 0;
-        self.last_logged = None;
+        (self.last_logged, self.breach) = (None, None);
         self.commands.clear();
         self.clock.clear_timers()?;
         let seed = self.program.seed(self.restarts);
@@ -185,6 +188,18 @@ impl Worker {
 
     /// Waits until the worker can do nothing more without input or time.
     pub(crate) fn settle(&mut self) -> Result<()> {
+        self.come_to_rest().map_err(|error| self.blame(error))
+    }
+
+    /// Marks an error as this worker's, and not a server's.
+    pub(crate) fn blame(&mut self, error: Error) -> Error {
+        if let Error::Failed(message) = &error {
+            self.breach = message.lines().next().map(str::to_owned);
+        }
+        error
+    }
+
+    fn come_to_rest(&mut self) -> Result<()> {
         let mut wait = self.settle_or_find_real_wait()?;
         if clock::let_expired_wait_end(wait) {
             wait = self.settle_or_find_real_wait()?;

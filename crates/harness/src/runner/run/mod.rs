@@ -15,7 +15,7 @@ use super::lane::Lane;
 use super::proxy::{Connection, Request};
 use super::record::{Origin, Record};
 use super::worker::Worker;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
 use crate::findings::EarlyEnd;
@@ -160,12 +160,25 @@ impl<'a, D: Driver> Run<'a, D> {
     ) -> Result<Record> {
         let result = self.take_steps(is_over);
         let is_busy = result.is_err() && self.lane.workers.iter().any(|it| it.is_busy);
+        let breach = self
+            .lane
+            .workers
+            .iter()
+            .find_map(|worker| worker.breach.clone());
+        let breach = breach.filter(|_| matches!(result, Err(Error::Failed(_))));
         // One fault must not keep a search from trying the others.
-        match is_busy && !self.record.applied.is_empty() && self.lane.settings.schedule.is_none() {
-            true => self.record.early_end = Some(EarlyEnd::BusyWait),
-            false => result?,
+        if is_busy && !self.record.applied.is_empty() && self.lane.settings.schedule.is_none() {
+            self.record.early_end = Some(EarlyEnd::BusyWait);
+        } else if let Some(breach) = breach.filter(|_| self.schedule.adds_round()) {
+            // Nor must a round that the worker may not be written for.
+            (self.record.early_end, self.record.breach) = (Some(EarlyEnd::BusyWait), Some(breach));
+        } else {
+            result?;
         }
         D::finish(&mut self)?;
+        if self.record.breach.is_some() {
+            self.lane.keep_workers(0);
+        }
         self.record.has_ordered_waiters = self.lane.nodes.iter().any(|it| it.has_ordered_waiters);
         self.lane.workers.iter_mut().try_for_each(Worker::kill)?;
         for node in self.lane.nodes.iter_mut().filter(|it| it.delays_commits()) {

@@ -7,7 +7,7 @@ use fencepost_document::collections::IntoTree;
 
 use super::Workers;
 use crate::defect::{Defect, Evidence, Reason};
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::findings::{Ambiguity, Observations, Violation};
 use crate::names::worker_name;
 use crate::options::Options;
@@ -34,31 +34,17 @@ pub(super) fn schedule(options: &Options) -> Option<Schedule> {
 
 /// Without a support file that reports errors, a worker may ignore `FENCEPOST_ROUNDS`.
 pub(super) fn was_begun(record: &Record) -> bool {
-    record.workers.iter().enumerate().any(|(worker, conduct)| {
-        conduct.reports_errors
-            || record.holds_of(worker).count() > 1
-            || conduct.exit.is_some_and(|it| !it.1.success())
-    })
+    let mut workers = record.workers.iter().enumerate();
+    record.breach.is_some()
+        || workers.any(|(worker, conduct)| {
+            conduct.reports_errors
+                || record.holds_of(worker).count() > 1
+                || conduct.exit.is_some_and(|it| !it.1.success())
+        })
 }
 
 pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
-    let mut outcome = match workers.examine(lane, trial.clone()) {
-        // Such as a busy wait. It must not end a test that one round allows.
-        Err(Error::Failed(message)) if trial.schedule.faults.is_empty() => {
-            lane.keep_workers(0);
-            let (record, message) = (
-                Record::default(),
-                message.lines().next().unwrap_or_default(),
-            );
-            return Ok(Outcome {
-                trial,
-                violations: vec![failed_reuse(&record, None, message, 0)],
-                record,
-                observations: Observations::default(),
-            });
-        }
-        result => result?,
-    };
+    let mut outcome = workers.examine(lane, trial.clone())?;
     let is_restless = outcome.record.early_end.take().is_some();
     // The measurements are those of one round.
     outcome.observations = Observations {
@@ -81,10 +67,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
         let ambiguities = &mut outcome.observations.ambiguities;
         ambiguities.remove(&Ambiguity::UndeclaredError);
     }
-    let restless = (is_restless && once.record.early_end.is_none()).then(|| {
-        let steps = record.holds.last().map_or(0, |it| it.from.step);
-        failed_reuse(record, None, "the workers never come to rest", steps)
-    });
+    let restless = (is_restless && once.record.early_end.is_none()).then(|| unfinished(record));
     let new = outcome
         .violations
         .iter()
@@ -134,6 +117,17 @@ fn undeclared_error(record: &Record) -> Option<Violation> {
             error.at.step,
         ))
     })
+}
+
+/// For a run that has ended early.
+pub(super) fn unfinished(record: &Record) -> Violation {
+    match &record.breach {
+        Some(breach) => failed_reuse(record, None, breach, record.steps.len()),
+        None => {
+            let steps = record.holds.last().map_or(0, |hold| hold.from.step);
+            failed_reuse(record, None, "the workers never come to rest", steps)
+        }
+    }
 }
 
 /// Without a `worker`, it is blamed on the first that has held.

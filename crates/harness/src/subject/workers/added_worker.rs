@@ -4,7 +4,7 @@
 
 use super::setup::Setup;
 use super::{Workers, contract};
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::fault_kind::Kind;
 use crate::findings::{Action, Ambiguity};
 use crate::names::worker_name;
@@ -45,11 +45,15 @@ impl AddedWorker {
     pub(super) fn obstacle(&self, workers: &Workers, lane: &mut Lane) -> Result<Option<String>> {
         let worker = self.racing.0.len() - 1;
         let record = match self.run_alone(workers, lane, worker) {
-            Err(Error::Failed(message)) => {
+            Ok(record) => record,
+            Err(error) => {
+                let breach = lane
+                    .workers
+                    .get(worker)
+                    .and_then(|added| added.breach.clone());
                 lane.keep_workers(worker);
-                return Ok(message.lines().next().map(str::to_owned));
+                return breach.map(Some).ok_or(error);
             }
-            result => result?,
         };
         let breach = contract::breach(&workers.options, lane, &record, worker).or_else(|| {
             let (hold, key) = (record.holds.first()?, workers.traits.lock_key.as_ref()?);

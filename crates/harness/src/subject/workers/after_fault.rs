@@ -1,15 +1,15 @@
 //! The round that follows a fault, which is judged as a run without faults.
 //!
 //! It has schedules of its own, so that the others still suit a worker that is written for one
-//! round. Whatever only that round shows violates `use-after-fault`, with its usual defect.
+//! round. A defect that only that round shows violates `use-after-fault`.
 
 use std::collections::BTreeSet;
 
 use super::Workers;
-use super::added_round::{failed_reuse, is_failure, is_new_failure};
+use super::added_round::{failed_reuse, is_failure, is_new_failure, unfinished};
 use super::judge::{Judge, Settings, breaks_connection, keep_first};
 use super::setup::Setup;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::fault_kind::Kind;
 use crate::findings::{Observations, Violation};
 use crate::names::MOST_WORKERS;
@@ -19,8 +19,6 @@ use crate::runner::record::{ErrorKind, Moment, Record};
 use crate::runner::trial::{Outcome, Trial};
 use crate::schedule::Schedule;
 use crate::time::Millis;
-
-use crate::server::node::PRIMARY;
 
 /// `None` if there is no fault, or the run does not get over one.
 pub(super) fn end_of_faults(record: &Record) -> Option<Millis> {
@@ -141,10 +139,13 @@ impl Workers {
                 error.kind == ErrorKind::Release && start.is_some_and(|start| error.at > start)
             })
         });
-        let has_stopped = found
-            .iter()
-            .any(|violation| violation.property == Property::UnfinishedWork);
-        if (has_error || has_stopped)
+        let is_silent_error = found.iter().any(|violation| {
+            matches!(
+                violation.property,
+                Property::UnfinishedWork | Property::UnreleasedLock
+            )
+        });
+        if (has_error || is_silent_error)
             && found.iter().any(can_follow_from_error)
             && record.faults().any(breaks_connection)
             && control(schedule, setup.rounds + 1)?.is_empty()
@@ -155,45 +156,44 @@ impl Workers {
         let mut found = Vec::from_iter(
             found
                 .into_iter()
-                .map(|violation| after_fault(violation, record)),
+                .map(|violation| self.after_fault(violation, record)),
         );
         keep_first(&mut found);
         Ok(found)
     }
 
+    /// A violation that fits no defect keeps its property. Files before format 6 know no such
+    /// round, so there it becomes `failed-reuse`, which only warns.
+    fn after_fault(&self, mut violation: Violation, record: &Record) -> Violation {
+        let is_known =
+            self.traits.has_format_6 && self.options.policy.knows(Property::UseAfterFault);
+        if violation.defects().is_empty() && !is_known {
+            let worker = record
+                .faults()
+                .next_back()
+                .map(|applied| applied.fault.worker);
+            violation = failed_reuse(record, worker, &violation.message, violation.steps);
+        }
+        if !violation.defects().is_empty() {
+            violation.property = Property::UseAfterFault;
+        }
+        Violation {
+            cause: Cause::Library,
+            message: format!(
+                "in a round after the fault has ended, {}",
+                violation.message
+            ),
+            ..violation
+        }
+    }
+
     /// Runs a schedule that ends with `/again`.
-    pub(super) fn examine_again(&self, lane: &mut Lane, mut trial: Trial) -> Result<Outcome> {
+    pub(super) fn examine_again(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let schedule = &trial.schedule;
-        let result = self
-            .run(lane, schedule, self.setup(schedule))
-            .and_then(|record| {
-                Ok((
-                    self.failures_after_fault(lane, schedule, &record, &[])?,
-                    record,
-                ))
-            });
-        let failure = |record: &Record, message: &str| {
-            let steps = record.holds.last().map_or(0, |hold| hold.from.step);
-            after_fault(failed_reuse(record, None, message, steps), record)
-        };
-        let (mut violations, mut record) = match result {
-            // Such as a flood of output. It must not end a test that one round allows.
-            Err(Error::Failed(message)) => {
-                lane.keep_workers(0);
-                let mut record = Record::default();
-                for fault in &schedule.faults {
-                    record.apply(*fault, PRIMARY, 0);
-                }
-                trial.prefix = None;
-                (
-                    vec![failure(&record, message.lines().next().unwrap_or_default())],
-                    record,
-                )
-            }
-            result => result?,
-        };
+        let mut record = self.run(lane, schedule, self.setup(schedule))?;
+        let mut violations = self.failures_after_fault(lane, schedule, &record, &[])?;
         if record.early_end.take().is_some() {
-            violations.push(failure(&record, "the workers never come to rest"));
+            violations.push(self.after_fault(unfinished(&record), &record));
         }
         record.triggers.clear();
         // A search has judged the first round already.
@@ -226,24 +226,4 @@ fn can_follow_from_error(violation: &Violation) -> bool {
             violation.property,
             Property::WorkDone | Property::UnreleasedLock
         )
-}
-
-/// A violation that fits no defect becomes `failed-reuse`, so that it can be accepted.
-fn after_fault(mut violation: Violation, record: &Record) -> Violation {
-    if violation.defects().is_empty() {
-        let worker = record
-            .faults()
-            .next_back()
-            .map(|applied| applied.fault.worker);
-        violation = failed_reuse(record, worker, &violation.message, violation.steps);
-    }
-    Violation {
-        property: Property::UseAfterFault,
-        cause: Cause::Library,
-        message: format!(
-            "in a round after the fault has ended, {}",
-            violation.message
-        ),
-        ..violation
-    }
 }

@@ -33,6 +33,7 @@ struct SoloRun {
     has_fixed_lease: bool,
     /// How long after `hold` it first sends a request to a lock server.
     first_renewal: Option<Millis>,
+    releases: bool,
     stops_alone: bool,
     ignores_work: bool,
     reports_errors: bool,
@@ -105,6 +106,7 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         session_timeout: session.timeout.filter(|_| ends_with_connection),
         renews,
         extends_lease,
+        releases: solos.iter().all(|solo| solo.releases),
         stops_alone,
         has_threads,
         reports_errors: solos.iter().all(|it| it.reports_errors),
@@ -242,6 +244,10 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
             .filter(|it| since_hold(it).is_some())
             .filter_map(|it| endless.steps[it.step - 1].pattern.clone())
             .collect(),
+        releases: short
+            .changes
+            .iter()
+            .any(|change| !hold.includes(change.at) && change.at > hold.from),
         stops_alone: longest.is_some(),
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
         reports_errors: short.workers[worker].reports_errors,

@@ -42,7 +42,7 @@ fn lock_targets<'a>(short: &'a Record, endless: &'a Record) -> BTreeSet<&'a Stri
 /// The requests during short and endless work, without those that name only other keys or tables.
 pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<Renewal> {
     let targets = lock_targets(short, endless);
-    let concerns_lock = |access: &&Access| {
+    let concerns_lock = |access: &Access| {
         targets.is_empty()
             || access.targets.is_empty()
             || access.targets.iter().any(|target| targets.contains(target))
@@ -55,10 +55,9 @@ pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<R
         for (at, accesses) in &record.accesses {
             let step = &record.steps[at.step - 1];
             let request = bare_request(step);
-            let accesses = Vec::from_iter(accesses.iter().filter(concerns_lock));
             if hold.includes(*at)
                 && at.time > hold.from.time
-                && !accesses.is_empty()
+                && accesses.iter().any(concerns_lock)
                 && found.iter().all(|known| known.request != request)
             {
                 found.push(Renewal {
@@ -68,7 +67,6 @@ pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<R
                         .clone()
                         .filter(|_| at.time <= hold.from.time + lease),
                     is_periodic,
-                    can_write: accesses.iter().any(|access| access.can_write),
                 });
             }
         }
@@ -76,7 +74,7 @@ pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<R
     // A renewal may fall back to the read and the write of an acquisition.
     if !found.is_empty() {
         for (at, accesses) in short.accesses.range(..short.holds[0].from).rev().take(2) {
-            if accesses.iter().any(|access| concerns_lock(&access)) {
+            if accesses.iter().any(concerns_lock) {
                 let request = bare_request(&short.steps[at.step - 1]).to_owned();
                 found.push(Renewal {
                     request,

@@ -1,13 +1,23 @@
 //! How workers run a schedule, apart from its faults.
 
+use crate::names::MOST_WORKERS;
+use crate::time::Millis;
+
 /// The [burst](crate::runner::run::Driver::BURST) from which on a worker is taken to spin.
 pub(super) const BURST: usize = 100;
 
-/// Where a control run cuts a holder off from the lock servers for ever. The number is that of its hold in the run.
+/// Where a control run cuts a holder off from the lock servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Silence {
+    /// For ever. The number is that of its hold in the run.
     AtHold(usize),
     AtDrop(usize),
+    /// Until just after a time, up to which its rivals pause. Each stops `after` its own instant.
+    Until {
+        holder: usize,
+        after: [Option<Millis>; MOST_WORKERS],
+        until: Millis,
+    },
 }
 
 #[derive(Clone, Copy)]

@@ -6,8 +6,9 @@ use crate::fault::{Fault, Trigger};
 use crate::fault_kind::Kind;
 use crate::findings::Action;
 use crate::names::named;
+use crate::runner::faults::Impact;
 use crate::runner::record::{ErrorKind, Hold, ReportedError};
-use crate::runner::run::{Driver, Run};
+use crate::runner::run::Run;
 use crate::runner::worker::shortened;
 use crate::server::node::STORE;
 use crate::subject::workers::setup::Silence;
@@ -76,7 +77,8 @@ impl Run<'_, Rounds<'_>> {
                 (hold.is_shared, hold.token) = (word == "shared", word.parse().ok());
                 if !hold.is_shared && hold.token.is_none() {
                     let problem = "printed `hold` with a token that is not a whole number";
-                    return Err(self.lane.workers[worker].error(problem));
+                    let process = &mut self.lane.workers[worker];
+                    return Err(process.blame(process.error(problem)));
                 }
                 self.read_hold(line, hold);
             }
@@ -175,12 +177,38 @@ impl Run<'_, Rounds<'_>> {
     /// Isolates the worker, if the setup asks for that here.
     fn silence(&mut self, worker: usize, place: Silence) {
         if self.driver.setup.silence == Some(place) {
-            let fault = Fault::new(worker, 0, Kind::Isolate);
-            self.record.apply(fault, STORE, Millis::MAX);
-            let lease = self.driver.options.lease;
-            let impact = self.driver.impact(fault.kind, STORE, lease);
-            self.faults.begin(fault, 0, impact, &self.record);
+            self.stop_for(Fault::new(worker, 0, Kind::Isolate), Millis::MAX);
             self.extend_horizon(0);
         }
+    }
+
+    /// Stops the workers whose [time](Silence::Until) has come.
+    pub(super) fn silence_for_a_while(&mut self) {
+        let Some(Silence::Until {
+            holder,
+            after,
+            until,
+        }) = self.driver.setup.silence
+        else {
+            return;
+        };
+        let now = self.record.now;
+        for worker in (0..after.len()).filter(|worker| after[*worker] == Some(now)) {
+            if worker == holder {
+                self.stop_for(Fault::new(worker, 0, Kind::Partition), until + 1 - now);
+            } else {
+                self.stop_for(Fault::new(worker, 0, Kind::Pause), until - now);
+            }
+        }
+    }
+
+    fn stop_for(&mut self, fault: Fault, duration: Millis) {
+        self.record.apply(fault, STORE, duration);
+        let impact = Impact {
+            node: STORE,
+            duration: Some(duration),
+            is_total: true,
+        };
+        self.faults.begin(fault, 0, impact, &self.record);
     }
 }

@@ -272,6 +272,7 @@ impl Driver for Rounds<'_> {
 
     fn end_instant(run: &mut Run<'_, Self>) -> Millis {
         run.count_connections();
+        run.silence_for_a_while();
         let (record, setup) = (&run.record, run.driver.setup);
         let is_in_flight = |it: &Connection| !it.requests.is_empty() && !run.faults.blocks(it);
         if setup.is_checking_reset && !record.holds.is_empty()

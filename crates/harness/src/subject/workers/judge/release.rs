@@ -54,6 +54,10 @@ impl Judge<'_> {
             {
                 (Defect::UnretriedRelease, request)
             }
+            // It is no design to leave the lock to its lease only after a fault.
+            ([], None) if self.traits.releases && self.settings.last_round.is_some() => {
+                (Defect::FailedRelease, dropped)
+            }
             ([], None) => (Defect::NoRelease, dropped),
             _ => return None,
         };

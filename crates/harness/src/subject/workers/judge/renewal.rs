@@ -1,5 +1,7 @@
 //! What the renewals of a holder show: a refusal, no margin, or a lease that keeps growing.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use fencepost_audit::{FOREVER, Op};
 
 use super::commands::{bare_request, carries, resumes_session};
@@ -7,7 +9,7 @@ use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
 use crate::error::Result;
 use crate::findings::Action;
-use crate::names::worker_name;
+use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
 use crate::runner::record::{Hold, Moment, Record, nanos};
 use crate::subject::workers::setup::Silence;
@@ -81,11 +83,11 @@ impl Judge<'_> {
             .iter()
             .any(|violation| violation.defects().contains(&Defect::MissedRenewal));
         let mut found = Vec::new();
-        for (index, hold) in self.record.holds.iter().enumerate() {
+        for hold in &self.record.holds {
             if hold.from > self.start_of(hold.worker) {
                 found.extend(self.growing_lease(hold, control)?);
                 if !is_known {
-                    found.extend(self.late_renewal(index, control)?);
+                    found.extend(self.late_renewal(hold, control)?);
                 }
             }
         }
@@ -147,41 +149,35 @@ impl Judge<'_> {
         )))
     }
 
-    /// The periodic requests of a hold that may extend its lease: those that write, if any do.
-    fn renewals_of(&self, hold: &Hold) -> Vec<Moment> {
-        let periodic = || {
-            self.traits
-                .renewals
-                .iter()
-                .filter(|renewal| renewal.is_periodic)
-        };
-        let can_write = periodic().any(|renewal| renewal.can_write);
+    /// The requests of a hold that a lone holder repeats, each with the time since the same one.
+    fn periodic_requests(&self, hold: &Hold) -> Vec<(Moment, Millis)> {
+        let mut last = BTreeMap::new();
         let contacts = self.contacts(hold.worker, hold.from, self.end(hold));
-        let all = Vec::from_iter(contacts.filter(|at| {
-            let request = bare_request(self.step(*at));
-            periodic().any(|renewal| renewal.can_write == can_write && renewal.request == request)
-        }));
-        let changes = self.record.changes.iter();
-        let writes = Vec::from_iter(
-            changes
-                .filter(|change| change.is_of_lock && all.contains(&change.at))
-                .map(|change| change.at),
-        );
-        if writes.is_empty() { all } else { writes }
+        let periodic = contacts.filter_map(|at| {
+            let request = bare_request(self.step(at));
+            let mut known = self.traits.renewals.iter();
+            known.find(|renewal| renewal.is_periodic && renewal.request == request)?;
+            let previous = last.insert(request, at.time).unwrap_or(hold.from.time);
+            Some((at, at.time - previous))
+        });
+        periodic.collect()
     }
 
     /// Messages take no time here, so a renewal in the last instant succeeds. No real one would.
-    fn late_renewal(&self, index: usize, control: &mut Control<'_>) -> Result<Option<Violation>> {
-        let hold = &self.record.holds[index];
-        let lives = lives(self.record, hold);
-        let mut previous = hold.from.time;
-        for at in self.renewals_of(hold) {
-            let gap = at.time - std::mem::replace(&mut previous, at.time);
+    fn late_renewal(&self, hold: &Hold, control: &mut Control<'_>) -> Result<Option<Violation>> {
+        let (lives, mut tried) = (lives(self.record, hold), BTreeSet::new());
+        for (at, gap) in self.periodic_requests(hold) {
             let is_late = match lives.iter().rfind(|life| life.from < at) {
-                Some(life) => gap >= life.length,
-                None if gap < self.settings.lease => false,
-                None if self.expires_within(index, gap, control)? => true,
-                None => break,
+                Some(life) => {
+                    let end = life.from.time + life.length;
+                    let is_extended = lives.iter().any(|next| next.from.time == at.time);
+                    gap >= life.length && (end < at.time || end == at.time && is_extended)
+                }
+                None => {
+                    gap >= self.settings.lease
+                        && tried.insert(bare_request(self.step(at)))
+                        && self.ends_if_delayed(hold, at.time, control)?
+                }
             };
             if is_late {
                 let message = format!(
@@ -201,36 +197,46 @@ impl Judge<'_> {
         Ok(None)
     }
 
-    /// Where no key shows the expiry, a lock may last longer than the lease that it was given.
-    /// It does not if a silent holder loses it at a rival's first attempt after `time`.
-    fn expires_within(
+    /// Where no key shows the expiry: whether a rival gets the lock if the holder's requests of
+    /// that time arrive an instant later. The rival's last attempt is put off until then.
+    fn ends_if_delayed(
         &self,
-        index: usize,
+        hold: &Hold,
         time: Millis,
         control: &mut Control<'_>,
     ) -> Result<bool> {
-        let record = control(self.schedule, Some(Silence::AtHold(index)))?;
-        let (Some(hold), Some(rival)) = (
-            record.holds.get(index),
-            record.holds.get(index + self.settings.permits),
-        ) else {
-            return Ok(false);
-        };
-        let silent = Judge {
-            record: &record,
-            ..*self
-        };
-        let latest = hold.from.time + time + self.settings.longest_lease() - self.settings.lease;
-        let later = silent
-            .contacts(rival.worker, hold.from, rival.from)
-            .filter(|at| at.time > latest);
-        let (last, earlier): (Vec<_>, Vec<_>) = later.partition(|at| at.time == rival.from.time);
-        let has_waited = last.iter().any(|at| {
-            silent.step(*at).action == Action::Notice
-                || earlier
-                    .iter()
-                    .any(|refused| silent.request(*refused) == silent.request(*at))
+        let until = time + self.settings.instant();
+        let holders = self.holds_at(Moment {
+            time: until,
+            step: usize::MAX,
         });
-        Ok(!has_waited && rival.from.time <= latest + self.settings.detection_time())
+        if holders.len() < self.settings.permits {
+            return Ok(false);
+        }
+        let mut after = [None; MOST_WORKERS];
+        for worker in self.workers() {
+            let contacts = self.contacts(worker, hold.from, self.record.moment());
+            let last = if worker == hold.worker {
+                contacts.map(|at| at.time).rfind(|sent| *sent < time)
+            } else if holders.iter().all(|other| other.worker != worker) {
+                let attempts = contacts.filter(|at| at.time <= until && self.may_concern_lock(*at));
+                let times = BTreeSet::from_iter(attempts.map(|at| at.time));
+                times.into_iter().nth_back(1)
+            } else {
+                continue;
+            };
+            after[worker] = Some(last.unwrap_or(hold.from.time));
+        }
+        let holder = hold.worker;
+        let delayed = control(
+            self.schedule,
+            Some(Silence::Until {
+                holder,
+                after,
+                until,
+            }),
+        )?;
+        let begun = |record: &Record| record.holds.partition_point(|hold| hold.from.time <= until);
+        Ok(begun(&delayed) > begun(self.record))
     }
 }

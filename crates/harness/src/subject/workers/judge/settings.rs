@@ -96,6 +96,11 @@ impl Settings {
         self.lease / 20
     }
 
+    /// A renewal that cannot take this long has no margin.
+    pub(super) fn instant(self) -> Millis {
+        self.lease.div_ceil(20)
+    }
+
     /// Two times this close count as equal, since expiries and sleeps are each rounded to milliseconds.
     pub(super) fn rounding(self) -> Millis {
         self.lease.div_ceil(200)

@@ -28,11 +28,21 @@ fn the_holder_loses_a_tie() {
 }
 
 #[test]
-fn without_a_key_a_rival_shows_whether_the_lease_was_at_its_end() {
+fn a_periodic_request_that_extends_nothing_is_no_renewal() {
+    for steps in [
+        "700 A sets 2000; 1400 A sets 2000; 2000 A is-refused; 2100 A sets 2000",
+        "2000 A is-refused; 2000 A drops",
+    ] {
+        let steps = format!("{A_HOLDS}; {steps}");
+        assert_names("periodic", &steps, "renewal-margin", "");
+    }
+}
+
+#[test]
+fn without_a_key_a_rival_must_get_the_lock_while_the_renewal_is_delayed() {
     for (rival, name) in [
-        ("2000 B tries; 2250 B sets; 2250 B holds", "missed-renewal"),
-        ("2000 B tries; 4000 B sets; 4000 B holds", "missed-renewal"),
-        ("3750 B tries; 4000 B sets; 4000 B holds", ""),
+        ("2100 B sets; 2100 B holds", "missed-renewal"),
+        ("2100 B tries; 4100 B sets; 4100 B holds", ""),
         ("9000 B tries", ""),
     ] {
         let steps = format!("{A_HOLDS}; 2000 A sets | {A_HOLDS}; {rival}");
