@@ -348,3 +348,26 @@ fn an_unknown_election_names_the_options_that_decide_it() {
         shows(&output, code, &[part]);
     }
 }
+
+#[test]
+fn grants_without_any_end_are_unknown() {
+    let line = |client: &str, op: &str, time: u32| {
+        let event = json!({"client": client, "op": op, "result": "ok", "start": time, "end": time});
+        format!("{event}\n")
+    };
+    let both = line("a", "acquire", 0) + &line("b", "acquire", 27);
+    shows(&audit(&both, &[]), 3, &["Log the releases", "--ttl"]);
+    shows(
+        &audit(&(both.clone() + &line("b", "renew", 40)), &[]),
+        3,
+        &[],
+    );
+    shows(&audit(&both, &["--ttl", "30s"]), 1, &[]);
+    shows(&audit(&both, &["--ttl", "10ms"]), 0, &[]);
+    shows(
+        &audit(&(both.clone() + &line("a", "release", 20)), &[]),
+        0,
+        &[],
+    );
+    shows(&audit(&both.replace("\"b\"", "\"a\""), &[]), 0, &[]);
+}

@@ -93,6 +93,7 @@ pub fn check_with_terms(
         overlap::grants(&lock, &mut found);
         let zones = zones::find(&lock, &mut found);
         overlap::beliefs(&lock, &zones, &mut found);
+        overlap::without_ends(&lock, &events, &mut found);
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);

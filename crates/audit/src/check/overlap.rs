@@ -6,7 +6,8 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lease::Lease;
 use super::lock::{Lock, Span};
-use crate::history::{Begins, Name};
+use crate::event::Op;
+use crate::history::{Begins, Id, Name};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::{FOREVER, Nanos, show};
@@ -97,6 +98,32 @@ pub(super) fn beliefs(lock: &Lock, zones: &BTreeMap<Name, usize>, found: &mut Co
             it.from <= it.until && own.is_none_or(|it| *it == zone)
         });
         compare_beliefs(spans.copied().collect(), found);
+    }
+}
+
+/// If several clients acquire a lock and nothing ends a grant, the events cannot rule out an overlap.
+pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    let is_end = |id: &Id| matches!(timeline.record(*id).op, Op::Release | Op::Lost | Op::Drop);
+    if timeline.history.has_possible_extents
+        || lock.leases.iter().any(|lease| lease.ttl.is_some())
+        || events.iter().any(is_end)
+    {
+        return;
+    }
+    let mut grants = Vec::from_iter(lock.leases.iter().map(|lease| lease.event));
+    grants.sort_by_key(|id| timeline.start(*id));
+    let is_change = |pair: &&[Id]| timeline.client_name(pair[0]) != timeline.client_name(pair[1]);
+    if let Some(&[old, new]) = grants.windows(2).find(is_change) {
+        let [first, second] = [old, new].map(|id| timeline.client(id));
+        found.add(Property::BeliefOverlap, Verdict::Possible, new, || Evidence {
+            message: format!(
+                "{first} and then {second} acquire the lock, and nothing gives the end of any grant. \
+                 Log the releases too, or give the length of a lease with `--ttl`"
+            ),
+            events: vec![old],
+            skew: None,
+        });
     }
 }
 

@@ -321,7 +321,7 @@ fn shedlock_shows_a_task_that_outlasts_its_lock() {
         (locked, "Task finished, lock 'my job' released"),
         (
             locked,
-            "Task finished, lock 'my job' will be released at 2026-03-04T09:05:00Z",
+            "Task finished, lock 'my job' will be released at 2026-03-04T09:00:05Z",
         ),
         ("Locked my job.", "Unlocked my job."),
     ] {
@@ -345,6 +345,28 @@ fn shedlock_shows_a_task_that_outlasts_its_lock() {
             verdict(&files(&[("a", &late), ("b", &spring(20, locked))])),
             Possible
         );
+    }
+}
+
+#[test]
+fn shedlock_keeps_its_lock_until_the_announced_release() {
+    let locked = "Locked 'job', lock will be held at most until 2026-03-04T09:00:50Z";
+    let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:00:10.000900Z";
+    let last = "Task finished, lock 'job' released";
+    for (zone, date) in [("+01:00", "2026-03-04T"), ("", "2026-03-04T"), ("", "")] {
+        let log = |lines: [(u8, &str); 2]| {
+            let text = lines.map(|(second, line)| spring(second, line)).join("\n");
+            text.replace("+01:00", zone)
+                .replace("2026-03-04T10", &format!("{date}10"))
+        };
+        for (second, expected) in [(5, Violated), (10, NotSeen), (12, NotSeen)] {
+            let (first, next) = (
+                log([(0, locked), (1, finished)]),
+                log([(second, locked), (13, last)]),
+            );
+            let logs = files(&[("a", &first), ("b", &next)]);
+            assert_eq!(verdict(&logs), expected, "{first}\n{next}");
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::log::{Activity, Log, Mark, Shows};
 use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
-use super::{Definition, Kind, Meaning, calendar, threads};
+use super::{Definition, Kind, Meaning, calendar, later_ends, threads};
 use crate::event::Op;
 use crate::history::{Begins, Bound, Extent, History, Name, Wait};
 use crate::place::Place;
@@ -62,6 +62,7 @@ pub(super) fn follow(
     history.logs_only_holds = true;
     history.has_possible_extents = kind.is_some();
     history.is_election = kind == Some(Kind::Election);
+    later_ends::apply(history, marks, logs);
     if kind == Some(Kind::Task) {
         for_each_holder(history, marks, threads::separate);
     }

@@ -8,6 +8,7 @@ mod file;
 mod grants;
 mod holds;
 pub(super) mod import;
+mod later_ends;
 mod line;
 mod log;
 mod milliseconds;
