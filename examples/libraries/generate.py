@@ -65,6 +65,7 @@ class Result:
     """An entry of results.json. `defects` and `defects_at_default_lease` have a schedule that shows each."""
 
     version: str
+    fencepost: str
     server: str
     options: str
     schedules: int
@@ -191,6 +192,7 @@ def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) 
     }
     return Result(
         version=library.version(),
+        fencepost=subprocess.check_output([fencepost, "--version"], text=True).split()[1],
         server=report["server"],
         options=" ".join([*options, *search]),
         schedules=report["schedules"]["run"],
@@ -210,6 +212,7 @@ def row(library: Library, result: Result) -> list[str]:
     defects = [f"`{it}`{'' if it in result.defects_at_default_lease else '‡'}" for it in result.defects]
     return [
         f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}",
+        result.fencepost,
         f"{result.schedules}{'†' if is_partial else ''}{f' ({result.diverged} diverged)' if result.diverged else ''}",
         library.default_lease,
         "" if result.handover_ms is None else str(result.handover_ms),
@@ -221,8 +224,8 @@ def row(library: Library, result: Result) -> list[str]:
 
 def table(libraries: list[Library], results: dict[str, Result]) -> str:
     rows = [
-        ["Library", "Schedules", "Default lease", "Handover, ms", "Takeover, leases", "Defects", "Notes"],
-        ["---", *["--:"] * 4, "---", "---"],
+        ["Library", "Fencepost", "Schedules", "Default lease", "Handover, ms", "Takeover, leases", "Defects", "Notes"],
+        ["---", "---", *["--:"] * 4, "---", "---"],
         *(row(it, results[it.name]) for it in libraries),
     ]
     return "".join(f"|{'|'.join(cells)}|\n" for cells in rows)
@@ -230,6 +233,19 @@ def table(libraries: list[Library], results: dict[str, Result]) -> str:
 
 def read_results() -> dict[str, Result]:
     return {name: Result(**it) for name, it in json.loads(RESULTS.read_text()).items()}
+
+
+def page(libraries: list[Library]) -> str:
+    results = read_results()
+    tested = [it for it in libraries if it.name in results]
+    disagreements = [
+        f"{it.name}: the test finds {list(results[it.name].defects)}, but libraries.toml explains {it.defects}"
+        for it in tested
+        if set(it.defects) != set(results[it.name].defects)
+    ]
+    if disagreements:
+        sys.exit("\n".join(disagreements))
+    return f"{PAGE.read_text().partition(MARKER)[0]}{MARKER}\n{table(tested, results)}"
 
 
 def main() -> None:
@@ -240,7 +256,11 @@ def main() -> None:
     parser.add_argument("--bounded", action="store_true", help="search only within the bounds in libraries.toml")
     parser.add_argument("--timeout", help="stop each search after this time")
     parser.add_argument("--threads", help="schedules to run at once")
+    parser.add_argument("--print", action="store_true", help="test nothing, and print the page for results.json")
     arguments = parser.parse_args()
+    if arguments.print:
+        print(page(libraries), end="")
+        return
     if unknown := set(arguments.names) - {it.name for it in libraries}:
         parser.error(f"not in libraries.toml: {', '.join(sorted(unknown))}")
     fencepost = shutil.which(arguments.fencepost)
@@ -258,15 +278,7 @@ def main() -> None:
             # Another run of this script may have added a result.
             results = read_results() | {library.name: result}
             RESULTS.write_text(json.dumps({it: asdict(results[it]) for it in sorted(results)}, indent=2) + "\n")
-    tested = [it for it in libraries if it.name in results]
-    disagreements = [
-        f"{it.name}: the test finds {list(results[it.name].defects)}, but libraries.toml explains {it.defects}"
-        for it in tested
-        if set(it.defects) != set(results[it.name].defects)
-    ]
-    if disagreements:
-        sys.exit("\n".join(disagreements))
-    PAGE.write_text(f"{PAGE.read_text().partition(MARKER)[0]}{MARKER}\n{table(tested, results)}")
+    PAGE.write_text(page(libraries))
 
 
 if __name__ == "__main__":

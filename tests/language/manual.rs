@@ -346,3 +346,17 @@ fn the_site_and_the_index_have_every_page() {
         );
     }
 }
+
+#[test]
+#[ignore = "needs Python 3.11"]
+fn the_table_of_libraries_shows_the_recorded_results() {
+    let mut generator = std::process::Command::new("python3");
+    generator.args(["examples/libraries/generate.py", "--print"]);
+    let output = generator.env("PYTHONUTF8", "1").output().unwrap();
+    assert_eq!(
+        String::from_utf8_lossy(&output.stdout),
+        std::fs::read_to_string("docs/results/libraries.md").unwrap(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+}
