@@ -170,7 +170,7 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
             let accepted = tolerated(check)
                 .into_iter()
                 .filter(|other| row.plan.accepts(other.id));
-            let names = accepted.map(PropertyResult::name).collect();
+            let names = accepted.map(|other| other.id.to_string()).collect();
             format!("the model accepts {}", joined(names, "and"))
         }
         (Status::Finding, Some(Fencing::Cas)) => {

@@ -7,7 +7,7 @@ use super::services::test;
 use crate::common::{failures, json, library_directory, run, verdict, with_habits, worker};
 
 /// Runs the body of the calling test in a child process that has `directory` first on its `PATH`.
-fn with_servers_in(directory: &str, body: fn()) {
+pub(crate) fn with_servers_in(directory: &str, body: fn()) {
     const IS_CHILD: &str = "FENCEPOST_TEST_CHILD";
     if std::env::var_os(IS_CHILD).is_some() {
         return body();

@@ -22,6 +22,7 @@ mod with_servers {
     mod forking;
     mod libraries;
     mod lifecycle;
+    mod observed;
     mod ordinary_programs;
     mod ownership;
     mod partial_searches;
