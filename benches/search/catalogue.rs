@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::Options;
 use crate::command::{Fallible, Fencepost, Run, median};
-use crate::table::{self, count, range};
+use crate::table::{self, count, range, rounded};
 
 pub(crate) fn systems(options: &Options) -> Fallible<()> {
     let names = variants_by_system(&options.fencepost)?.into_iter();
@@ -20,13 +20,35 @@ pub(crate) fn systems(options: &Options) -> Fallible<()> {
         }
         let seconds = median(&rounds, |it| it.seconds);
         let megabytes = median(&rounds, Run::megabytes);
-        Ok((format!("{seconds:.1} | {megabytes:.0}"), seconds))
+        Ok((format!("{} | {megabytes:.0}", rounded(seconds)), seconds))
     })?;
     println!(
-        "\nThe slowest system takes {:.1} s, and all together {:.0} s.",
-        range(&times).1,
-        times.iter().sum::<f64>()
+        "\nThe slowest system takes {} s, and all together {} s.",
+        rounded(range(&times).1),
+        rounded(times.iter().sum())
     );
+    Ok(())
+}
+
+/// The check that fails without a rule, and the one that passes with a version column.
+pub(crate) fn storage(options: &Options) -> Fallible<()> {
+    let catalogue = fencepost_catalogue::entries().iter();
+    let files = catalogue.filter_map(|(name, text)| fencepost_catalogue::parse(name, text).ok());
+    let locks = files
+        .filter(fencepost_loader::takes_storage)
+        .map(|file| file.name);
+    let columns = ["Fails (s)", "Passes with `--fencing cas` (s)"];
+    table::print(&columns, &options.select(locks), |lock| {
+        let cell = |rule: &str, exit_code: i32| -> Fallible<String> {
+            let line = format!("check {lock} --storage sql --fencing {rule} --threads 1");
+            let run = options.fencepost.run(&line)?;
+            if run.exit_code != exit_code {
+                return Err(format!("`{line}` exits with {}", run.exit_code).into());
+            }
+            Ok(rounded(run.seconds))
+        };
+        Ok((format!("{} | {}", cell("off", 1)?, cell("cas", 0)?), ()))
+    })?;
     Ok(())
 }
 
@@ -60,8 +82,8 @@ pub(crate) fn three_clients(options: &Options) -> Fallible<()> {
         };
         let states = count(report["states"].as_u64().ok_or("no state count")?);
         let cells = format!(
-            "{states}{note} | {:.1} | {:.0}",
-            run.seconds,
+            "{states}{note} | {} | {:.0}",
+            rounded(run.seconds),
             run.megabytes()
         );
         let differences = differences(model, properties, &expectations[model]);

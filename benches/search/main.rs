@@ -34,7 +34,7 @@ struct Options {
     /// Measure this model instead of a table's own, such as 'zookeeper --variant pauses' (repeatable)
     #[arg(long, value_name = "ARGUMENTS")]
     model: Vec<String>,
-    /// How often each row is repeated, except in `bytes`, `cluster` and `three`
+    /// How often each row is repeated, except in `bytes`, `cluster`, `storage` and `three`
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     rounds: u8,
     /// The time limit of each row of `three`
@@ -66,6 +66,8 @@ enum Name {
     Cluster,
     /// All variants of each system, on two threads
     Systems,
+    /// Each lock with an SQL database, without and with a rule, on one thread
+    Storage,
     /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
     Three,
 }
@@ -106,6 +108,7 @@ fn main() -> Fallible<()> {
             Name::Bytes => memory::bytes_per_state(&options),
             Name::Cluster => memory::cluster(&options),
             Name::Systems => catalogue::systems(&options),
+            Name::Storage => catalogue::storage(&options),
             Name::Three => catalogue::three_clients(&options),
         };
         if let Err(error) = result {

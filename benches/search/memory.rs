@@ -5,7 +5,7 @@ use tempfile::NamedTempFile;
 
 use crate::check::{Check, with_safety};
 use crate::command::Fallible;
-use crate::table::{self, count, range};
+use crate::table::{self, count, range, rounded};
 use crate::{Options, models};
 
 const PROCESSES: usize = 4;
@@ -16,9 +16,9 @@ pub(crate) fn bytes_per_state(options: &Options) -> Fallible<()> {
         let Check { run, states, .. } = Check::safety(&options.fencepost, model, 1)?;
         let size = run.bytes / states as f64;
         let cells = format!(
-            "{} | {:.1} | {:.0} | {size:.1}",
+            "{} | {} | {:.0} | {size:.1}",
             count(states),
-            run.seconds,
+            rounded(run.seconds),
             run.megabytes()
         );
         Ok((cells, size))
@@ -57,10 +57,11 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
         }
         let share = 100.0 * four.run.bytes / one.run.bytes;
         let cells = format!(
-            "{} | {:.0} | {:.0} | {share:.0}% | {seconds:.1} | {:.2} | {:.0}",
+            "{} | {:.0} | {:.0} | {share:.0}% | {} | {:.2} | {:.0}",
             count(one.states),
             one.run.megabytes(),
             four.run.megabytes(),
+            rounded(seconds),
             together / seconds,
             bytes / one.states as f64
         );

@@ -3,7 +3,7 @@
 use crate::Options;
 use crate::command::{Fallible, median};
 use crate::spin::Verifier;
-use crate::table::{self, count};
+use crate::table::{self, count, rounded};
 
 /// The arguments of `check`, and the setting that matches `DEFECT` in the Promela of that name.
 const MODELS: [(&str, &str); 5] = [
@@ -64,14 +64,14 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
                 return Err("a tool has not proved the property".into());
             }
             let cells = format!(
-                "{} | {} | {:.2} | {:.1} | {:.1}",
+                "{} | {} | {} | {:.1} | {:.1}",
                 count(
                     own.json()?["runs"][0]["states"]
                         .as_u64()
                         .ok_or("no state count")?
                 ),
                 count(*states),
-                median(&rounds, |(own, _)| own.seconds),
+                rounded(median(&rounds, |(own, _)| own.seconds)),
                 median(&rounds, |(own, (spin, _))| spin.seconds / own.seconds),
                 verifier.compilation.as_secs_f64(),
             );

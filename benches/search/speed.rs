@@ -3,7 +3,7 @@
 use crate::check::{Check, with_safety};
 use crate::command::{Fallible, Run, median};
 use crate::spin::Verifier;
-use crate::table::{self, count, range};
+use crate::table::{self, count, range, rounded};
 use crate::{Options, models};
 
 pub(crate) fn against_spin(options: &Options, models: &[&str]) -> Fallible<()> {
@@ -33,9 +33,9 @@ pub(crate) fn against_spin(options: &Options, models: &[&str]) -> Fallible<()> {
         })?;
         let ratio = median(&rounds, |(own, spin)| spin.seconds / own.seconds);
         let cells = format!(
-            "{} | {:.2} | {ratio:.1} | {:.0} | {:.0}",
+            "{} | {} | {ratio:.1} | {:.0} | {:.0}",
             count(states),
-            median(&rounds, |(own, _)| own.seconds),
+            rounded(median(&rounds, |(own, _)| own.seconds)),
             median(&rounds, |(own, spin)| spin.bytes / own.bytes),
             verifier.compilation.as_secs_f64(),
         );
@@ -73,9 +73,9 @@ pub(crate) fn two_threads(options: &Options) -> Fallible<()> {
         })?;
         let share = median(&rounds, |(_, speed, throughput)| 100.0 * speed / throughput);
         let cells = format!(
-            "{} | {:.1} | {:.2} | {:.2} | {share:.0}%",
+            "{} | {} | {:.2} | {:.2} | {share:.0}%",
             count(rounds[0].0.states),
-            median(&rounds, |(one, ..)| one.run.seconds),
+            rounded(median(&rounds, |(one, ..)| one.run.seconds)),
             median(&rounds, |(_, speed, _)| *speed),
             median(&rounds, |(.., throughput)| *throughput),
         );
@@ -103,10 +103,10 @@ pub(crate) fn all_properties(options: &Options) -> Fallible<()> {
             all.seconds_per_state() / safety.seconds_per_state()
         });
         let cells = format!(
-            "{} | {} | {:.1} | {ratio:.1}",
+            "{} | {} | {} | {ratio:.1}",
             count(rounds[0].0.states),
             count(rounds[0].1.states),
-            median(&rounds, |(_, all)| all.run.seconds),
+            rounded(median(&rounds, |(_, all)| all.run.seconds)),
         );
         Ok((cells, ratio))
     })?;
