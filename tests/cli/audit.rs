@@ -362,6 +362,11 @@ fn grants_without_any_end_are_unknown() {
         3,
         &[],
     );
+    shows(
+        &audit(&both.replace("acquire", "hold"), &[]),
+        3,
+        &["Log a `drop`"],
+    );
     shows(&audit(&both, &["--ttl", "30s"]), 1, &[]);
     shows(&audit(&both, &["--ttl", "10ms"]), 0, &[]);
     shows(

@@ -108,21 +108,30 @@ pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>
     if timeline.history.has_possible_extents
         || lock.leases.iter().any(|lease| lease.ttl.is_some())
         || events.iter().any(is_end)
+        // Repeated `hold` lines show how long a hold lasts.
+        || !lock.has_calls && lock.beliefs.iter().any(|span| span.from < span.until)
     {
         return;
     }
-    let mut grants = Vec::from_iter(lock.leases.iter().map(|lease| lease.event));
+    let mut grants = Vec::from_iter(lock.grants.iter().map(|grant| grant.event));
     grants.sort_by_key(|id| timeline.start(*id));
     let is_change = |pair: &&[Id]| timeline.client_name(pair[0]) != timeline.client_name(pair[1]);
     if let Some(&[old, new]) = grants.windows(2).find(is_change) {
         let [first, second] = [old, new].map(|id| timeline.client(id));
-        found.add(Property::BeliefOverlap, Verdict::Possible, new, || Evidence {
-            message: format!(
-                "{first} and then {second} acquire the lock, and nothing gives the end of any grant. \
-                 Log the releases too, or give the length of a lease with `--ttl`"
-            ),
-            events: vec![old],
-            skew: None,
+        let advice = if lock.has_calls {
+            "Log the releases too, or give the length of a lease with `--ttl`"
+        } else {
+            "Log a `drop` for each `hold`"
+        };
+        found.add(Property::BeliefOverlap, Verdict::Possible, new, || {
+            Evidence {
+                message: format!(
+                    "{first} and then {second} acquire the lock, and nothing gives the end of any \
+                 grant. {advice}"
+                ),
+                events: vec![old],
+                skew: None,
+            }
         });
     }
 }

@@ -371,6 +371,31 @@ fn shedlock_keeps_its_lock_until_the_announced_release() {
 }
 
 #[test]
+fn a_log_without_a_zone_shows_a_long_minimum_in_each_zone() {
+    let locked = "Locked 'job', lock will be held at most until";
+    let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:30:00Z";
+    for hour in [4, 9, 10] {
+        let line = |minute: u8, second: u8, text: &str| {
+            let time = format!("T{hour:02}:{minute:02}:");
+            spring(second, text)
+                .replace("+01:00", "")
+                .replacen("T10:00:", &time, 1)
+                + "\n"
+        };
+        let first = line(0, 0, locked) + &line(0, 1, finished);
+        for (minute, expected) in [(20, Violated), (31, NotSeen)] {
+            let next =
+                line(minute, 0, locked) + &line(minute, 2, "Task finished, lock 'job' released");
+            assert_eq!(
+                verdict(&files(&[("a", &first), ("b", &next)])),
+                expected,
+                "{first}{next}"
+            );
+        }
+    }
+}
+
+#[test]
 fn the_audit_log_of_leases_shows_an_early_takeover() {
     let update = |second: u8, holder: &str| {
         let time = format!("2026-03-04T10:00:{second:02}.000001Z");

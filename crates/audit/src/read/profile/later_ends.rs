@@ -10,10 +10,10 @@ use crate::event::Op;
 use crate::history::History;
 use crate::time::{MINUTE, Nanos, SECOND};
 
-/// All zones differ by a multiple of it.
-const ZONE_STEP: Nanos = 15 * MINUTE;
+/// The minutes by which some zones are ahead of UTC. All others differ from it by whole hours.
+const ODD_ZONES: [Nanos; 11] = [-570, -210, -150, 210, 270, 330, 345, 390, 525, 570, 630];
 /// A line can be logged this long after the time that it announces.
-const LONGEST_LAG: Nanos = MINUTE;
+const LONGEST_LAG: Nanos = SECOND / 100;
 
 /// Moves each `drop` with an expiry to that time.
 pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
@@ -26,20 +26,34 @@ pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
             continue;
         };
         let logged = history.records[mark.record].start;
-        let mut rest = (expiry - expiry.rem_euclid(unit)).saturating_sub(logged);
-        let zone = calendar::zone_of(mark, &logs[mark.log]);
-        let ambiguity = match mark.stamp.filter(|_| zone.is_some()) {
-            Some(stamp) if stamp.missing == Missing::Nothing => None,
-            Some(_) => Some((DAY, "23 hours")),
-            None => Some((ZONE_STEP, "14 minutes (or give `--time-zone`)")),
-        };
-        // Without its date or zone, only the shortest such wait is certain.
-        if let Some((period, limit)) = ambiguity {
-            rest = rest.saturating_add(LONGEST_LAG).rem_euclid(period) - LONGEST_LAG;
-            history.assume(&format!("an announced release follows within {limit}"));
+        let mut rest = expiry.saturating_sub(logged);
+        let has_zone = calendar::zone_of(mark, &logs[mark.log]).is_some();
+        if !has_zone
+            || mark
+                .stamp
+                .is_none_or(|stamp| stamp.missing != Missing::Nothing)
+        {
+            // Only the shortest wait that fits some date and zone is certain.
+            let difference = rest;
+            let in_zone = |minutes: Nanos| {
+                let wait = difference.saturating_add(minutes * MINUTE + LONGEST_LAG);
+                wait.rem_euclid(DAY) - LONGEST_LAG
+            };
+            let zones = (0..24)
+                .map(|hour| 60 * hour)
+                .chain(ODD_ZONES)
+                .filter(|_| !has_zone);
+            rest = zones.map(in_zone).fold(in_zone(0), Nanos::min);
+            history.assume(if has_zone {
+                "an announced release follows within a day"
+            } else {
+                "an announced release follows as soon as any time zone allows, which is within an \
+                 hour (or give `--time-zone`)"
+            });
         }
         let record = &mut history.records[mark.record];
-        record.start = logged.saturating_add(rest.max(0));
+        let end = logged.saturating_add(rest);
+        record.start = logged.max(end - end.rem_euclid(unit));
         record.end = record.end.max(record.start);
     }
 }
