@@ -241,7 +241,7 @@ pub(crate) struct Traits {
     pub(crate) renews: bool,
     /// Whether those requests were seen to keep the lock for longer.
     pub(crate) extends_lease: bool,
-    /// Whether a lone holder changes a key of a lock server after its `drop`.
+    /// Whether a lone holder sends a request to a lock server after its `drop`.
     pub(crate) releases: bool,
     /// Whether a lone holder ends endless work by itself.
     pub(crate) stops_alone: bool,

@@ -63,6 +63,7 @@ fn a_renewal_is_late_only_if_its_delay_ends_the_lock() {
         ("1 1", "violated"),
         ("1 1.3", "violated"),
         ("1 8 checkpoint", "violated"),
+        ("1 8 another", "violated"),
         ("3 1 checkpoint", "not found"),
         ("1.2 8 checkpoint", "not found"),
     ] {

@@ -1,4 +1,4 @@
-"""A lease in a row of PostgreSQL, with the divisors of the periods of its renewals and polls, and an optional checkpoint."""
+"""A lease in a row of PostgreSQL. The arguments are its renewals and polls per lease, and further habits."""
 
 import sys
 import threading
@@ -32,13 +32,18 @@ def save_progress(done):
         changes("UPDATE lease SET progress = 'working'")
 
 
+def renew_another(done):
+    while "another" in sys.argv and not done.wait(0.3 * job.lease_seconds):
+        changes(f"UPDATE lease SET ends = {END} WHERE owner = 'other'")
+
+
 def use_lock():
     take = f"""INSERT INTO lease VALUES (1, '{job.name}', {END}) ON CONFLICT (id)
         DO UPDATE SET owner = excluded.owner, ends = excluded.ends WHERE lease.ends < now()"""
     while not changes(take):
         time.sleep(job.lease_seconds / polls)
     done = threading.Event()
-    for task in (renew, save_progress):
+    for task in (renew, save_progress, renew_another):
         threading.Thread(target=task, args=[done], daemon=True).start()
     job.run()
     done.set()

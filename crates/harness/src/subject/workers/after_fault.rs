@@ -142,7 +142,7 @@ impl Workers {
         let is_silent_error = found.iter().any(|violation| {
             matches!(
                 violation.property,
-                Property::UnfinishedWork | Property::UnreleasedLock
+                Property::UnfinishedWork | Property::UnreleasedLock | Property::SlowHandover
             )
         });
         if (has_error || is_silent_error)

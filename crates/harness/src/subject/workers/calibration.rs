@@ -244,10 +244,10 @@ fn run_alone(workers: &Workers, lane: &mut Lane, &worker: &usize) -> Result<Solo
             .filter(|it| since_hold(it).is_some())
             .filter_map(|it| endless.steps[it.step - 1].pattern.clone())
             .collect(),
-        releases: short
-            .changes
-            .iter()
-            .any(|change| !hold.includes(change.at) && change.at > hold.from),
+        releases: short.workers[worker].contacts.iter().any(|at| {
+            hold.until.is_some_and(|dropped| dropped < *at)
+                && is_lock_request(&short.steps[at.step - 1])
+        }),
         stops_alone: longest.is_some(),
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
         reports_errors: short.workers[worker].reports_errors,

@@ -54,15 +54,20 @@ impl Judge<'_> {
             {
                 (Defect::UnretriedRelease, request)
             }
-            // It is no design to leave the lock to its lease only after a fault.
-            ([], None) if self.traits.releases && self.settings.last_round.is_some() => {
-                (Defect::FailedRelease, dropped)
-            }
-            ([], None) => (Defect::NoRelease, dropped),
+            ([], None) => (self.missing_release(), dropped),
             _ => return None,
         };
         // A grant that never ends is more than a note.
         (!name.is_note() || expiry.is_some()).then(|| defect(name, worker, at))
+    }
+
+    /// A worker may leave every lock to its lease, but not only after a fault.
+    pub(super) fn missing_release(&self) -> Defect {
+        if self.traits.releases && self.settings.last_round.is_some() {
+            Defect::FailedRelease
+        } else {
+            Defect::NoRelease
+        }
     }
 
     /// A holder may skip the release of a lease that is about to end. Before its last round, its next acquisition would

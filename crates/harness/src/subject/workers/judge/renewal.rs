@@ -19,6 +19,9 @@ use crate::workload::Work;
 /// A life keeps growing if so many of the last renewals each give the longest one so far.
 const GROWING_RENEWALS: usize = 2;
 
+/// The pattern of requests, and perhaps their text.
+type Series<'a> = (&'a str, Option<&'a [String]>);
+
 /// How long a key lasts after a request has set its expiry.
 #[derive(Clone, Copy)]
 struct Life {
@@ -149,33 +152,38 @@ impl Judge<'_> {
         )))
     }
 
-    /// The requests of a hold that a lone holder repeats, each with the time since the same one.
-    fn periodic_requests(&self, hold: &Hold) -> Vec<(Moment, Millis)> {
-        let mut last = BTreeMap::new();
+    /// The requests of a hold that a lone holder repeats, in series. A series has the same text if
+    /// that recurs, and otherwise the same pattern.
+    fn periodic_requests(&self, hold: &Hold) -> Vec<(Moment, Series<'_>)> {
         let contacts = self.contacts(hold.worker, hold.from, self.end(hold));
-        let periodic = contacts.filter_map(|at| {
-            let request = bare_request(self.step(at));
-            let mut known = self.traits.renewals.iter();
-            known.find(|renewal| renewal.is_periodic && renewal.request == request)?;
-            let previous = last.insert(request, at.time).unwrap_or(hold.from.time);
-            Some((at, at.time - previous))
-        });
-        periodic.collect()
+        let periodic = Vec::from_iter(contacts.filter(|at| {
+            let (mut known, request) = (self.traits.renewals.iter(), bare_request(self.step(*at)));
+            known.any(|renewal| renewal.is_periodic && renewal.request == request)
+        }));
+        let series = |at: Moment| {
+            let step = self.step(at);
+            let mut others = periodic.iter().filter(|other| other.time != at.time);
+            let recurs = others.any(|other| self.step(*other).commands == step.commands);
+            (bare_request(step), recurs.then_some(&step.commands[..]))
+        };
+        Vec::from_iter(periodic.iter().map(|at| (*at, series(*at))))
     }
 
     /// Messages take no time here, so a renewal in the last instant succeeds. No real one would.
     fn late_renewal(&self, hold: &Hold, control: &mut Control<'_>) -> Result<Option<Violation>> {
-        let (lives, mut tried) = (lives(self.record, hold), BTreeSet::new());
-        for (at, gap) in self.periodic_requests(hold) {
+        let lives = lives(self.record, hold);
+        let (mut last, mut tried) = (BTreeMap::new(), BTreeSet::new());
+        for (at, series) in self.periodic_requests(hold) {
+            let mut gap = at.time - last.insert(series, at.time).unwrap_or(hold.from.time);
             let is_late = match lives.iter().rfind(|life| life.from < at) {
-                Some(life) => {
-                    let end = life.from.time + life.length;
-                    let is_extended = lives.iter().any(|next| next.from.time == at.time);
-                    gap >= life.length && (end < at.time || end == at.time && is_extended)
+                Some(life) if life.from.time + life.length == at.time => {
+                    gap = life.length;
+                    lives.iter().any(|next| next.from.time == at.time)
                 }
+                Some(life) => life.from.time + life.length < at.time && gap >= life.length,
                 None => {
                     gap >= self.settings.lease
-                        && tried.insert(bare_request(self.step(at)))
+                        && tried.insert(series)
                         && self.ends_if_delayed(hold, at.time, control)?
                 }
             };
