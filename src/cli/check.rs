@@ -36,7 +36,7 @@ use crate::resolve::{self, Input, Skipped};
 /// --clients, --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
 ///
 /// --property, the model's `require` or --storage selects the required properties. Otherwise every violation fails,
-/// except notes and those that the model or --accept accepts.
+/// unless the model or --accept accepts it, or a fence makes it harmless.
 #[derive(Args)]
 #[command(mut_arg("hosts", |it| it.hide(false)), mut_arg("process", |it| it.hide(false)))]
 #[command(after_help = "Examples:

@@ -75,7 +75,7 @@ fn a_fix_accepts_no_refusal_that_a_lone_client_meets() {
         assert_eq!(report.contains("accept ="), accepts, "{report}");
         let older = check_text(&in_format(8, text), &["--fencing", "if-match-nonce"]);
         let report = shows(&older, 0, &["Format 9 would fail"]);
-        assert_eq!(report.contains("unless the file had"), accepts, "{report}");
+        assert_eq!(report.contains("`accept ="), accepts, "{report}");
     }
 }
 
