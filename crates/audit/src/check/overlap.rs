@@ -101,7 +101,7 @@ pub(super) fn beliefs(lock: &Lock, zones: &BTreeMap<Name, usize>, found: &mut Co
     }
 }
 
-/// If several clients acquire a lock and nothing ends a grant, the events cannot rule out an overlap.
+/// If several clients acquire a lock and nothing ends a grant, no overlap can be ruled out.
 pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     let is_end = |id: &Id| matches!(timeline.record(*id).op, Op::Release | Op::Lost | Op::Drop);
