@@ -165,7 +165,11 @@ impl Judge<'_> {
         }
         let mut requests = self.contacts(hold.worker, dropped, next.from);
         let Some(release) = requests.rfind(|it| self.may_be_release(hold, *it)) else {
-            return Some(vec![defect(self.missing_release(), hold.worker, dropped)]);
+            return Some(vec![defect(
+                self.missing_release(hold),
+                hold.worker,
+                dropped,
+            )]);
         };
         match is_later || self.is_refused_after(release, next) {
             true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),

@@ -6,7 +6,7 @@ use crate::defect::{Defect, Evidence};
 use crate::fault_kind::Kind;
 use crate::names::worker_name;
 use crate::property::Property;
-use crate::runner::record::{End, Grant, Hold, Moment};
+use crate::runner::record::{End, ErrorKind, Grant, Hold, Moment};
 
 impl Judge<'_> {
     pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {
@@ -54,16 +54,20 @@ impl Judge<'_> {
             {
                 (Defect::UnretriedRelease, request)
             }
-            ([], None) => (self.missing_release(), dropped),
+            ([], None) => (self.missing_release(hold), dropped),
             _ => return None,
         };
         // A grant that never ends is more than a note.
         (!name.is_note() || expiry.is_some()).then(|| defect(name, worker, at))
     }
 
-    /// A worker may leave every lock to its lease, but not only after a fault.
-    pub(super) fn missing_release(&self) -> Defect {
-        if self.traits.releases && self.settings.last_round.is_some() {
+    /// A worker may leave every lock to its lease, but not only after a fault. A release that
+    /// raises an error is reported as that.
+    pub(super) fn missing_release(&self, hold: &Hold) -> Defect {
+        let mut errors = self.record.workers[hold.worker].errors.iter();
+        let has_error =
+            errors.any(|error| error.kind == ErrorKind::Release && error.at > hold.from);
+        if self.traits.releases && self.settings.last_round.is_some() && !has_error {
             Defect::FailedRelease
         } else {
             Defect::NoRelease
