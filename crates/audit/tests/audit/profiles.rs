@@ -396,6 +396,25 @@ fn a_log_without_a_zone_shows_a_long_minimum_in_each_zone() {
 }
 
 #[test]
+fn a_log_without_a_zone_can_be_from_a_zone_at_a_quarter_hour() {
+    let locked = "Locked 'job', lock will be held at most until";
+    let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:00:10Z";
+    // Nepal, and the Chatham Islands in winter and in summer.
+    for minute in ["T14:45:", "T21:45:", "T22:45:"] {
+        let line = |second: u8, text: &str| {
+            let line = spring(second, text).replace("+01:00", "");
+            line.replacen("T10:00:", minute, 1) + "\n"
+        };
+        let first = line(0, locked) + &line(1, finished);
+        for (second, expected) in [(5, Violated), (12, NotSeen)] {
+            let next = line(second, locked) + &line(13, "Task finished, lock 'job' released");
+            let logs = files(&[("a", &first), ("b", &next)]);
+            assert_eq!(verdict(&logs), expected, "{first}{next}");
+        }
+    }
+}
+
+#[test]
 fn the_audit_log_of_leases_shows_an_early_takeover() {
     let update = |second: u8, holder: &str| {
         let time = format!("2026-03-04T10:00:{second:02}.000001Z");

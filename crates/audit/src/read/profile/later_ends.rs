@@ -11,13 +11,15 @@ use crate::history::History;
 use crate::time::{MINUTE, Nanos, SECOND};
 
 /// The minutes by which some zones are ahead of UTC. All others differ from it by whole hours.
-const ODD_ZONES: [Nanos; 11] = [-570, -210, -150, 210, 270, 330, 345, 390, 525, 570, 630];
+const ODD_ZONES: [Nanos; 13] = [
+    -570, -210, -150, 210, 270, 330, 345, 390, 525, 570, 630, 765, 825,
+];
 /// A line can be logged this long after the time that it announces.
 const LONGEST_LAG: Nanos = SECOND / 100;
 
 /// Moves each `drop` with an expiry to that time.
 pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
-    let unit = coarsest_unit(history, marks);
+    let mut unit = None;
     let drops = marks
         .iter()
         .filter(|mark| mark.meaning == Meaning::Event(Op::Drop));
@@ -51,6 +53,7 @@ pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
                  hour (or give `--time-zone`)"
             });
         }
+        let unit = *unit.get_or_insert_with(|| coarsest_unit(history, marks));
         let record = &mut history.records[mark.record];
         let end = logged.saturating_add(rest);
         record.start = logged.max(end - end.rem_euclid(unit));
