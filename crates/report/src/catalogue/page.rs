@@ -113,7 +113,7 @@ fn with_storage(model: &ModelFile) -> String {
     let command = format!("fencepost check {} --storage sql", model.name);
     format!(
         "Check it with [your storage](../docs/guides/storage.md): `{command}`\n\n\
-         A [rule of the storage](README.md#your-lock-with-your-storage), such as a version column,\n\
+         A [version column](README.md#your-lock-with-your-storage) in the storage\n\
          protects the data whatever this lock does.\n\n"
     )
 }

@@ -140,7 +140,7 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
     }
 }
 
-pub(crate) fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
+fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
     let rule = advised(check, answer)?;
     let is_partial = check.advice().fix.is_none() && check.conclusion() != Conclusion::Holds;
     let faults = if is_partial {
