@@ -1,5 +1,9 @@
 //! Times `fencepost-actors` on locks with real durations, and beside stateright's `ActorModel`.
 //! Each case is a process of its own. An argument selects the cases that contain it. Needs Linux.
+//!
+//! The argument `untimed` selects the comparison with `ActorModel`, which is compiled as part of
+//! this package. Add `--config profile.release.package.fencepost.opt-level=3`, so that both are
+//! optimised alike.
 
 #![allow(clippy::print_stdout, reason = "prints a table")]
 
@@ -13,12 +17,15 @@ use fencepost_test_support::process::processor_seconds;
 use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_peers};
 use stateright::{Checker, Expectation, Model};
 
+use figures::{count, rounded};
+
 #[allow(unused, reason = "its tests do not run here")]
 #[path = "../examples/actor_lock.rs"]
 mod actor_lock;
 #[allow(unused, reason = "likewise")]
 #[path = "../crates/actors/examples/election.rs"]
 mod election;
+mod figures;
 #[path = "../crates/actors/tests/actors/protocols/mod.rs"]
 mod protocols;
 
@@ -120,15 +127,17 @@ fn measure(case: &str, expected: &str) -> Fallible<f64> {
     let (seconds, output) = processor_seconds(&mut command)?;
     let number_after = |start: &str| {
         let rest = output.lines().find_map(|line| line.strip_prefix(start))?;
-        rest.split_whitespace().next()?.parse::<usize>().ok()
+        rest.split_whitespace().next()?.parse::<u64>().ok()
     };
     let states = number_after(&format!("{expected} after")).filter(|_| !output.contains("unknown"));
     let (Some(states), Some(kilobytes)) = (states, number_after("VmHWM:")) else {
         return Err(format!("{case} has the wrong result:\n{output}").into());
     };
     println!(
-        "| `{case}` | {expected} | {states} | {seconds:.2} | {} |",
-        kilobytes / 1024
+        "| `{case}` | {expected} | {} | {} | {} |",
+        count(states),
+        rounded(seconds),
+        kilobytes * 1024 / 1_000_000
     );
     Ok(seconds)
 }
@@ -141,7 +150,7 @@ fn main() -> Fallible<()> {
         .skip(1)
         .find(|argument| argument != "--bench")
         .unwrap_or_default();
-    println!("| Case | Result | States | Processor seconds | MB |\n|---|---|--:|--:|--:|");
+    println!("\n| Case | Result | States | Processor seconds | MB |\n|---|---|--:|--:|--:|");
     for (case, expected) in [
         ("election", "Passed"),
         ("election --tick 1ms", "Passed"),
@@ -161,8 +170,13 @@ fn main() -> Fallible<()> {
             measure(case, expected)?;
         }
     }
-    if "untimed".contains(&filter) {
-        let ratio = measure("untimed", "Passed")? / measure("untimed-ActorModel", "Passed")?;
+    if filter == "untimed" {
+        let mut ratios = [0.0; 3];
+        for ratio in &mut ratios {
+            *ratio = measure("untimed", "Passed")? / measure("untimed-ActorModel", "Passed")?;
+        }
+        ratios.sort_by(f64::total_cmp);
+        let [_, ratio, _] = ratios;
         println!("\nWithout a clock, Fencepost takes {ratio:.2} times as long as `ActorModel`.");
     }
     Ok(())

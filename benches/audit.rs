@@ -9,6 +9,7 @@
 )]
 
 mod command;
+mod figures;
 
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -16,6 +17,7 @@ use std::path::Path;
 use fencepost_audit::{Event, Op};
 
 use command::{Fallible, Fencepost, Run};
+use figures::{count, rounded};
 
 const CLIENTS: u32 = 16;
 const MS: i64 = 1_000_000;
@@ -36,25 +38,23 @@ struct Options {
 
 fn main() -> Fallible<()> {
     let options: Options = command::options();
-    println!(
-        "| Events | Time (s) | Peak MB | Time ratio | Memory ratio | Speed of free text / JSON |"
-    );
-    println!("|--:|--:|--:|--:|--:|--:|");
-    let mut first = None;
+    println!("| Input | Events | Time (s) | Peak MB |\n|---|--:|--:|--:|");
     for events in options.events {
-        let (seconds, megabytes) = measure(&options.fencepost, events)?;
-        let (base_seconds, base_megabytes) = *first.get_or_insert((seconds, megabytes));
-        let (time, memory) = (seconds / base_seconds, megabytes / base_megabytes);
-        let text = seconds / measure_text(&options.fencepost, events)?;
-        println!(
-            "| {events} | {seconds:.2} | {megabytes:.0} | {time:.1} | {memory:.1} | {text:.2} |"
-        );
+        let row = |input: &str, run: Run| {
+            let (events, seconds) = (count(events.into()), rounded(run.seconds));
+            println!(
+                "| {input} | {events} | {seconds} | {:.0} |",
+                run.megabytes()
+            );
+        };
+        row("JSON", audit_json(&options.fencepost, events)?);
+        row("client-go's log", audit_text(&options.fencepost, events)?);
     }
     Ok(())
 }
 
-/// The seconds and the peak megabytes of one audit, whose result is checked.
-fn measure(fencepost: &Fencepost, events: u32) -> Fallible<(f64, f64)> {
+/// One audit, whose result is checked.
+fn audit_json(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     let directory = tempfile::tempdir()?;
     let grants = events / u32::try_from(OPS.len())?;
     let mut command = fencepost.command(["audit", "--skew", "5ms", "--format", "json"]);
@@ -71,11 +71,11 @@ fn measure(fencepost: &Fencepost, events: u32) -> Fallible<(f64, f64)> {
             return Err(format!("unexpected result: {result}").into());
         }
     }
-    Ok((run.seconds, run.megabytes()))
+    Ok(run)
 }
 
-/// The seconds for as many lines of client-go's log. Each is an event, and the first leader overlaps the second.
-fn measure_text(fencepost: &Fencepost, events: u32) -> Fallible<f64> {
+/// The same for as many lines of client-go's log. Each is an event, and the first leader overlaps the second.
+fn audit_text(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     const RENEWED: &str = "Successfully renewed";
     let messages = [
         "Successfully acquired",
@@ -113,7 +113,7 @@ fn measure_text(fencepost: &Fencepost, events: u32) -> Fallible<f64> {
     if report["events"] != turns * 5 || report["exit_code"] != 1 {
         return Err(format!("unexpected result: {report}").into());
     }
-    Ok(run.seconds)
+    Ok(run)
 }
 
 /// The log of one of the clients that take turns at one lock, each on its own host.

@@ -8,10 +8,12 @@
 )]
 
 mod command;
+mod figures;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use command::{Fallible, Fencepost, Run};
+use figures::rounded;
 
 const WORKERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/harness/tests/workers");
 const LIBRARIES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/target/libraries");
@@ -128,9 +130,9 @@ fn template(fencepost: &Fencepost) -> Fallible<()> {
     let run = Run::of(&mut [command])?;
     let schedules = run.json()?["schedules"]["run"].take();
     println!(
-        "The template: {schedules} schedules in {:.1} s, and {:.1} s of processor time\n",
-        run.seconds,
-        processor_seconds()? - used
+        "The template: {schedules} schedules in {} s, and {} s of processor time\n",
+        rounded(run.seconds),
+        rounded(processor_seconds()? - used)
     );
     Ok(())
 }
@@ -166,8 +168,11 @@ fn servers(fencepost: &Fencepost, tests: &[(&str, &str, &str)]) -> Fallible<()> 
         let run = test_in(fencepost, directory, arguments)?;
         let (schedules, used) = (run.json()?["schedules"].take(), processor_seconds()? - used);
         println!(
-            "| {name} | {} | {} | {:.0} | {used:.0} |",
-            schedules["run"], schedules["diverged"], run.seconds
+            "| {name} | {} | {} | {} | {} |",
+            schedules["run"],
+            schedules["diverged"],
+            rounded(run.seconds),
+            rounded(used)
         );
     }
     Ok(())

@@ -8,6 +8,7 @@
 )]
 
 mod command;
+mod figures;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,6 +18,7 @@ use fencepost_semantics::property::Property;
 use serde_json::Value;
 
 use command::{Fallible, Fencepost, median};
+use figures::{count, rounded};
 
 const TABLES: [&str; 6] = ["question", "replicas", "largest", "two", "three", "scale"];
 
@@ -104,7 +106,7 @@ impl Run {
     fn zones(&self) -> String {
         let run = &self.report["runs"][0];
         match run["complete"] == true {
-            true => run["states"].to_string(),
+            true => run["states"].as_u64().map(count).unwrap_or_default(),
             false => "cut off".into(),
         }
     }
@@ -164,10 +166,10 @@ fn on_safety(
         .into_iter()
         .filter(|it| !it.is_about_loops() && !it.is_note() && model.not_asked(*it).is_none())
         .filter(|it| !is_margin || model.requires((*it).into()));
-    let count = clients.to_string();
+    let number = clients.to_string();
     let mut arguments = [command, &LIMITS[..]].concat();
     if model.program.clients.len() != clients {
-        arguments.extend(["--clients", &count]);
+        arguments.extend(["--clients", &number]);
     }
     arguments.extend(asked.flat_map(|it| ["--property", it.name()]));
     arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
@@ -205,13 +207,13 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
         });
         match runs {
             Ok((check, margin, with_progress)) => println!(
-                "| `{system}` | {} | {:.1} | {:.0} | {} | {:.1} | {:.1} |",
+                "| `{system}` | {} | {} | {:.0} | {} | {} | {} |",
                 check.zones(),
-                check.seconds,
+                rounded(check.seconds),
                 check.peak_mb,
                 margin.edges()?,
-                margin.seconds,
-                with_progress.seconds
+                rounded(margin.seconds),
+                rounded(with_progress.seconds)
             ),
             Err(error) => println!(
                 "| `{system}` | | | | {} | | |",

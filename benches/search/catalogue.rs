@@ -6,48 +6,75 @@ use fencepost_semantics::property::Property;
 use serde_json::Value;
 
 use crate::Options;
-use crate::command::{Fallible, Fencepost, Run, median};
-use crate::table::{self, count, range, rounded};
+use crate::command::{Fallible, Fencepost};
+use crate::figures::{count, rounded};
+use crate::table;
 
+/// The models of a subdirectory, such as `models/cases`, share a row.
 pub(crate) fn systems(options: &Options) -> Fallible<()> {
-    let names = variants_by_system(&options.fencepost)?.into_iter();
-    let models = options.select(names.map(|it| it.0));
-    let times = table::print(&["Time (s)", "Peak MB"], &models, |model| {
-        let line = format!("check {model} --threads 2");
-        let rounds = options.repeat(|| options.fencepost.run(&line))?;
-        if let Some(run) = rounds.iter().find(|it| it.exit_code != 0) {
-            return Err(format!("exit code {} after {:.1} s", run.exit_code, run.seconds).into());
+    let entries = entries(&options.fencepost)?;
+    let row_of = |entry: &Value| {
+        let path = entry["path"].as_str().unwrap_or_default();
+        let rest = path.trim_start_matches("models/").trim_end_matches(".toml");
+        rest.split_inclusive('/').next().unwrap_or(rest).to_owned()
+    };
+    let mut rows = Vec::from_iter(entries.iter().map(row_of));
+    rows.dedup();
+    let columns = ["Variants", "Time (s)", "Peak MB"];
+    let times = table::print(&columns, &options.select(rows), |row| {
+        let (mut variants, mut seconds, mut megabytes) = (0, 0.0, 0.0);
+        for entry in entries.iter().filter(|entry| row_of(entry) == row) {
+            let name = entry["name"].as_str().ok_or("no name")?;
+            let run = options
+                .fencepost
+                .run(&format!("check {name} --threads 2"))?;
+            if run.exit_code != 0 {
+                return Err(format!("{name} exits with {}", run.exit_code).into());
+            }
+            variants += entry["variants"].as_array().ok_or("no variants")?.len();
+            seconds += run.seconds;
+            megabytes = run.megabytes().max(megabytes);
         }
-        let seconds = median(&rounds, |it| it.seconds);
-        let megabytes = median(&rounds, Run::megabytes);
-        Ok((format!("{} | {megabytes:.0}", rounded(seconds)), seconds))
+        if variants == 0 {
+            return Err("this is not in the catalogue".into());
+        }
+        let cells = format!("{variants} | {} | {megabytes:.0}", rounded(seconds));
+        Ok((cells, seconds))
     })?;
-    println!(
-        "\nThe slowest system takes {} s, and all together {} s.",
-        rounded(range(&times).1),
-        rounded(times.iter().sum())
-    );
+    println!("\nAll together take {} s.", rounded(times.iter().sum()));
     Ok(())
 }
 
-/// The check that fails without a rule, and the one that passes with a version column.
+/// For each storage, the check that fails without a rule, and the one that passes with its usual rule.
 pub(crate) fn storage(options: &Options) -> Fallible<()> {
     let catalogue = fencepost_catalogue::entries().iter();
     let files = catalogue.filter_map(|(name, text)| fencepost_catalogue::parse(name, text).ok());
     let locks = files
         .filter(fencepost_loader::takes_storage)
         .map(|file| file.name);
-    let columns = ["Fails (s)", "Passes with `--fencing cas` (s)"];
+    let columns = [
+        "`sql` (s)",
+        "With `--fencing cas` (s)",
+        "`api` (s)",
+        "With `--fencing idempotency-key` (s)",
+    ];
+    let checks = [
+        ("sql", 1),
+        ("sql --fencing cas", 0),
+        ("api", 1),
+        ("api --fencing idempotency-key", 0),
+    ];
     table::print(&columns, &options.select(locks), |lock| {
-        let cell = |rule: &str, exit_code: i32| -> Fallible<String> {
-            let line = format!("check {lock} --storage sql --fencing {rule} --threads 1");
+        let mut cells = Vec::new();
+        for (storage, exit_code) in checks {
+            let line = format!("check {lock} --storage {storage} --threads 2");
             let run = options.fencepost.run(&line)?;
             if run.exit_code != exit_code {
                 return Err(format!("`{line}` exits with {}", run.exit_code).into());
             }
-            Ok(rounded(run.seconds))
-        };
-        Ok((format!("{} | {}", cell("off", 1)?, cell("cas", 0)?), ()))
+            cells.push(rounded(run.seconds));
+        }
+        Ok((cells.join(" | "), ()))
     })?;
     Ok(())
 }
@@ -113,11 +140,16 @@ fn differences(model: &str, properties: &[Value], expect: &Value) -> Vec<String>
     properties.iter().filter_map(row).collect()
 }
 
-/// The systems in the catalogue of the measured executable, without the study guide.
-fn variants_by_system(fencepost: &Fencepost) -> Fallible<Vec<(String, Vec<Value>)>> {
+/// The catalogue of the measured executable.
+fn entries(fencepost: &Fencepost) -> Fallible<Vec<Value>> {
     let catalogue = fencepost.run("models --format json")?.json()?;
+    Ok(catalogue["models"].as_array().ok_or("no models")?.clone())
+}
+
+/// Its systems, without the study guide.
+fn variants_by_system(fencepost: &Fencepost) -> Fallible<Vec<(String, Vec<Value>)>> {
     let mut systems = Vec::new();
-    for model in catalogue["models"].as_array().ok_or("no models")? {
+    for model in entries(fencepost)? {
         let name = model["name"].as_str().ok_or("no name")?;
         if model["path"] == format!("models/{name}.toml") && name != "study-guide" {
             let variants = model["variants"].as_array().into_iter().flatten();

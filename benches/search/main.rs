@@ -9,8 +9,11 @@
 
 mod catalogue;
 mod check;
+mod clients;
 #[path = "../command/mod.rs"]
 mod command;
+#[path = "../figures/mod.rs"]
+mod figures;
 mod memory;
 mod models;
 mod promela;
@@ -19,6 +22,8 @@ mod spin;
 mod symbolic;
 mod table;
 
+use std::time::Instant;
+
 use clap::{Parser, ValueEnum};
 
 use command::{Fallible, Fencepost};
@@ -26,7 +31,8 @@ use command::{Fallible, Fencepost};
 /// Measures `fencepost check`, and prints each row when it is known
 #[derive(Parser)]
 struct Options {
-    /// The tables to print [default: all]
+    /// The tables to print. The default ones are in BENCHMARKS.md
+    #[arg(default_values = ["promela", "systems", "storage", "clients", "threads", "bytes", "cluster"])]
     tables: Vec<Name>,
     /// Measure only the rows whose model contains one of these texts (repeatable)
     #[arg(long, value_name = "TEXT")]
@@ -34,11 +40,11 @@ struct Options {
     /// Measure this model instead of a table's own, such as 'zookeeper --variant pauses' (repeatable)
     #[arg(long, value_name = "ARGUMENTS")]
     model: Vec<String>,
-    /// How often each row is repeated, except in `bytes`, `cluster`, `storage` and `three`
+    /// How often a row with a ratio of times is repeated
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     rounds: u8,
-    /// The time limit of each row of `three`
-    #[arg(long, value_name = "SECONDS", default_value_t = 60)]
+    /// The time limit of each check of `clients` and `three`
+    #[arg(long, value_name = "SECONDS", default_value_t = 30)]
     timeout: u32,
     #[command(flatten)]
     fencepost: Fencepost,
@@ -64,10 +70,12 @@ enum Name {
     Bytes,
     /// Four processes against one, by peak memory, processor time and traffic; needs Linux
     Cluster,
-    /// All variants of each system, on two threads
+    /// All variants of each model in the catalogue, on two threads
     Systems,
-    /// Each lock with an SQL database, without and with a rule, on one thread
+    /// Each lock with an SQL database and with an API, without and with a rule, on two threads
     Storage,
+    /// The catalogue's fixes with two, three and any number of clients, on two threads
+    Clients,
     /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
     Three,
 }
@@ -91,12 +99,9 @@ impl Options {
 
 fn main() -> Fallible<()> {
     let options: Options = command::options();
-    let names = match options.tables.as_slice() {
-        [] => Name::value_variants(),
-        names => names,
-    };
-    let mut failed = 0;
+    let (names, mut failed) = (&options.tables, 0);
     for name in names {
+        let begin = Instant::now();
         let result = match name {
             Name::Promela => promela::against_spin(&options),
             Name::Spin => speed::against_spin(&options, &models::SAFETY),
@@ -109,12 +114,15 @@ fn main() -> Fallible<()> {
             Name::Cluster => memory::cluster(&options),
             Name::Systems => catalogue::systems(&options),
             Name::Storage => catalogue::storage(&options),
+            Name::Clients => clients::fixes(&options),
             Name::Three => catalogue::three_clients(&options),
         };
         if let Err(error) = result {
             println!("\nerror: {error}");
             failed += 1;
         }
+        let seconds = figures::rounded(begin.elapsed().as_secs_f64());
+        println!("\nThis table took {seconds} s.");
     }
     match failed {
         0 => Ok(()),

@@ -5,7 +5,8 @@ use tempfile::NamedTempFile;
 
 use crate::check::{Check, with_safety};
 use crate::command::Fallible;
-use crate::table::{self, count, range, rounded};
+use crate::figures::{count, rounded};
+use crate::table::{self, range};
 use crate::{Options, models};
 
 const PROCESSES: usize = 4;

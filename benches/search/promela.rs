@@ -2,8 +2,9 @@
 
 use crate::Options;
 use crate::command::{Fallible, median};
+use crate::figures::{count, rounded};
 use crate::spin::Verifier;
-use crate::table::{self, count, rounded};
+use crate::table;
 
 /// The arguments of `check`, and the setting that matches `DEFECT` in the Promela of that name.
 const MODELS: [(&str, &str); 5] = [
@@ -64,7 +65,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
                 return Err("a tool has not proved the property".into());
             }
             let cells = format!(
-                "{} | {} | {} | {:.1} | {:.1}",
+                "{} | {} | {} | {} | {}",
                 count(
                     own.json()?["runs"][0]["states"]
                         .as_u64()
@@ -72,8 +73,8 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
                 ),
                 count(*states),
                 rounded(median(&rounds, |(own, _)| own.seconds)),
-                median(&rounds, |(own, (spin, _))| spin.seconds / own.seconds),
-                verifier.compilation.as_secs_f64(),
+                rounded(median(&rounds, |(own, (spin, _))| spin.seconds / own.seconds)),
+                rounded(verifier.compilation.as_secs_f64()),
             );
             Ok((cells, ()))
         },

@@ -2,8 +2,9 @@
 
 use crate::check::{Check, with_safety};
 use crate::command::{Fallible, Run, median};
+use crate::figures::{count, rounded};
 use crate::spin::Verifier;
-use crate::table::{self, count, range, rounded};
+use crate::table::{self, range};
 use crate::{Options, models};
 
 pub(crate) fn against_spin(options: &Options, models: &[&str]) -> Fallible<()> {
@@ -60,7 +61,7 @@ pub(crate) fn two_threads(options: &Options) -> Fallible<()> {
         "2 threads / 2 searches",
     ];
     let fencepost = &options.fencepost;
-    let shares = table::print(&columns, &options.select(models::SAFETY), |model| {
+    let shares = table::print(&columns, &options.select(models::THREADS), |model| {
         let search = || Check::command(fencepost, &with_safety(model), 1);
         let rounds = options.repeat(|| {
             let one = Check::of(&mut [search()])?;

@@ -2,6 +2,7 @@
 
 use crate::check::Check;
 use crate::command::{Fallible, median};
+use crate::figures::{count, rounded};
 use crate::{Options, table};
 
 const ABANDONED: [&str; 2] = [
@@ -34,10 +35,10 @@ pub(crate) fn against_explicit(options: &Options) -> Fallible<()> {
                 .map(|it| Some(it.0.run.seconds / it.1.as_ref()?.run.seconds));
             let ratios: Option<Vec<_>> = ratios.collect();
             let ratio = ratios.map(|all| format!("{:.2}", median(&all, |it| *it)));
-            let states = table::count(rounds[0].0.states);
-            let seconds = median(&rounds, |it| it.0.run.seconds);
+            let states = count(rounds[0].0.states);
+            let seconds = rounded(median(&rounds, |(both, _)| both.run.seconds));
             Ok((
-                format!("{states} | {seconds:.1} | {}", ratio.unwrap_or_default()),
+                format!("{states} | {seconds} | {}", ratio.unwrap_or_default()),
                 (),
             ))
         },

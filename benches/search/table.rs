@@ -35,21 +35,3 @@ pub(crate) fn range(figures: &[f64]) -> (f64, f64) {
     let extreme = |pick: fn(f64, f64) -> f64| figures.iter().copied().fold(f64::NAN, pick);
     (extreme(f64::min), extreme(f64::max))
 }
-
-/// A count with thousands separators.
-pub(crate) fn count(number: u64) -> String {
-    match number {
-        0..1000 => number.to_string(),
-        _ => format!("{},{:03}", count(number / 1000), number % 1000),
-    }
-}
-
-/// A time with two significant digits.
-pub(crate) fn rounded(seconds: f64) -> String {
-    let seconds: f64 = format!("{seconds:.1e}").parse().unwrap_or(seconds);
-    let decimals = [10.0, 1.0, 0.1]
-        .iter()
-        .filter(|limit| seconds < **limit)
-        .count();
-    format!("{seconds:.decimals$}")
-}

@@ -6,8 +6,8 @@ import { serve, SITE } from "../site.mjs";
 import { encode } from "../src/link.mjs";
 import { builtIn, launch, run } from "./support.mjs";
 
-const RUNS = 5;
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1].toFixed(2);
+const RUNS = 3;
+const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1].toPrecision(2);
 const [browser, { url, close }] = await Promise.all([launch(), serve()]);
 
 /** Opens the page in a new profile, and waits for the report. */
