@@ -35,9 +35,8 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
         "States",
         "1 process (MB)",
         "Largest of 4 (MB)",
-        "Largest / 1 process",
-        "1 process (s)",
-        "Processor time of 4 / 1",
+        "1 process (processor s)",
+        "All 4 (processor s)",
         "Bytes sent/state",
     ];
     let shares = table::print(&columns, &options.select(models::CLUSTER), |model| {
@@ -58,12 +57,12 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
         }
         let share = 100.0 * four.run.bytes / one.run.bytes;
         let cells = format!(
-            "{} | {:.0} | {:.0} | {share:.0}% | {} | {:.2} | {:.0}",
+            "{} | {:.0} | {:.0} | {} | {} | {:.0}",
             count(one.states),
             one.run.megabytes(),
             four.run.megabytes(),
             rounded(seconds),
-            together / seconds,
+            rounded(together),
             bytes / one.states as f64
         );
         Ok((cells, share))

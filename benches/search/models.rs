@@ -14,10 +14,9 @@ pub(crate) const SAFETY: [&str; 8] = [
     "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20 --set client.candidate.copies=3",
 ];
 
-/// Four of those, and two with real durations.
-pub(crate) const THREADS: [&str; 6] = [
+/// Three of those, and two with real durations.
+pub(crate) const THREADS: [&str; 5] = [
     SAFETY[0],
-    SAFETY[2],
     SAFETY[3],
     SAFETY[4],
     "chubby --variant defaults --clients 3 --property lost-update \
@@ -39,7 +38,7 @@ pub(crate) const ONE_COMMAND: [&str; 2] = [
     "benches/search/unsplittable.toml --property bounded",
 ];
 
-/// More than five million states, so that the executable and the model take little of the memory.
+/// So many states that they take most of the memory.
 pub(crate) const LARGE: [&str; 5] = [
     "redis-single --variant as-documented --set ttl=200",
     "redis-single --variant as-documented --set ttl=14 --set client.worker.copies=3",
