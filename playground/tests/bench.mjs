@@ -22,7 +22,8 @@ async function visit(address) {
   const begin = performance.now();
   await Promise.all([page.waitForEvent("console", { predicate: (it) => it.text() === "painted", timeout: 120_000 }), page.goto(address)]);
   const total = (performance.now() - begin) / 1000;
-  const [, check] = (await page.textContent("#status")).match(/Checked in ([\d.]+) s/);
+  // There is no time if a search has reached a limit.
+  const check = (await page.textContent("#status")).match(/Checked in ([\d.]+) s/)?.[1];
   const command = await page.textContent("#command");
   await page.close();
   return { total, check: Number(check), command };
@@ -36,19 +37,26 @@ for (let count = 0; count < RUNS; count++) totals.push((await visit(url)).total)
 console.log(`From opening the page to the first report: ${median(totals)} s`);
 
 for (const input of [
+  builtIn("redis-single", null, { "resource.storage": "sql" }),
   builtIn("redlock", "as-specified", { "client.count": "3" }),
   builtIn("lamport-mutex", "as-published", { processes: "3" }),
   builtIn("zookeeper", "defaults", { "client.count": "3" }),
 ]) {
+  console.log(await compare(input));
+}
+await Promise.all([browser.close(), close()]);
+
+/** Describes the times of one check, in the page and as a command. */
+async function compare(input) {
   const rows = [];
   for (let count = 0; count < RUNS; count++) {
-    const { check, command } = await visit(`${url}#${await encode(input)}`);
+    const { total, check, command } = await visit(`${url}#${await encode(input)}`);
+    if (Number.isNaN(check)) return `${command}: reached a limit after ${total.toFixed(0)} s in the page`;
     const begin = performance.now();
     run(`${command} --format html`);
     const native = (performance.now() - begin) / 1000;
     rows.push({ command, check, native, ratio: check / native });
   }
   const [check, native, ratio] = ["check", "native", "ratio"].map((key) => median(rows.map((it) => it[key])));
-  console.log(`${rows[0].command}: ${check} s in the page, ${native} s as a command, ${ratio}×`);
+  return `${rows[0].command}: ${check} s in the page, ${native} s as a command, ${ratio}×`;
 }
-await Promise.all([browser.close(), close()]);
