@@ -74,7 +74,7 @@ fn audit_json(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     Ok(run)
 }
 
-/// The same for as many lines of client-go's log. Each is an event, and the first leader overlaps the second.
+/// The same for client-go's log. Each line is an event, and the first leader overlaps the second.
 fn audit_text(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     const RENEWED: &str = "Successfully renewed";
     let messages = [

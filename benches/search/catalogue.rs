@@ -45,7 +45,7 @@ pub(crate) fn systems(options: &Options) -> Fallible<()> {
     Ok(())
 }
 
-/// For each storage, the check that fails without a rule, and the one that passes with its usual rule.
+/// For each storage, the check that fails without a rule, and one that passes with a rule.
 pub(crate) fn storage(options: &Options) -> Fallible<()> {
     let catalogue = fencepost_catalogue::entries().iter();
     let files = catalogue.filter_map(|(name, text)| fencepost_catalogue::parse(name, text).ok());

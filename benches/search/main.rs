@@ -32,7 +32,9 @@ use command::{Fallible, Fencepost};
 #[derive(Parser)]
 struct Options {
     /// The tables to print. The default ones are in BENCHMARKS.md
-    #[arg(default_values = ["promela", "systems", "storage", "clients", "threads", "bytes", "cluster"])]
+    #[arg(default_values = [
+        "promela", "systems", "storage", "clients", "threads", "bytes", "cluster"
+    ])]
     tables: Vec<Name>,
     /// Measure only the rows whose model contains one of these texts (repeatable)
     #[arg(long, value_name = "TEXT")]
