@@ -10,6 +10,7 @@ pub use crate::code_files::in_node as code_files;
 pub use crate::directory::Directory;
 use crate::formatted::WITH_CODE;
 use crate::library::Component;
+pub use crate::storage::procedure::work_on_storage;
 use crate::{ModelFile, Source};
 
 /// The code that `use` names.

@@ -1,15 +1,17 @@
 //! `work-on-storage`: the client's side of a storage, which the loader appends to the code that
 //! calls it.
 
-use fencepost_document::duration;
 use fencepost_document::node::Node;
+use fencepost_document::{SourceText, duration};
 use fencepost_language::program::{Machine, Program, ServiceId};
 use fencepost_language::syntax::ast::{Code, Item};
 
 use super::kinds::Storage;
 use crate::code::Source;
+use crate::origin::BUILT_IN;
 
 const NAME: &str = "work-on-storage";
+const WRITE_WORK: &str = include_str!("../../library/write-work.lock");
 
 /// The parameter for the timeout of a write.
 pub(crate) const TIMEOUT: &str = "storage-timeout";
@@ -36,6 +38,13 @@ pub(crate) fn names(code: &str) -> impl Iterator<Item = (usize, &str)> {
     names.map(move |name| (name.as_ptr().addr() - code.as_ptr().addr(), name))
 }
 
+/// The procedure `work-on-storage` for a row or an object, if the code names it.
+#[must_use]
+pub fn work_on_storage(code: &str) -> Option<Source> {
+    let is_named = names(code).any(|(_, name)| name == NAME);
+    is_named.then(|| Source::whole(&SourceText::file(format!("{NAME}{BUILT_IN}"), WRITE_WORK)))
+}
+
 /// Returns whether the code calls the procedure, and has none of that name itself.
 pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool {
     let code = source.code();
@@ -47,7 +56,7 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         return false;
     };
     let mut text = match storage {
-        Storage::Sql | Storage::S3 => include_str!("../../library/write-work.lock"),
+        Storage::Sql | Storage::S3 => WRITE_WORK,
         Storage::Api => include_str!("../../library/call-work.lock"),
     }
     .to_owned();

@@ -132,6 +132,7 @@ fn syntax_errors(analysis: &Analysis) -> (bool, usize) {
         (Role::Program | Role::Storage | Role::Node, code) => {
             fencepost_language::parse(code).1.len()
         }
+        (Role::Work, _) => 0,
         (Role::Condition, code) => fencepost_language::parse_condition(code).is_err().into(),
         (Role::Binder, code) => fencepost_language::parse_binder(code).is_err().into(),
     });

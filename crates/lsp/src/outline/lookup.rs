@@ -344,8 +344,13 @@ impl<'a> Cursor<'a> {
             };
             it.name == name && it.block == Some(self.block) && Some(it.kind) == kind
         };
+        let is_of_work = |symbol: &&Symbol| {
+            let role = symbol.block.map(|block| self.outline.blocks[block].role);
+            symbol.name == name && role == Some(Role::Work)
+        };
         named
             .min_by_key(rank)
             .or_else(|| self.outline.symbols.iter().find(is_shared))
+            .or_else(|| self.outline.symbols.iter().find(is_of_work))
     }
 }

@@ -39,6 +39,8 @@ pub(crate) enum Role {
     Program,
     /// A service that may replace the model's own store.
     Storage,
+    /// The procedure `work-on-storage`, which the loader appends to the code that calls it.
+    Work,
     Node,
     Condition,
     /// The `for-each` of a property.

@@ -36,6 +36,7 @@ impl Outline {
                 outline.declare_copies(&entry.node, block);
             }
         }
+        outline.add_work_on_storage();
         if let Some(table) = root.entry("storage") {
             outline.add_storages(&table.key_place);
         }
@@ -82,6 +83,17 @@ impl Outline {
             included_at: (key != "code").then(|| node.place.clone()),
         });
         Some(self.blocks.len() - 1)
+    }
+
+    fn add_work_on_storage(&mut self) {
+        let mut codes = self.blocks.iter().map(|block| block.source.code());
+        let source = codes.find_map(draft::work_on_storage);
+        self.blocks.extend(source.map(|source| Block {
+            source,
+            role: Role::Work,
+            owner: String::new(),
+            included_at: None,
+        }));
     }
 
     /// The library components that `--storage` can put in the place of the service `store`.

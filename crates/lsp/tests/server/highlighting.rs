@@ -81,10 +81,13 @@ fn a_branch_for_a_storage_has_its_operations() {
 fn every_name_in_the_catalogue_has_a_definition() {
     for (name, text) in catalogue::entries() {
         let tokens = tokens(text);
+        let work = fencepost_loader::draft::work_on_storage(text);
+        let work = work.as_ref().map_or("", |source| source.code());
         let is_assigned = |word: &String| {
-            tokens
-                .windows(2)
-                .any(|it| it[0].0 == *word && matches!(&*it[1].0, "=" | ","))
+            work.contains(&format!(" {word} = "))
+                || tokens
+                    .windows(2)
+                    .any(|it| it[0].0 == *word && matches!(&*it[1].0, "=" | ","))
         };
         for (word, _) in tokens.iter().filter(|it| it.1 == "variable") {
             assert!(is_assigned(word), "`{word}` in {name}");

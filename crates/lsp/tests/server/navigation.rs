@@ -1,5 +1,6 @@
 use fencepost_language::syntax::tokens::keywords;
 use fencepost_semantics::property::Property;
+use fencepost_test_support::catalogue;
 
 use crate::MODEL;
 use crate::client::Client;
@@ -67,6 +68,18 @@ fn hover_explains_a_keyword_where_it_stands() {
     assert!(
         hover(&mut client, "owner: |grant")
             .starts_with("`grant`: The client that has a lock; monitored")
+    );
+}
+
+#[test]
+fn hover_explains_the_work_on_a_storage_and_its_locals() {
+    let mut client = Client::with(catalogue::text("hazelcast-fenced-lock"));
+    let local = hover(&mut client, "if not |succeeds");
+    assert!(local.contains("succeeds = loaded is not none"), "{local}");
+    let procedure = hover(&mut client, "  |work-on-storage");
+    assert!(
+        procedure.contains("procedure work-on-storage"),
+        "{procedure}"
     );
 }
 
