@@ -131,6 +131,8 @@ fn the_ci_step_of_getting_started_fails_without_the_fix() {
         let mut command = shell(directory.path(), step.trim_start_matches("$ "));
         let (code, printed) = outcome(&command.output().unwrap());
         assert_eq!(code, expected, "{printed}");
+        let has_fix = printed.contains("`--fencing reads` (checked)");
+        assert_eq!(has_fix, expected == 1, "{printed}");
     }
 }
 

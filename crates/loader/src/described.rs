@@ -6,6 +6,7 @@ use fencepost_document::node::{Entry, Node, Value};
 use fencepost_language::settings::Override;
 
 use crate::comments;
+use crate::fencing::Fencing;
 use crate::library::Component;
 use crate::model_file::ModelFile;
 use crate::storage::{self, table};
@@ -36,7 +37,7 @@ impl Described {
     }
 }
 
-/// The rules first. Empty for the short form, and for an invalid configuration.
+/// The rules first. Empty for an invalid configuration.
 #[must_use]
 pub fn described(
     file: &ModelFile,
@@ -46,6 +47,9 @@ pub fn described(
     let Ok(root) = file.changed(variant, overrides) else {
         return Vec::new();
     };
+    if file.is_short() {
+        return short_form_choices(&root);
+    }
     let mut rules = Vec::from_iter(root.entries_of("service").iter().filter_map(rule));
     let mut parameters = Vec::from_iter(root.entries_of("parameter").iter().map(parameter));
     if storage::chosen(&root).is_some() {
@@ -67,6 +71,23 @@ pub fn takes_storage(file: &ModelFile) -> bool {
 fn word(node: &Node) -> String {
     node.text()
         .map_or_else(|| node.value.written(), str::to_owned)
+}
+
+/// The short form has no parameters, but two choices that can fix a violation.
+fn short_form_choices(root: &Node) -> Vec<Described> {
+    let choice = |table: &str, key: &str, choices: &[&str]| {
+        Some(Described {
+            key: format!("{table}.{key}"),
+            value: word(root.get(table)?.get(key)?),
+            choices: choices.iter().map(ToString::to_string).collect(),
+            summary: String::new(),
+            instructions: BTreeMap::new(),
+            is_rule: false,
+        })
+    };
+    let fencing = choice("resource", "fencing", &Fencing::ALL.map(Fencing::name));
+    let durable = choice("lock", "durable", &["false", "true"]);
+    fencing.into_iter().chain(durable).collect()
 }
 
 fn parameter(entry: &Entry) -> Described {

@@ -113,7 +113,7 @@ pub(super) const CLIENT: &[Key] = &[
 
 /// Keys of `[resource]`.
 pub(super) const RESOURCE: &[Key] = &[
-    key("fencing", r#""on""#)
+    key("fencing", r#""reads""#)
         .about("What the resource does with a write. off: accept it. on (or writes): refuse a token below \
              the highest seen. reads: reads carry the token too. strict: refuse an equal token as well. \
              cas: compare versions. owner: check the lock in the same step. ask: ask the lock service, \
