@@ -101,6 +101,23 @@ fn a_fix_keeps_the_clients_faults_and_settings_of_the_user() {
 }
 
 #[test]
+fn a_short_form_without_variants_gets_a_fix() {
+    let model = r#"
+        format = 9
+        name = "restarts"
+        lock = { servers = 1, expiry = "never", token = "counter", durable = false }
+        client = [
+            { name = "A", program = ["acquire", "release"] },
+            { name = "B", program = ["acquire", "release"] },
+        ]
+        resource = { fencing = "off" }
+        adversary = { pauses = "none", restart = 1 }
+    "#;
+    let fix = fix(model, "--property double-grant").unwrap();
+    assert!(fix.contains("`--set lock.durable=true` (checked)"), "{fix}");
+}
+
+#[test]
 fn a_stale_expectation_is_no_fix() {
     let model = template::text("t").replacen("    bar = token\n", "", 1);
     let text = check(&model, "--variant unfenced");

@@ -288,7 +288,8 @@ fn every_short_form_expands() {
         "check-deadline",
         "seal",
     ];
-    for rule in Fencing::ALL {
+    let cases = ["A", "*"].map(|clients| Fencing::ALL.map(|rule| (clients, rule)));
+    for (clients, rule) in cases.into_iter().flatten() {
         for seed in 0_usize..60 {
             let mut program = vec!["acquire"];
             let mut rest = seed * 7919 + 13;
@@ -302,7 +303,7 @@ fn every_short_form_expands() {
             }
             let words: Vec<String> = program.iter().map(|step| format!("\"{step}\"")).collect();
             let set = [
-                format!("client.A.program=[{}]", words.join(",")),
+                format!("client.{clients}.program=[{}]", words.join(",")),
                 format!("resource.fencing={}", rule.name()),
                 format!("client.A.attempts={}", ["any", "1", "3"][seed % 3]),
                 format!("client.*.rounds={}", ["any", "1", "2"][seed / 3 % 3]),
@@ -312,7 +313,7 @@ fn every_short_form_expands() {
             let file = ModelFile::parse("study-guide", catalogue::text("study-guide")).unwrap();
             if let Err(errors) = file.model(None, &set) {
                 let text = errors[0].to_string();
-                panic!("{program:?} {rule:?} {seed}: {text}");
+                panic!("{clients}: {program:?} {rule:?} {seed}: {text}");
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Selects the library components that implement `[lock]` and `[resource]`.
 
-use super::shape::Short;
+use super::shape::{Short, Step};
 use crate::fencing::Fencing;
 use crate::library::{ASKING_STORE, Component, LOCK, LOCK_AND_STORE, STORE, VERSIONED_STORE};
 
@@ -25,11 +25,17 @@ pub(super) fn of(short: &Short) -> Vec<Service> {
         component: LOCK,
         is_volatile: !short.lock.is_durable,
     };
+    let mut steps = short.clients.iter().flat_map(|client| &client.program);
+    let has_read = steps.clone().any(|step| *step == Step::Read);
+    let has_token = has_read || steps.any(|step| *step == Step::Seal);
     match short.fencing {
-        Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict => vec![lock, store(STORE)],
-        Fencing::Cas => vec![lock, store(VERSIONED_STORE)],
-        Fencing::Ask => vec![lock, store(ASKING_STORE)],
+        Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict if has_token => {
+            vec![lock, store(STORE)]
+        }
+        Fencing::Cas if has_read => vec![lock, store(VERSIONED_STORE)],
         Fencing::Owner => vec![store(LOCK_AND_STORE)],
+        // For `ask`, and in place of a store whose token or version no program would use.
+        _ => vec![lock, store(ASKING_STORE)],
     }
 }
 
