@@ -68,7 +68,8 @@ impl Outline {
                 }),
             Kind::Argument | Kind::Local | Kind::Label => is_own && symbol.item.contains(&offset),
             Kind::Variable => is_own || declaring.is_some_and(|it| it.role == Role::Node),
-            Kind::Procedure | Kind::Thread | Kind::Operation => is_own,
+            Kind::Procedure => is_own || declaring.is_some_and(|block| block.role == Role::Work),
+            Kind::Thread | Kind::Operation => is_own,
             Kind::Client | Kind::Node => using.is_some_and(Block::is_property),
             Kind::Parameter | Kind::Record | Kind::Word | Kind::Service => true,
             Kind::Field
@@ -342,15 +343,12 @@ impl<'a> Cursor<'a> {
                 Context::Only(Kind::Label) => Some(Kind::Label),
                 context => (context == Context::Value).then_some(Kind::Local),
             };
-            it.name == name && it.block == Some(self.block) && Some(it.kind) == kind
-        };
-        let is_of_work = |symbol: &&Symbol| {
-            let role = symbol.block.map(|block| self.outline.blocks[block].role);
-            symbol.name == name && role == Some(Role::Work)
+            let is_inlined =
+                |block: usize| block == self.block || self.outline.blocks[block].role == Role::Work;
+            it.name == name && it.block.is_some_and(is_inlined) && Some(it.kind) == kind
         };
         named
             .min_by_key(rank)
             .or_else(|| self.outline.symbols.iter().find(is_shared))
-            .or_else(|| self.outline.symbols.iter().find(is_of_work))
     }
 }

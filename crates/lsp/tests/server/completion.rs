@@ -1,3 +1,5 @@
+use fencepost_test_support::catalogue;
+
 use crate::client::{Client, strings};
 use crate::{MODEL, changed};
 
@@ -18,6 +20,14 @@ fn operations_follow_a_service() {
         items("store.write(token)", "store.w|"),
         ["read", "write", "seal"]
     );
+}
+
+#[test]
+fn the_work_on_a_storage_is_offered_as_a_procedure() {
+    let text = catalogue::text("hazelcast-fenced-lock");
+    let offset = text.find("  work-on-storage").unwrap() + "  work".len();
+    let items = strings(&Client::with(text).ask("completion", offset), "label");
+    assert!(items.contains(&"work-on-storage".to_owned()), "{items:?}");
 }
 
 #[test]
