@@ -17,7 +17,7 @@ use fencepost_test_support::process::processor_seconds;
 use stateright::actor::{Actor, ActorModel, Id, Network, Out, model_peers};
 use stateright::{Checker, Expectation, Model};
 
-use figures::{count, rounded};
+use figures::{count, median, rounded};
 
 #[allow(unused, reason = "its tests do not run here")]
 #[path = "../examples/actor_lock.rs"]
@@ -175,8 +175,7 @@ fn main() -> Fallible<()> {
         for ratio in &mut ratios {
             *ratio = measure("untimed", "Passed")? / measure("untimed-ActorModel", "Passed")?;
         }
-        ratios.sort_by(f64::total_cmp);
-        let [_, ratio, _] = ratios;
+        let ratio = median(&ratios, |ratio| *ratio);
         println!("\nWithout a clock, Fencepost takes {ratio:.2} times as long as `ActorModel`.");
     }
     Ok(())

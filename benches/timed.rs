@@ -17,8 +17,8 @@ use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
-use command::{Fallible, Fencepost, median};
-use figures::{count, rounded};
+use command::{Fallible, Fencepost};
+use figures::{count, median, rounded};
 
 const TABLES: [&str; 6] = ["question", "replicas", "largest", "two", "three", "scale"];
 

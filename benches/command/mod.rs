@@ -89,10 +89,3 @@ impl Run {
             .map_err(|error| format!("no JSON report: {error}").into())
     }
 }
-
-/// The median of a figure over the rounds. For a ratio, that is the median of the rounds' ratios.
-pub(crate) fn median<T>(rounds: &[T], figure: impl Fn(&T) -> f64) -> f64 {
-    let mut values: Vec<_> = rounds.iter().map(figure).collect();
-    values.sort_by(f64::total_cmp);
-    values[(values.len() - 1) / 2].midpoint(values[values.len() / 2])
-}

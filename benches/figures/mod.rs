@@ -1,4 +1,4 @@
-//! Formats the figures of the benchmarks.
+//! Summarises and formats the figures of the benchmarks.
 
 #![allow(dead_code, reason = "each benchmark uses a part")]
 
@@ -18,4 +18,11 @@ pub(crate) fn rounded(seconds: f64) -> String {
         .filter(|limit| seconds < **limit)
         .count();
     format!("{seconds:.decimals$}")
+}
+
+/// The median of a figure over the rounds. For a ratio, that is the median of the rounds' ratios.
+pub(crate) fn median<T>(rounds: &[T], figure: impl Fn(&T) -> f64) -> f64 {
+    let mut values: Vec<_> = rounds.iter().map(figure).collect();
+    values.sort_by(f64::total_cmp);
+    values[(values.len() - 1) / 2].midpoint(values[values.len() / 2])
 }

@@ -1,8 +1,8 @@
 //! Both tools as their users run them: each on a model in its own language, with its reductions.
 
 use crate::Options;
-use crate::command::{Fallible, median};
-use crate::figures::{count, rounded};
+use crate::command::Fallible;
+use crate::figures::{count, median, rounded};
 use crate::spin::Verifier;
 use crate::table;
 

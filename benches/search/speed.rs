@@ -1,8 +1,8 @@
 //! The tables that compare the times of two searches.
 
 use crate::check::{Check, with_safety};
-use crate::command::{Fallible, Run, median};
-use crate::figures::{count, rounded};
+use crate::command::{Fallible, Run};
+use crate::figures::{count, median, rounded};
 use crate::spin::Verifier;
 use crate::table::{self, range};
 use crate::{Options, models};

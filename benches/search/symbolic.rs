@@ -1,8 +1,8 @@
 //! The cost of the symbolic attempt where it gives up, and a model that needs it.
 
 use crate::check::Check;
-use crate::command::{Fallible, median};
-use crate::figures::{count, rounded};
+use crate::command::Fallible;
+use crate::figures::{count, median, rounded};
 use crate::{Options, table};
 
 const ABANDONED: [&str; 2] = [
