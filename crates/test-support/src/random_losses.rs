@@ -33,7 +33,7 @@ pub fn text(seed: u64) -> String {
         let again = format!("go to {label}");
         let later = format!("wait 1..2\n            {again}");
         let noted = format!("failed = yes\n            {again}");
-        rng.one(&[
+        rng.one::<&str>(&[
             &again,
             &later,
             &noted,
