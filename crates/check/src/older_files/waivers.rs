@@ -142,12 +142,13 @@ mod tests {
             (Undecided::NotRebuilt, true),
             (Undecided::Unconfirmed, false),
         ] {
+            let unknown = Verdict::Unknown(why);
             let evidence = Evidence {
                 plan: &plan,
                 search: &search,
                 id,
                 verdict: &search.verdict(id),
-                assumed: Some(&Verdict::Unknown(why)),
+                assumed: Some(&unknown),
                 has_older_proof: false,
             };
             assert!(evidence.is_violated());

@@ -181,11 +181,11 @@ impl Components {
         members.extend(self.accepting.iter().map(with_component));
         drop(self.component);
         members.sort_unstable();
-        let groups = members.chunk_by(|one, next| one.0 == next.0);
-        let words = count + groups.clone().count();
+        let groups = || members.chunk_by(|(one, _), (next, _)| one == next);
+        let words = count + groups().count();
         self.claim.add(words * size_of::<u32>())?;
         Ok(Groups {
-            sizes: groups.map(|it| narrow(it.len())).collect(),
+            sizes: groups().map(|group| narrow(group.len())).collect(),
             states: members.iter().map(|it| state(it.1)).collect(),
         })
     }
