@@ -339,6 +339,7 @@ fn the_help_examples_run() {
         failed,
         [
             "check --fencing off",
+            "check lease --storage sql",
             "check no-expiry --variant unfenced",
             "check --variant unfenced --compare fenced-reads",
             "check --set lock.servers=51 --property stale-overwrite",
