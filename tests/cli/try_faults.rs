@@ -155,8 +155,8 @@ fn a_lock_object_outlives_its_holder() {
         ("1 restart of runner", STUCK),
         // Nothing repeats a lost delete.
         ("1 lost request to s3", STUCK),
-        // The copy is refused, which the model accepts.
-        ("1 duplicate to s3, delay 1 tick", SAFE),
+        // The copy arrives before the next request, and is refused, which the model accepts.
+        ("1 duplicate to s3, delay 1 tick", "survives"),
         // Clocks count only for the timeout of a lost answer.
         ("clock drift of 25%", SAFE),
         ("clock offsets of 1 tick", ABSENT),
