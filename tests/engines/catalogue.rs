@@ -7,7 +7,7 @@ use fencepost::catalogue;
 use fencepost_check::Options;
 use fencepost_check::prelude::*;
 use fencepost_document::SpecError;
-use fencepost_loader::{Model, ModelFile, Override, Variant};
+use fencepost_loader::{Model, ModelFile, Override, STORAGE, Variant};
 use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::property::Property;
 
@@ -304,6 +304,7 @@ fn validate_command(command: &str) -> Result<(), String> {
         let value = arguments.next().ok_or("an option without a value")?;
         match argument {
             "--set" => set.push(Override::parse(value).map_err(|error| error.to_string())?),
+            "--storage" => set.insert(0, Override::new(STORAGE, value)),
             "--variant" => variants = vec![value],
             "--property" => file
                 .model(None, &[])
