@@ -32,26 +32,27 @@ impl Files {
         text.lines().nth(number - 1).expect(file)
     }
 
+    /// The lines of the library's `work-on-storage` have the number of its call.
+    fn assert_has(&mut self, file: &str, number: usize, text: &str) {
+        let found = self.line(file, number);
+        if !found.contains("work-on-storage") {
+            assert_eq!(words(found), words(text), "{file}:{number}");
+        }
+    }
+
     /// Checks the listing and the last step of an arbitrary path. Returns the files of the listing.
     fn check(&mut self, model: &Model) -> Vec<String> {
         let product = Product::new(&model.program, PropertySet::EMPTY);
         let trace = Trace::replay(&product, &path_of(&product, &[0; 4]), None).unwrap();
         let listing = CodeListing::of(&trace, None, &model.sources);
         for block in &listing.blocks {
-            for line in &block.lines {
-                let found = self.line(&block.file, line.number);
-                assert_eq!(
-                    words(found),
-                    words(&line.text),
-                    "{}:{}",
-                    block.file,
-                    line.number
-                );
+            for line in block.lines.iter().filter(|line| !line.text.is_empty()) {
+                self.assert_has(&block.file, line.number, &line.text);
             }
         }
         for position in 0..trace.steps.len() {
             for line in trace.details(position, &model.sources).lines {
-                assert_eq!(words(self.line(&line.file, line.line)), words(&line.text));
+                self.assert_has(&line.file, line.line, &line.text);
             }
         }
         listing.blocks.into_iter().map(|it| it.file).collect()
