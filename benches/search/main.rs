@@ -19,7 +19,6 @@ mod models;
 mod promela;
 mod speed;
 mod spin;
-mod symbolic;
 mod table;
 
 use std::time::Instant;
@@ -66,8 +65,6 @@ enum Name {
     Threads,
     /// All properties against safety, per state
     Properties,
-    /// Searches with a symbolic attempt against those without
-    Symbolic,
     /// Bytes per state
     Bytes,
     /// Four processes against one, by peak memory, processor time and traffic; needs Linux
@@ -111,7 +108,6 @@ fn main() -> Fallible<()> {
             Name::OneCommand => speed::against_spin(&options, &models::ONE_COMMAND),
             Name::Threads => speed::two_threads(&options),
             Name::Properties => speed::all_properties(&options),
-            Name::Symbolic => symbolic::against_explicit(&options),
             Name::Bytes => memory::bytes_per_state(&options),
             Name::Cluster => memory::cluster(&options),
             Name::Systems => catalogue::systems(&options),

@@ -505,18 +505,3 @@ fn without_times(text: &str) -> String {
     });
     words.collect::<Vec<_>>().join("\n")
 }
-
-#[test]
-#[ignore = "slow"]
-fn the_explicit_search_continues_after_a_failed_symbolic_attempt() {
-    let line = "check redis-failover --variant wait-for-all --clients 3 --property lost-update -v";
-    let output = fencepost(&Vec::from_iter(line.split(' ')));
-    let text = stdout(&output);
-    assert!(output.status.success(), "{text}");
-    assert!(
-        text.contains("a symbolic proof (lost-update): abandoned"),
-        "{text}"
-    );
-    // The start in lockstep, the attempt, and one proof with faster steps.
-    assert_eq!(text.matches(" (lost-update): ").count(), 3, "{text}");
-}

@@ -50,8 +50,6 @@ pub struct Pass {
     pub is_local: bool,
     /// Whether the program needs the interpreter.
     pub is_interpreted: bool,
-    /// Whether a large search may be replaced by a symbolic proof.
-    pub tries_symbolically: bool,
     /// What the caller hands to the search.
     pub hints: Hints,
     /// Why the search is needed.
@@ -75,7 +73,6 @@ impl Pass {
             is_local: false,
             // The compiled model does not record which of several values a snapshot is of.
             is_interpreted: task.program.timing.is_none() && task.program.has_ambiguous_snapshots(),
-            tries_symbolically: false,
             hints: Hints::default(),
             reason: "first search",
         }

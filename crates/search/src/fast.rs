@@ -1,4 +1,4 @@
-//! The default engine: compiles the program and runs the parallel or the symbolic search.
+//! The default engine: compiles the program and runs the parallel search.
 //!
 //! The compiler speculates, for example that promises can be derived from grants. If such an assumption fails, the
 //! search has no findings, only a reason to restart.
@@ -20,8 +20,6 @@ use crate::limits::Limits;
 use crate::parallel::cluster::{ClusterSession, on_process_0};
 use crate::parallel::{Goal, Model, ParallelSearch};
 pub use crate::reductions::Reductions;
-use crate::sequential::guarded;
-use crate::symbolic;
 
 /// The default engine, which searches the compiled model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,32 +41,11 @@ impl Default for Fast {
 
 impl Engine for Fast {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let parallel = self.parallel(pass);
-        let (mut proof, mut next_attempt) = (None, symbolic::FIRST_ATTEMPT);
-        let mut is_proved = |states: u64| {
-            // The models of the crate's tests count as large.
-            let states = if cfg!(test) { states << 11 } else { states };
-            if pass.tries_symbolically && states >= next_attempt {
-                next_attempt = states.saturating_mul(symbolic::GROWTH);
-                let attempt = pass.clone().because("a symbolic proof");
-                let found = attempt.metered(|it| prove_symbolically(it, limits, states).ok_or(()));
-                proof = found
-                    .ok()
-                    .filter(|it| !pass.builds_lassos || it.open().is_empty());
-            }
-            proof.is_some()
-        };
-        let search = |system: &_| {
-            parallel
-                .search_unless(system, limits, Goal::of(pass), &mut is_proved)
-                .map(Some)
-        };
+        let (parallel, goal) = (self.parallel(pass), Goal::of(pass));
+        let search = |model: &_| parallel.search_model(model, limits, goal).map(Some);
         // This covers the work on the calling thread: compiling, and replaying an error.
         let deadline = Deadline::new(limits, Instant::now()).with_grace(GRACE);
         let findings = deadline.run(|| self.compile_and(pass, search));
-        if let Some(proof) = proof {
-            return Ok(proof);
-        }
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
@@ -79,23 +56,6 @@ impl Engine for Fast {
     fn allows_splitting(&self) -> bool {
         self.reductions == Reductions::ALL
     }
-}
-
-/// Tries to show that no safety property is violated, after the explicit search has visited this many states.
-pub(crate) fn prove_symbolically(pass: &Pass, limits: &Limits, visited: u64) -> Option<Findings> {
-    let options = Options {
-        derives_promises: false,
-        ..Options::default()
-    };
-    let prove = || {
-        let compiled = Compiled::new(&pass.program, pass.asked.into(), options).ok()?;
-        // The explicit search meets a panic or a reason to restart too, and reports it.
-        let findings =
-            guarded(|| symbolic::explore(&compiled, limits, visited), Vec::new).ok()??;
-        let is_valid = restart_reason(pass, &compiled).is_none();
-        is_valid.then(|| with_observations(findings, pass, &compiled))
-    };
-    Deadline::new(limits, Instant::now()).run(prove).ok()?
 }
 
 /// [`Fast`] on a cluster. Every process gets the findings.
@@ -263,78 +223,5 @@ fn locate_error(pass: &Pass, failure: Failure) -> Failure {
             ..failure
         },
         None => failure,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::engine::Task;
-    use fencepost_loader::ModelFile;
-    use fencepost_semantics::property::Property;
-
-    const VOTE: &str = r#"
-name    = "vote"
-summary = "Two voters, and servers that are reached late"
-
-[service.vote]
-servers = 2
-quorum  = "majority"
-code = """
-state
-  owner: grant
-
-operation take
-  refuse unless owner is nobody
-  owner = caller for 3
-
-operation free
-  if owner is caller
-    owner = nobody
-"""
-
-[client.voter]
-copies = 2
-code = """
-wait any
-ask:  want
-      ok = vote.take from majority within 4
-      if ok
-        hold
-done: drop
-      send vote.free to all
-"""
-
-[network.vote]
-delay = [1, 2]
-"#;
-
-    #[test]
-    fn symbolic_and_explicit_searches_agree() {
-        let file = ModelFile::parse("vote.toml", VOTE).expect("no error");
-        let model = file.model(None, &[]).expect("a model");
-        let asked = [Property::GrantOverlap, Property::DoubleGrant];
-        let pass = Pass::new(&Task {
-            program: model.program,
-            asked: asked.into_iter().collect(),
-        });
-        let limits = Limits::default();
-        let fast = Fast {
-            reductions: Reductions::NONE,
-            ..Fast::default()
-        };
-        let trying = Pass {
-            tries_symbolically: true,
-            ..pass.clone()
-        };
-        let symbolic = fast.search(&trying, &limits).expect("no error");
-        assert_eq!(symbolic.statistics.depth, 0, "the proof is symbolic");
-        let explicit = crate::driver::run_pass(&fast, &pass, &limits).expect("no error");
-        let seen = |it: Findings| {
-            let counts = (it.statistics.states, it.statistics.transitions);
-            (it.unviolated, counts, it.coverage)
-        };
-        assert_eq!(symbolic.unviolated, pass.asked);
-        assert_eq!(seen(symbolic), seen(explicit));
     }
 }

@@ -192,7 +192,7 @@ pub struct Statistics {
     pub states: usize,
     /// Transitions taken, including those to visited states.
     pub transitions: usize,
-    /// Length of the longest cheapest path; 0 after a symbolic search.
+    /// Length of the longest cheapest path.
     pub depth: usize,
     /// Whether symmetry reduction was on.
     pub is_reduced: bool,

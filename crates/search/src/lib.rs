@@ -2,7 +2,7 @@
 //!
 //! Start at [`driver::check`]. It runs one of these engines, as often as needed:
 //!
-//! - [`Fast`], the default, searches the compiled model explicitly ([`parallel`]) or symbolically.
+//! - [`Fast`], the default, searches the compiled model on several threads ([`parallel`]).
 //! - [`Reference`] searches the interpreter's states. The others are tested against it.
 //! - [`StaterightBfs`] is an independent cross-check.
 //! - The zone engine searches timed programs.
@@ -28,7 +28,6 @@ pub mod result;
 pub mod sequential;
 pub mod size;
 pub mod stateright_bfs;
-mod symbolic;
 #[cfg(test)]
 mod tests;
 mod threads;

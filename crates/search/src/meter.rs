@@ -20,7 +20,7 @@ use crate::threads::lock;
 pub struct Work {
     /// Calls of an engine.
     pub searches: u64,
-    /// States, views and expanded zones. A symbolic search counts as the states that take as long.
+    /// States, views and expanded zones.
     pub states: u64,
     /// Transitions, and joins of views.
     pub transitions: u64,

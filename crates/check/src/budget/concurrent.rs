@@ -1,6 +1,6 @@
 //! Answers several queries at once.
 //!
-//! Most searches are too small to occupy several threads, and the zone and symbolic searches use only one.
+//! Most searches are too small to occupy several threads, and the zone search uses only one.
 
 use std::panic::resume_unwind;
 use std::sync::{Arc, Mutex, PoisonError};

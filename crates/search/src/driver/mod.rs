@@ -383,10 +383,6 @@ impl<'a> Driver<'a> {
         pass.builds_lassos &= attempt.builds_lassos || pass.liveness().is_empty();
         pass.builds_paths = aim != Aim::Shortcut;
         pass.is_local |= width > programs.narrowest;
-        let may_prove = aim == Aim::Shortcut || strategy.splits && attempt.states.is_none();
-        pass.tries_symbolically = may_prove
-            && self.engine().allows_splitting()
-            && program.network.links.iter().any(|link| link.server > 0);
         // A large proof is smaller without a violated monitor. A shortcut is rarely so much smaller,
         // but its suspects must not wait if they can end the check, or if time may run out.
         let urgent = match aim {

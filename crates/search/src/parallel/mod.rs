@@ -136,21 +136,19 @@ impl ParallelSearch {
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
-        self.search_unless(&system.into(), limits, goal, &mut |_| false)
+        self.search_model(&system.into(), limits, goal)
     }
 
-    /// While nothing is violated, `is_proved` gets the number of states after each level, and can end the search.
-    pub(crate) fn search_unless(
+    pub(crate) fn search_model(
         &self,
         model: &Model,
         limits: &Limits,
         goal: Goal,
-        is_proved: &mut dyn FnMut(u64) -> bool,
     ) -> Result<Findings, Failure> {
         let job = Job::new(model, limits, *self, goal)?;
         threads::check(job.threads)?;
         let (mut loops, mut result, mut examined) = (Findings::default(), Ok(false), 0);
-        let explored = explore::explore(&job, None, None, is_proved, &mut |store, edges| {
+        let explored = explore::explore(&job, None, None, &mut |store, edges| {
             // Without the log, each look covers all states again.
             if edges.is_some() || store.len() >= 2 * examined {
                 examined = store.len();

@@ -782,7 +782,7 @@ fn with_many_loops(seed: u64) -> Random {
     });
     random.loops.extend(per_client);
     random.loops[0].property = Property::BeliefWithoutEnd;
-    // Decision diagrams need a system without errors, derived slots or safety violations.
+    // An error or a safety violation would end the search before the loops are compared.
     random.fails = false;
     random.derived.clear();
     for (_, _, command) in &mut random.commands {
@@ -828,9 +828,6 @@ fn all_engines_agree_on_properties_with_several_loops() {
                 assert_eq!(fast.loop_from, plain.loop_from, "seed {seed}");
             }
         }
-        let symbolic =
-            crate::symbolic::explore(&*system, &Limits::default(), crate::symbolic::AMPLE).unwrap();
-        assert_eq!(symbolic.open(), violated, "seed {seed}");
         verdicts.extend(
             system
                 .loops()

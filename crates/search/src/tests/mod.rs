@@ -10,7 +10,6 @@ mod mutated;
 mod parallel;
 mod pauses;
 mod regressions;
-mod symbolic;
 mod timed_threads;
 mod user_properties;
 mod vacuity;

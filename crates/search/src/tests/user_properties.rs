@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use fencepost_compiler::Compiled;
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
@@ -11,29 +10,12 @@ use fencepost_test_support::random_property;
 use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::engines::agree_on;
-use crate::{Fast, Limits, symbolic};
 
 /// Whether the program was small enough to compare.
 fn agree(program: &Arc<Program>) -> Result<bool, String> {
-    let (asked, limits) = (CheckSet::selected_in(program), Limits::default());
+    let asked = CheckSet::selected_in(program);
     lockstep(program, asked.into(), whole(), 100)?;
-    if agree_on(program, asked.into(), 600)? <= 1 {
-        return Ok(false);
-    }
-    if let Some(found) = symbolic::explore(
-        &Compiled::new(program, asked.into(), whole())?,
-        &limits,
-        symbolic::AMPLE,
-    ) {
-        let explicit = super::findings(&Fast::default(), program, asked.into(), &limits).unwrap();
-        if explicit.bounds.is_empty()
-            && explicit.cutoffs.is_empty()
-            && found.open().is_empty() != explicit.violations.is_empty()
-        {
-            return Err("the symbolic verdict differs".to_owned());
-        }
-    }
-    Ok(true)
+    Ok(agree_on(program, asked.into(), 600)? > 1)
 }
 
 #[test]

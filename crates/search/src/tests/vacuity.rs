@@ -12,8 +12,7 @@ use fencepost_semantics::property::Property::{
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::{findings, load};
-use crate::engine::Pass;
-use crate::{Engine, Fast, Findings, Limits, Reference, Task, Verdict};
+use crate::{Engine, Fast, Findings, Limits, Reference, Verdict};
 
 const ALL: [Property; 5] = [
     GrantOverlap,
@@ -80,15 +79,6 @@ fn assert_vacuous(text: &str, expected: &[Property]) {
             .merge(findings(&fast, &program, [property].into_iter().collect(), &limits).unwrap());
     }
     assert_eq!(vacuous(&separately), expected, "one property at a time");
-    let pass = Pass::new(&Task {
-        program,
-        asked: asked(),
-    });
-    assert_eq!(
-        vacuous(&crate::fast::prove_symbolically(&pass, &limits, u64::MAX).unwrap()),
-        expected,
-        "symbolic"
-    );
     let timed = load(&format!(
         "{}[time]\nstep = '1s'",
         text.replace("for 9", "for 9s")

@@ -13,7 +13,7 @@ use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
 
 use super::each_random_program;
-use crate::{Fast, Limits, Pass, Reference, Task, Until, driver, reference, symbolic};
+use crate::{Fast, Limits, Pass, Reference, Task, Until, driver, reference};
 
 /// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
 fn stops_time(system: &dyn NextState) -> Option<bool> {
@@ -65,9 +65,6 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
         return Err(format!(
             "expected {expected}: {interpreted:?}, {fast:?}, {compiled:?}"
         ));
-    }
-    if expected && symbolic::explore(&system, &limits, symbolic::AMPLE).is_some() {
-        return Err("decision diagrams miss that time stops".into());
     }
     Ok(Some(expected))
 }

@@ -22,7 +22,7 @@ pub struct Outcome {
     pub states: usize,
     /// Transitions taken, including those to visited states.
     pub transitions: usize,
-    /// Length of the longest cheapest path; 0 after a symbolic search.
+    /// Length of the longest cheapest path.
     pub depth: usize,
     /// The limit that stopped the search, if any. Counterexamples are then real but may not be
     /// minimal.

@@ -70,7 +70,7 @@ impl ParallelSearch {
         require_same(session, &subject(&job), self.reductions)?;
         // Cycle detection needs all states in one process.
         if goal.mode != LivenessMode::LeaveOpen && !job.system.checks().acceptance.is_empty() {
-            let alone = || local.search_unless(model, &limits, goal, &mut |_| false);
+            let alone = || local.search_model(model, &limits, goal);
             return session.reports().then(alone).transpose();
         }
         // After a failure, the others must not wait for this process.
@@ -108,7 +108,7 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
 
 /// The summary is that of all processes.
 fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Explored, Failure> {
-    let mut explored = explore(job, Some(channel), last, &mut |_| false, &mut |_, _| false)?;
+    let mut explored = explore(job, Some(channel), last, &mut |_, _| false)?;
     let system = &job.system;
     let own = (
         std::mem::take(&mut explored.summary),

@@ -112,7 +112,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
     }
 
     /// Returns whether the search is only suspended, before the first state with more faults.
-    pub(super) fn run(mut self, is_proved: &mut dyn FnMut(u64) -> bool) -> Result<bool, Failure> {
+    pub(super) fn run(mut self) -> Result<bool, Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
         if self.at.suspended_at.is_none()
@@ -151,9 +151,6 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                 };
                 if let Some(limit @ Limit::States(_)) = job.budget.exceeded(progress) {
                     self.cut_off(limit);
-                } else if status.violated == 0 && is_proved(status.states) {
-                    self.at.summary.is_answered = true;
-                    break;
                 }
             }
             self.begin_round(workers)?;

@@ -78,7 +78,6 @@ pub(super) fn explore(
     job: &Job,
     mut channel: Option<&mut Channel>,
     last: Option<Cost>,
-    is_proved: &mut dyn FnMut(u64) -> bool,
     has_loops: &mut dyn FnMut(&mut Store, Option<EdgeLog>) -> bool,
 ) -> Result<Explored, Failure> {
     let mut shared = Shared {
@@ -94,7 +93,7 @@ pub(super) fn explore(
     let mut position = Position::default();
     loop {
         let (team, channel, at) = (&shared, channel.as_deref_mut(), &mut position);
-        if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run(is_proved))? {
+        if !thread::scope(|scope| Leader::new(team, scope, channel, last, at).run())? {
             break;
         }
         let workers = shared.workers.iter().filter_map(OnceLock::get);
