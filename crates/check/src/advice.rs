@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_document::wording::for_a_shell;
-use fencepost_loader::{Change, Override, Settings};
+use fencepost_loader::{Change, Override};
 use fencepost_semantics::property::PropertyId;
 
 use crate::{CheckPlan, WithoutLock, arguments};
@@ -51,7 +51,6 @@ pub struct Candidate {
     pub changes: Vec<Change>,
     /// Whether a change comes from hypothetical variants alone.
     pub is_hypothetical: bool,
-    pub(super) settings: Settings,
 }
 
 impl Candidate {

@@ -16,6 +16,8 @@ use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::{Query, Search, SearchExt};
 
+pub(crate) use concurrent::on_threads;
+
 /// What is left of the limits of a command.
 #[derive(Debug)]
 pub struct Budget {
@@ -82,8 +84,18 @@ impl Budget {
         self.waiting = self.waiting.saturating_sub(searches);
     }
 
+    /// Half of the time that is left, without any reserve.
+    pub(crate) fn half(&self) -> Budget {
+        Budget::new(&self.limits_for(self.time_left() / 2, None))
+    }
+
     pub(crate) fn limits_time(&self) -> bool {
         self.limits.time.is_some()
+    }
+
+    /// The timeout or the interruption, once it has happened.
+    pub(crate) fn end(&self) -> Option<Limit> {
+        self.limits.is_over((self.now)())
     }
 
     pub(crate) fn limits_states(&self) -> bool {

@@ -4,8 +4,9 @@
 //! 2. A [`Session`] runs each [`Query`] of the plans within a [`Budget`]. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
-//! 4. `order` adds the further searches: any number of clients, faster steps, and older formats.
-//! 5. [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
+//! 4. `order` adds the further searches: a storage without the lock, any number of clients, and older formats.
+//! 5. [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
+//!    `derived` runs their checks of changed models.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
@@ -18,6 +19,7 @@ mod clients;
 pub mod compare;
 mod compared;
 mod decided;
+mod derived;
 mod evidence;
 pub mod expectations;
 mod fault_table;
@@ -64,7 +66,7 @@ pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};
 pub use status::{Conclusion, Status, Waiver};
 pub use storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
-pub use storage::table::ask_of_storage;
+pub use storage::table::{announce_storage_table, ask_of_storage, prove_rule_first};
 pub use try_faults::{can_try_faults, try_faults};
 pub use warnings::Warning;
 

@@ -1,9 +1,9 @@
 //! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
 //!
-//! 1. The driver answers the plan's own queries. The rule of a storage may first be proved without
-//!    the lock.
-//! 2. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
-//! 3. What fails in an older file is checked again by the rules of its format.
+//! 1. The rule of a storage may be proved without the lock.
+//! 2. The driver answers the plan's other queries.
+//! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
+//! 4. What fails in an older file is checked again by the rules of its format.
 
 use std::sync::Arc;
 
@@ -21,26 +21,23 @@ use crate::storage::alone;
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
 
-/// Runs the first two steps.
+/// Runs the second and the third step.
 type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
 
 fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
     let spent_before = budget.spent_states();
+    let (mut rest, mut without_lock) = (plans.to_vec(), None);
     if let [plan] = plans
-        && let Some([work, rest]) = alone::split(plan)
+        && let Some([work, others]) = alone::split(plan)
     {
         let work = [work];
-        let proof = budget
-            .with_further(&work, spent_before, |budget| round(budget, &work))?
-            .remove(0);
-        if alone::is_proof(&proof) {
-            let mut results = check(budget, &[rest], round)?;
-            alone::merge(plan, &mut results[0], &proof);
-            return Ok(results);
+        let mut checks = budget.with_further(&work, spent_before, |budget| round(budget, &work))?;
+        if let Some(proof) = checks.pop().filter(alone::is_proof) {
+            (rest, without_lock) = (vec![others], Some(proof));
         }
     }
-    let mut results = or_in_lockstep(budget, plans, round)?;
-    for (plan, result) in plans.iter().zip(&mut results) {
+    let mut results = or_in_lockstep(budget, &rest, round)?;
+    for (plan, result) in rest.iter().zip(&mut results) {
         changed_rules::waive(plan, result, |older| {
             let plans = [Arc::new(
                 older.metered(&plan.meter, Some(Purpose::OlderRules)),
@@ -49,6 +46,9 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
             Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
         })?;
         harmless::turn_into_notes(result);
+    }
+    if let Some(proof) = without_lock {
+        alone::merge(&plans[0], &mut results[0], &proof);
     }
     Ok(results)
 }

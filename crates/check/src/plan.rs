@@ -40,7 +40,7 @@ pub struct CheckPlan {
     pub column: usize,
     /// Command-line overrides, in order.
     pub overrides: Vec<Override>,
-    /// The variant's settings, for comparing variants. Empty unless expectations are checked.
+    /// The variant's settings, for comparing variants. Empty unless expectations are checked, or a fix is tried.
     pub settings: Settings,
     /// The model with the variant and overrides applied.
     pub model: Model,

@@ -51,7 +51,7 @@ pub struct CheckResult {
 }
 
 /// The searches beyond the configured number of clients.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct AnyClients {
     pub views: ViewFindings,
     /// The sum over the abstraction and the ordinary searches.
@@ -69,7 +69,8 @@ pub struct PropertyResult {
     pub verdict: Verdict,
     pub status: Status,
     pub plan: Arc<CheckPlan>,
-    /// The search that decided it.
+    /// The search of the plan's own model. After a proof [without the lock](CheckResultExt::without_lock), that search
+    /// only shows whether the property is exercised.
     pub search: Arc<Search>,
     /// Present if the plan asks for any number of clients.
     pub clients: Option<ClientScope>,
@@ -115,6 +116,20 @@ impl CheckResult {
         CheckResult {
             error: Some(error),
             ..CheckResult::new(&Arc::new(plan), Vec::new())
+        }
+    }
+
+    /// A copy of the verdicts of these properties, without any advice.
+    pub(super) fn only(&self, properties: &[PropertyId]) -> CheckResult {
+        let mut rows = self.properties.clone();
+        rows.retain(|id, _| properties.contains(id));
+        CheckResult {
+            searches: self.searches.clone(),
+            properties: rows,
+            error: self.error.clone(),
+            any_clients: self.any_clients.clone(),
+            without_lock: self.without_lock,
+            ..CheckResult::new(&self.plan, Vec::new())
         }
     }
 

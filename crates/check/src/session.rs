@@ -30,6 +30,8 @@ pub struct Session {
     pub notify: Option<Notify>,
     /// If present, each check gets these limits anew, and each search the whole limit on states. No check follows a model error.
     pub limits_per_check: Option<Limits>,
+    /// The results that derived checks can reuse.
+    pub remembered: Vec<Arc<CheckResult>>,
 }
 
 type ShowProgress = fn(&Limits) -> Box<dyn Any>;
@@ -48,7 +50,7 @@ pub enum Backend {
 pub type SearchError = Box<(Failure, Model)>;
 
 impl Backend {
-    fn answer(
+    pub(crate) fn answer(
         &self,
         query: &Query,
         limits: &Limits,
@@ -65,7 +67,7 @@ impl Backend {
 }
 
 /// Keeps a model error as the answer, so that other checks still run.
-fn answer(
+pub(crate) fn answer(
     engine: &dyn Engine,
     query: &Query,
     limits: &Limits,
@@ -130,6 +132,7 @@ impl Session {
             show_progress: |_| Box::new(()),
             notify: None,
             limits_per_check: None,
+            remembered: Vec::new(),
         }
     }
 
@@ -179,43 +182,6 @@ impl Session {
         self.budget.run_one(plan, |query, limits| {
             let limits = max_states.map_or_else(|| limits.clone(), |it| limited(limits, it));
             self.backend.answer(query, &limits, self.show_progress)
-        })
-    }
-
-    /// Checks one plan. `max_states` gets the limits of each query, and the states of the plan's
-    /// earlier searches. What holds in lockstep may get `after_lockstep` instead.
-    ///
-    /// That limit must always stop a search at the same point, so a single
-    /// process gives a model in ticks one thread.
-    pub(crate) fn check_repeatably(
-        &mut self,
-        plan: CheckPlan,
-        max_states: &dyn Fn(&Limits, usize) -> usize,
-        after_lockstep: Option<usize>,
-    ) -> Result<CheckResult, SearchError> {
-        let mut engine = match self.backend {
-            Backend::Fast(engine) => engine,
-            Backend::Interpreted(_) | Backend::Cluster(..) => Fast::default(),
-        };
-        if plan.model.program.timing.is_none() {
-            engine.threads = 1;
-        }
-        let mut spent = 0;
-        self.budget.run_one(plan, |query, limits| {
-            let mut query = query.clone();
-            query.hints.demand.limit_after_lockstep =
-                after_lockstep.and_then(|states| limited(limits, states).states);
-            let limits = limited(limits, max_states(limits, spent));
-            query.hints.finishes_levels = true;
-            query.hints.counts_comparisons = true;
-            let answer = match &self.backend {
-                cluster @ Backend::Cluster(..) => {
-                    cluster.answer(&query, &limits, self.show_progress)?
-                }
-                _ => answer(&engine, &query, &limits, self.show_progress)?,
-            };
-            spent += answer.as_ref().map_or(0, |it| it.found.statistics.states);
-            Ok(answer)
         })
     }
 

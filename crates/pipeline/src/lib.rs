@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckPlan, CheckResult, Options, RequestError, SearchError, Session, WantedFixes, advise,
-    ask_of_storage, check_compared, try_faults,
+    CheckPlan, CheckResult, Conclusion, Options, RequestError, SearchError, Session, WantedFixes,
+    advise, announce_storage_table, ask_of_storage, check_compared, prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -32,7 +32,7 @@ pub enum Error<E> {
 pub enum Stage {
     /// The verdicts and the counterexamples.
     Verdicts,
-    /// Also the fix, the comparison and the faults that were tried.
+    /// Also the table of a storage, the fix, the comparison and the faults that were tried.
     Advice,
 }
 
@@ -68,12 +68,18 @@ pub fn check<E>(
         show(stage, checks).map_err(Error::Caller)
     };
 
+    let has_advice = options.fixes != WantedFixes::None;
+    if has_advice && let [plan] = &plans.all[..] {
+        prove_rule_first(plan, &mut session);
+    }
     let mut models = Vec::<Vec<_>>::new();
     for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
         // Search, confirm, decide, and pass or fail. The later steps change no verdict.
         let mut checks = session.check(model).map_err(Error::Search)?;
-        // The first line of a report names what this finds.
-        if options.fixes != WantedFixes::None {
+        let has_table = has_advice && announce_storage_table(&mut checks[0]);
+        // The first line of a pass names the harm that the table finds.
+        let has_passed = checks[0].conclusion() == Conclusion::Holds;
+        if has_table && has_passed {
             ask_of_storage(&mut checks[0], &mut session);
         }
         let is_only_model = model.len() == plans.all.len();
@@ -86,7 +92,9 @@ pub fn check<E>(
         if !options.try_faults || models.is_empty() {
             show(&session, Stage::Verdicts, &checks)?;
         }
-        if !has_variants {
+        if has_table && !has_passed {
+            ask_of_storage(&mut checks[0], &mut session);
+        } else if !has_table && !has_variants {
             advise(&mut checks, options.fixes, is_only_model, &mut session);
         }
         if let Some(variant) = plans.compared.take() {

@@ -1,7 +1,7 @@
 //! The budgets of the searches that follow a bisection. A smaller one can lose a remedy or an explanation, but changes no
 //! verdict.
 
-use fencepost_check::fix::Effort;
+use super::trials::Effort;
 
 /// For each stage of `--tolerate`, which the user has asked for.
 pub(super) const TOLERATE: Effort = Effort {

@@ -1,6 +1,5 @@
 //! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
 
-use fencepost_check::fix::{Searcher, Trials};
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, is_progress};
 use fencepost_loader::{Model, Tunable};
@@ -11,6 +10,7 @@ use super::faults::Fault;
 use super::inequality::{Inequality, Reason, Threshold};
 use super::remedy::{Goal, Remedies};
 use super::schedule::Schedule;
+use super::trials::{Searcher, Trials};
 use super::verdict::{Probe, Verdict};
 use super::{Margin, Plan, effort, first_failure};
 

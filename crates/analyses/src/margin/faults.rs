@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 
 use fencepost_check::CheckResult;
-use fencepost_check::fix::Trials;
 use fencepost_check::prelude::*;
 use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
@@ -11,6 +10,7 @@ use indexmap::IndexSet;
 
 use super::plan::{Plan, with_setting};
 use super::schedule::sketch_of;
+use super::trials::Trials;
 use super::verdict::Probe;
 
 /// The values of a fault that is off.

@@ -20,6 +20,7 @@ mod schedule;
 mod switches;
 mod text;
 mod tolerate;
+mod trials;
 mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};

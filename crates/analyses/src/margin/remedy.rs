@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use fencepost_check::fix::{Trials, promising_variants};
+use fencepost_check::fix::promising_variants;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
@@ -11,6 +11,7 @@ use super::adjustment::{Adjustment, round_values};
 use super::inequality::Threshold;
 use super::plan::with_setting;
 use super::schedule::{Schedule, sketch_of};
+use super::trials::Trials;
 use super::verdict::Verdict;
 use super::{Plan, first_failure};
 

@@ -1,12 +1,12 @@
 //! `--tolerate`: settings that make one value of the key safe.
 
-use fencepost_check::fix::Trials;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::Hints;
 
 use super::inequality::Reason;
 use super::remedy::{Goal, Remedies};
+use super::trials::Trials;
 use super::{Margin, Target, effort};
 
 /// The answer to a [`Target`].

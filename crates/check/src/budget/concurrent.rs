@@ -27,7 +27,35 @@ struct Schedule<'a, E> {
     failures: Vec<(Position, E)>,
 }
 
+/// Runs `work` on each thread, the caller's included. Uses fewer threads if the system refuses some.
+pub(crate) fn on_threads(threads: usize, work: &(dyn Fn() + Sync)) {
+    thread::scope(|scope| {
+        let builder = || thread::Builder::new().stack_size(STACK_BYTES);
+        let start = |_| builder().spawn_scoped(scope, work).ok();
+        let helpers: Vec<_> = (1..threads).map_while(start).collect();
+        work();
+        for helper in helpers {
+            helper.join().unwrap_or_else(|panic| resume_unwind(panic));
+        }
+    });
+}
+
 impl Budget {
+    /// What each search gets of a limit on states or memory would depend on timing.
+    pub(crate) fn allows_concurrency(&self) -> bool {
+        self.limits.states.is_none() && self.limits.memory.is_none()
+    }
+
+    /// The same limits for one of several threads, with its own counters of progress.
+    pub(crate) fn for_thread(&self) -> Budget {
+        let watch = self.limits.watch.as_ref().map(|_| Arc::default());
+        let limits = Limits {
+            watch,
+            ..self.limits.clone()
+        };
+        Budget { limits, ..*self }
+    }
+
     /// Answers the queries of the plans, up to `threads` at a time.
     pub(crate) fn answer_concurrently<E: Send>(
         &mut self,
@@ -37,7 +65,7 @@ impl Budget {
     ) -> Result<Vec<CheckResult>, E> {
         let mut checks = self.slots(plans);
         let threads = threads.min(checks.iter().map(Vec::len).sum());
-        if threads > 1 && self.limits.states.is_none() && self.limits.memory.is_none() {
+        if threads > 1 && self.allows_concurrency() {
             // The size of the other searches can depend on this one's answer.
             for slots in &mut checks {
                 if !slots[0].query.hints.demand.decisive.is_empty() {
@@ -67,7 +95,6 @@ impl<'a, E: Send> Schedule<'a, E> {
         }
     }
 
-    /// Uses fewer threads if the system refuses some.
     fn run(
         self,
         threads: usize,
@@ -82,15 +109,7 @@ impl<'a, E: Send> Schedule<'a, E> {
                 lock().record(position, answer, limits.time.unwrap_or_default());
             }
         };
-        thread::scope(|scope| {
-            let builder = || thread::Builder::new().stack_size(STACK_BYTES);
-            let start = |_| builder().spawn_scoped(scope, work).ok();
-            let helpers: Vec<_> = (1..threads).map_while(start).collect();
-            work();
-            for helper in helpers {
-                helper.join().unwrap_or_else(|panic| resume_unwind(panic));
-            }
-        });
+        on_threads(threads, &work);
         let failures = std::mem::take(&mut lock().failures).into_iter();
         let first = failures.min_by_key(|(position, _)| *position);
         first.map_or(Ok(()), |(_, error)| Err(error))

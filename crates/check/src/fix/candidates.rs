@@ -262,7 +262,7 @@ impl<'a> Configuration<'a> {
     fn with_variant(&self, variant: &Variant, changes: &[Change]) -> Option<Candidate> {
         let overrides = &self.check.plan.overrides;
         let candidate = self.candidate(Some(&variant.name), overrides, Vec::new(), changes)?;
-        let made = self.settings.changes_to(&candidate.settings);
+        let made = self.settings.changes_to(&candidate.plan.settings);
         let is_exact = made.len() == changes.len() && made.iter().all(|it| changes.contains(it));
         is_exact.then_some(candidate)
     }
@@ -296,6 +296,7 @@ impl<'a> Configuration<'a> {
         let asked = asked.filter(|id| model.why_inapplicable(*id).is_none());
         let all = IndexSet::<_>::from_iter(plan.properties.iter().copied().chain(asked));
         plan.properties = all.into_iter().collect();
+        plan.settings = self.file.settings(variant, overrides).ok()?;
         let is_unreleased = |change: &Change| {
             let mut sources = self
                 .variants
@@ -309,7 +310,6 @@ impl<'a> Configuration<'a> {
             options,
             changes: changes.to_vec(),
             is_hypothetical: changes.iter().any(is_unreleased),
-            settings: self.file.settings(variant, overrides).ok()?,
         })
     }
 

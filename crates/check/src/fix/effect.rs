@@ -52,7 +52,6 @@ pub(super) struct Assessments {
     /// The note that fails the check because of blind writes.
     unfenced: Option<PropertyId>,
     failing: Vec<PropertyId>,
-    pub(super) has_ended_early: bool,
     pub(super) without_lock: Option<WithoutLock>,
     pub(super) acceptable: Vec<PropertyId>,
 }
@@ -71,7 +70,6 @@ impl Assessments {
             bounds: check.bounds(),
             without_lock: check.without_lock,
             acceptable: acceptable(check),
-            has_ended_early: check.rows().any(PropertyResult::is_skipped),
             failing: check
                 .rows()
                 .filter(|row| would_fail(check, row))
@@ -90,7 +88,6 @@ impl Assessments {
             only_for: Vec::new(),
             unfenced: None,
             failing: Vec::new(),
-            has_ended_early: false,
             without_lock: None,
             acceptable: Vec::new(),
         }

@@ -1,9 +1,9 @@
 //! Searches for settings that fix a violation. Variants only supply candidates: each is checked in the user's own
 //! configuration.
 //!
-//! `candidates` and `switches` say what to try, `trials` checks it within a count of states,
+//! `candidates` and `switches` say what to try, `assessor` checks it,
 //! `effect` compares the verdicts, and `selection` chooses.
-//! `margin` adds durations as candidates. The catalogue's pages run no search, and use `expected` alone.
+//! The catalogue's pages run no search, and use `expected` alone.
 
 mod assessor;
 mod candidates;
@@ -12,39 +12,26 @@ mod expected;
 mod pause;
 mod selection;
 mod switches;
-mod trials;
 
-use fencepost_loader::{Model, Tunable, storage_of};
+use fencepost_loader::{Model, Override, Tunable};
 use fencepost_search::Verdict;
+use fencepost_search::meter::Meter;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::advice::Advice;
+use crate::derived::limits;
 use crate::options::WantedFixes;
 use crate::plan::CheckPlanExt;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::session::Session;
 use crate::status::{Conclusion, Status, Waiver};
-use assessor::{Assessor, weight};
+use assessor::Assessor;
 use candidates::{Configuration, VariantSettings};
 use selection::Selection;
 
 pub(crate) use candidates::DESCRIPTIONS;
 pub use candidates::promising_variants;
 pub use expected::{Fix, Verdicts};
-pub use trials::{Effort, Searcher, Trials};
-
-/// The searches for a fix get a multiple of the states of the check itself, within these limits. The variants of a model
-/// share the lower one.
-const MIN_STATES: usize = 100_000;
-const MAX_STATES: usize = 1_200_000;
-/// A check of named properties stops at their counterexamples, so its size says little about that of a proof.
-const MIN_STATES_AFTER_NAMED: usize = 500_000;
-/// After a larger check, the maximum would take long, and would rarely be enough for a proof of all properties.
-const MAX_ZONES_OF_CHECK: usize = 25_000;
-/// With `--storage`, most rules are proved without the lock, and only progress is left.
-const STATES_WITH_STORAGE: usize = 200_000;
-/// For each search with faster steps. It follows only one that has finished within the limits above.
-const MAX_STATES_WITH_FAST_STEPS: usize = 6_000_000;
 
 /// Gives the checks of one model their [`Advice`].
 pub fn advise(
@@ -59,56 +46,43 @@ pub fn advise(
         WantedFixes::OfOneModel => is_only_model,
         WantedFixes::All => true,
     };
-    let (violations, states) = match &*checks {
+    match checks {
         [check] if !check.plan.checks_expectations() => {
-            (vec![reported(check)], allowed_states(check))
+            check.advice = of_configuration(check, &[], &check.plan.meter, session);
         }
-        all if of_variants && all.iter().all(is_as_expected) => (expected(all), MIN_STATES),
-        _ => return,
-    };
-    let effort = Effort {
-        checks: usize::MAX,
-        // A fix takes nothing that a later verdict may need.
-        states: if session.budget.is_reserved() {
-            0
-        } else {
-            states
-        },
-    };
-    let mut search = |plan, states: usize| {
-        session.check_repeatably(
-            plan,
-            &|_, spent| states.saturating_sub(spent),
-            Some(MAX_STATES_WITH_FAST_STEPS),
-        )
-    };
-    let mut assessor = Assessor::new(checks, Trials::new(&mut search, effort));
-    let (all, known) = (checks.iter().zip(violations), VariantSettings::new());
-    let all =
-        Vec::from_iter(all.map(|(check, violated)| advice(check, violated, &known, &mut assessor)));
-    for (check, advice) in checks.iter_mut().zip(all) {
-        check.advice = advice;
+        variants if of_variants && variants.iter().all(is_as_expected) => {
+            variants
+                .iter()
+                .for_each(|variant| session.remember(variant));
+            let (known, mut assessor) = (
+                VariantSettings::new(),
+                Assessor::new(session, limits::OF_VARIANT_FIXES),
+            );
+            for (violated, variant) in expected(variants).into_iter().zip(variants) {
+                assessor.meter = variant.plan.meter.clone();
+                variant.advice = advice(variant, violated, &[], &known, &mut assessor);
+            }
+        }
+        _ => {}
     }
 }
 
-/// A fence adds tokens to the state, so a fixed model is often several times as large.
-fn allowed_states(check: &CheckResult) -> usize {
-    if storage_of(&check.plan.model).is_some() {
-        return STATES_WITH_STORAGE;
-    }
-    let states = check.statistics().states;
-    let factor = match check.plan.model.program.timing {
-        Some(_) if states > MAX_ZONES_OF_CHECK => return MIN_STATES,
-        Some(_) => 5,
-        None => 10,
-    };
-    let allowed = states.saturating_mul(factor * weight(&check.plan));
-    let least = match check.plan.model.program.timing {
-        _ if !check.plan.asked_by_name => MIN_STATES,
-        Some(_) => MIN_STATES_AFTER_NAMED,
-        None => MAX_STATES,
-    };
-    allowed.clamp(least, MAX_STATES)
+/// `repair` has the options that mend the lock of a storage, if it is broken without any fault.
+pub(crate) fn of_configuration(
+    check: &CheckResult,
+    repair: &[Override],
+    meter: &Meter,
+    session: &mut Session,
+) -> Advice {
+    let mut assessor = Assessor::new(session, limits::of_fix(check));
+    assessor.meter = meter.clone();
+    advice(
+        check,
+        reported(check),
+        repair,
+        &VariantSettings::new(),
+        &mut assessor,
+    )
 }
 
 fn is_as_expected(check: &CheckResult) -> bool {
@@ -155,13 +129,13 @@ fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
 fn advice(
     check: &CheckResult,
     violated: Vec<PropertyId>,
+    repair: &[Override],
     known: &VariantSettings,
     assessor: &mut Assessor,
 ) -> Advice {
     let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
         return Advice::default();
     };
-    assessor.meter = check.plan.meter.clone();
     let mut selection = Selection::default();
     for goal in [violated.clone()]
         .into_iter()
@@ -170,7 +144,7 @@ fn advice(
         if selection.is_open()
             && let Some(own) = Configuration::of(check, file, &goal, known)
         {
-            selection.search(&own, assessor);
+            selection.search(&own, repair, assessor);
         }
     }
     match selection.best {

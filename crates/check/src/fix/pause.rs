@@ -28,13 +28,10 @@ pub(super) fn assess(
     }
     let overrides = [&plan.overrides[..], &[Override::parse(ONE_PAUSE).ok()?]].concat();
     let variant = plan.variant.as_deref();
-    let paused = Request::new(file, &overrides, &harms).plan(variant).ok()?;
+    let mut paused = Request::new(file, &overrides, &harms).plan(variant).ok()?;
+    paused.settings = file.settings(variant, &overrides).ok()?;
     assessor.begin_pauses();
-    let results = assessor.check(
-        &paused,
-        &file.settings(variant, &overrides).ok()?,
-        harms.clone(),
-    );
+    let results = assessor.check(&paused, harms.clone());
     if results.violated().next().is_some() {
         return Some(Assessment::Violated);
     }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{Change, storage_of};
+use fencepost_loader::{Change, Override, storage_of};
 
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
@@ -32,13 +32,13 @@ impl Selection {
     }
 
     /// Tries the storage's rules, the nearest variants, and then single flags and choices.
-    pub(super) fn search(&mut self, own: &Configuration, assessor: &mut Assessor) {
-        let repair = own
-            .check
-            .storage_answer
-            .iter()
-            .flat_map(|answer| &answer.repair);
-        let repair = Vec::from_iter(repair.map(|option| Change {
+    pub(super) fn search(
+        &mut self,
+        own: &Configuration,
+        repair: &[Override],
+        assessor: &mut Assessor,
+    ) {
+        let repair = Vec::from_iter(repair.iter().map(|option| Change {
             key: option.key().to_owned(),
             value: Some(option.entry().node.value.written()),
         }));
@@ -175,7 +175,7 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     if !goal.needed().all(|id| plan.properties.contains(&id)) {
         return Trial::Refuted;
     }
-    let after = assessor.check(plan, &candidate.settings, goal.needed().collect());
+    let after = assessor.check(plan, goal.needed().collect());
     let required = own
         .assessments
         .only(&plan.properties)
@@ -199,11 +199,9 @@ fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor)
     // With `--property` or a limit, the check has not said what holds without the candidate.
     let mut earlier = (*own.check.plan).clone();
     earlier.properties = before.missing(&earlier.model, &after);
+    earlier.settings = own.settings.clone();
     if !earlier.properties.is_empty() && !has_storage {
-        before.extend(
-            &assessor.check(&earlier, &own.settings, Vec::new()),
-            &earlier.properties,
-        );
+        before.extend(&assessor.check(&earlier, Vec::new()), &earlier.properties);
         if goal.is_refuted(&before, &after) {
             return Trial::Refuted;
         }

@@ -30,7 +30,7 @@ pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
     let request = Request::new(&file, &overrides, &[]);
     let mut plan = request.with_any_clients(request.plan(None).ok()?);
     plan.properties = harms(&plan.model);
-    Some(plan.metered(&own.meter, Some(Purpose::WorkAlone)))
+    Some(plan)
 }
 
 /// That check, and the plan for all other properties. Its search shows whether the work ever runs.
@@ -38,7 +38,8 @@ pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
     let program = &own.model.program;
     let store = library_work::storage(program)
         .filter(|_| !own.checks_expectations() && !own.asked_by_name)?;
-    let (alone, mut rest) = (plan(own, false)?, own.clone());
+    let alone = plan(own, false)?.metered(&own.meter, Some(Purpose::WorkAlone));
+    let mut rest = own.clone();
     rest.properties.retain(|id| !alone.properties.contains(id));
     // A request that its thread has abandoned acts like one more client.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();

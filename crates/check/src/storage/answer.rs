@@ -1,12 +1,14 @@
 //! [`StorageAnswer`]: the same questions for every lock.
 
 use fencepost_loader::{Override, SingleFault};
+use fencepost_search::Limit;
 use fencepost_semantics::property::PropertyId;
 
 use crate::plan::CheckPlan;
 
-/// It changes no verdict and no exit code.
-#[derive(Debug)]
+/// The table of single faults, which changes no verdict and no exit code. The default is a table of which nothing is
+/// known yet.
+#[derive(Debug, Default)]
 pub struct StorageAnswer {
     pub rows: Vec<StorageRow>,
     /// The rule of the second column, if the first has a harm.
@@ -15,6 +17,8 @@ pub struct StorageAnswer {
     pub lock: Cell,
     /// If it does not, the options with which it does.
     pub repair: Vec<Override>,
+    /// The timeout or the interruption that has ended the command's searches.
+    pub cut_off: Option<Limit>,
 }
 
 #[derive(Debug)]
@@ -26,10 +30,11 @@ pub struct StorageRow {
     pub with_rule: Option<Cell>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Cell {
     Holds,
     Violates(PropertyId),
+    #[default]
     Undecided,
     NotModelled,
 }

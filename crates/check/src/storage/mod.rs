@@ -2,4 +2,5 @@
 
 pub(crate) mod alone;
 pub(crate) mod answer;
+mod cells;
 pub(crate) mod table;

@@ -1,165 +1,117 @@
-//! Checks a lock and its storage under each single fault.
+//! Lists the checks of a lock and its storage: one for each single fault, the rule's proof, and the fix.
 
-use fencepost_loader::{FENCING, Override, SingleFault, storage_of, work_of};
-use fencepost_search::STATES_PER_ZONE;
-use fencepost_search::meter::Purpose;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_loader::{FENCING, SingleFault, storage_of, work_of};
 
-use super::alone::{self, harms};
 use super::answer::{Cell, StorageAnswer, StorageRow};
-use crate::advice::Assessment;
-use crate::plan::{CheckPlan, CheckPlanExt, EarlyEnd};
-use crate::result::{CheckResult, CheckResultExt};
-use crate::session::Session;
-use crate::try_faults::with_settings;
+use super::cells::Cells;
+use crate::advice::Advice;
+use crate::derived::Task;
+use crate::fix;
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::result::CheckResult;
+use crate::session::{Backend, Session};
 
-/// The limit of each cell.
-const STATES: usize = 400_000;
+fn has_table(plan: &CheckPlan) -> bool {
+    storage_of(&plan.model).is_some() && !plan.checks_expectations()
+}
 
-const NO_DELAY: &str = "storage-delay=0";
+/// Under a timeout, proves the configured rule before the check itself can use up the time. The proof is cheap,
+/// and decides the whole table.
+pub fn prove_rule_first(plan: &CheckPlan, session: &mut Session) {
+    // The processes of a cluster need not have the same timeout.
+    let is_alone = !matches!(session.backend, Backend::Cluster(..));
+    if has_table(plan) && is_alone && session.budget.limits_time() {
+        let half = session.budget.half();
+        let whole = std::mem::replace(&mut session.budget, half);
+        Cells::without_fault(session, plan).needs_no_lock(&[]);
+        session.budget = whole;
+    }
+}
 
-/// This shows most harms of a late request, in a fraction of the states. It proves nothing, because
-/// no write can then overtake the same client's last.
-const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
+/// Whether the check gets a table. If so, it has an empty one from now on, which selects the form of its report.
+pub fn announce_storage_table(check: &mut CheckResult) -> bool {
+    let applies = check.error.is_none() && has_table(&check.plan);
+    check.storage_answer = applies.then(StorageAnswer::default);
+    applies
+}
 
-/// Gives a single configuration with a storage its [`StorageAnswer`].
+/// Fills the table that was [announced](announce_storage_table), and searches for a fix beside it.
 pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let base = &*check.plan;
-    let applies = check.error.is_none() && !base.checks_expectations();
-    let Some(storage) = storage_of(&base.model).filter(|_| applies) else {
-        return;
-    };
-    let mut cells = Cells { base, session };
-    let (mut own, work) = (cells.column(&[]), work_of(&base.model));
-    // The check of one row has no limit on its states.
-    let violated = |id: &PropertyId| {
-        let row = check.properties.get(id);
-        row.is_some_and(|row| Assessment::of(row, false) == Assessment::Violated)
-    };
-    let harm = harms(&base.model).into_iter().find(violated);
-    let last = base.overrides.last().map(Override::argument);
-    for (row, (word, _)) in own.iter_mut().zip(SingleFault::ALL) {
-        if let Some(harm) = harm.filter(|_| last == Some(only(word))) {
-            row.as_it_is = Cell::Violates(harm);
-        }
-    }
-    let has_harm = own
-        .iter()
-        .any(|row| matches!(row.as_it_is, Cell::Violates(_)));
-    let rule = Some(storage.rules()[1])
-        .filter(|best| has_harm && work.is_none_or(|work| work.rule != *best));
-    if let Some(rule) = rule {
-        for (row, fixed) in own
-            .iter_mut()
-            .zip(cells.column(&[format!("{FENCING}={rule}")]))
-        {
-            row.with_rule = Some(fixed.as_it_is);
-        }
-    }
-    let lock = cells.lock(&[]);
-    let mut repairs = work.iter().flat_map(|work| &work.repairs);
-    let repair =
-        repairs.find(|set| matches!(lock, Cell::Violates(_)) && cells.lock(set) == Cell::Holds);
-    check.storage_answer = Some(StorageAnswer {
-        rows: own.into(),
-        rule,
-        lock,
-        repair: repair
+    session.remember(check);
+    let own_rule = work_of(&base.model).map(|work| &*work.rule);
+    let best = storage_of(&base.model).map(|storage| storage.rules()[1]);
+    let rule = best.filter(|best| own_rule != Some(best));
+    let with_rule = Vec::from_iter(rule.map(|rule| format!("{FENCING}={rule}")));
+    let is_safe = Cells::without_fault(session, base).needs_no_lock(&[]);
+
+    // The proof of the rule and the fix go first, so that a timeout cannot lose them to a costly cell.
+    let (mut answer, mut advice, mut is_safe_with_rule) =
+        (StorageAnswer::default(), Advice::default(), false);
+    let mut tasks: Vec<Task<'_, _>> = vec![
+        Box::new(|session, base| {
+            let mut cells = Cells::without_fault(session, base);
+            is_safe_with_rule = rule.is_some() && !is_safe && cells.needs_no_lock(&with_rule);
+            None
+        }),
+        Box::new(|session, base| {
+            (answer.lock, answer.repair) = Cells::without_fault(session, base).lock_and_repair();
+            advice = fix::of_configuration(check, &answer.repair, &base.meter, session);
+            None
+        }),
+    ];
+    tasks.extend(column(&[], is_safe));
+    let mut rows = Vec::from_iter(session.side_by_side(base, tasks).into_iter().flatten());
+
+    let has_harm = (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
+    answer.rule = rule.filter(|_| has_harm);
+    if answer.rule.is_some() {
+        let tasks = column(&with_rule, false).filter(|_| !is_safe_with_rule);
+        let mut fixed = session
+            .side_by_side(base, tasks.collect())
             .into_iter()
-            .flatten()
-            .flat_map(|set| Override::parse(set))
-            .collect(),
-    });
-}
-
-struct Cells<'a> {
-    base: &'a CheckPlan,
-    session: &'a mut Session,
-}
-
-fn only(fault: &str) -> String {
-    format!("{}={fault}", SingleFault::KEY)
-}
-
-impl Cells<'_> {
-    /// `later` settings apply to the fault itself.
-    fn plan(&self, settings: &[String], fault: &str, later: Option<&str>) -> Option<CheckPlan> {
-        let mut settings = [settings, &[only(fault)]].concat();
-        settings.extend(later.map(str::to_owned));
-        let plan = with_settings(self.base, self.base.file()?, &settings).ok()?;
-        Some(plan.metered(&self.base.meter, Some(Purpose::Fault(only(fault)))))
+            .flatten();
+        for row in &mut rows {
+            row.with_rule = if is_safe_with_rule {
+                Some(Cell::Holds)
+            } else {
+                fixed.next().map(|fixed| fixed.as_it_is)
+            };
+        }
     }
+    (answer.rows, answer.cut_off) = (rows, session.budget.end());
+    (check.storage_answer, check.advice) = (Some(answer), advice);
+}
 
-    fn column(&mut self, settings: &[String]) -> [StorageRow; SingleFault::ALL.len()] {
-        // Late messages cover the other faults too.
-        let alone = self
-            .plan(&[settings, &[NO_DELAY.to_owned()]].concat(), "none", None)
-            .and_then(|plan| alone::plan(&plan, true));
-        let needs_no_lock = alone.is_some_and(|plan| self.check(plan) == Cell::Holds);
-        SingleFault::ALL.map(|(word, fault)| {
-            let mut row = |later| {
-                let plan = self.plan(settings, word, later);
-                let as_it_is = match &plan {
-                    _ if needs_no_lock => Cell::Holds,
-                    None => Cell::NotModelled,
-                    Some(plan) => self.check(CheckPlan {
-                        properties: harms(&plan.model),
-                        ..plan.clone()
-                    }),
+/// A task for each row. If the settings are known to be safe, a row only needs its plan.
+fn column(
+    settings: &[String],
+    is_safe: bool,
+) -> impl Iterator<Item = Task<'_, Option<StorageRow>>> {
+    SingleFault::ALL
+        .into_iter()
+        .map(move |(word, fault)| -> Task<'_, _> {
+            Box::new(move |session, base| {
+                let mut cells = Cells {
+                    session,
+                    base,
+                    fault: word,
                 };
-                StorageRow {
+                let mut plan = cells.load(settings, &[]);
+                let as_it_is = match &mut plan {
+                    _ if is_safe => Cell::Holds,
+                    None => Cell::NotModelled,
+                    Some(plan) if fault == SingleFault::LateRequest => {
+                        cells.late_request(plan, settings)
+                    }
+                    Some(plan) => cells.decide(plan, settings, &[]),
+                };
+                Some(StorageRow {
                     fault,
                     plan,
                     as_it_is,
                     with_rule: None,
-                }
-            };
-            let probe = (fault == SingleFault::LateRequest).then(|| row(Some(ONE_IN_FLIGHT)));
-            probe
-                .filter(|probe| matches!(probe.as_it_is, Cell::Violates(_)))
-                .unwrap_or_else(|| row(None))
-        })
-    }
-
-    fn lock(&mut self, settings: &[String]) -> Cell {
-        let unfenced = [settings, &[format!("{FENCING}=off")]].concat();
-        self.plan(&unfenced, "none", None)
-            .map_or(Cell::NotModelled, |plan| {
-                let own = [Property::BeliefOverlap, Property::StuckLock].map(PropertyId::from);
-                let mut properties = [&harms(&plan.model)[..], &own].concat();
-                properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
-                self.check(CheckPlan { properties, ..plan })
+                })
             })
-    }
-
-    fn check(&mut self, mut plan: CheckPlan) -> Cell {
-        // The table takes nothing that a later verdict may need.
-        if self.session.budget.is_reserved() {
-            return Cell::Undecided;
-        }
-        plan.early_end = Some(EarlyEnd {
-            decisive: plan.properties.clone(),
-            states: 0,
-        });
-        let states = STATES
-            / plan
-                .model
-                .program
-                .timing
-                .as_ref()
-                .map_or(1, |_| STATES_PER_ZONE);
-        let Ok(check) = self.session.check_repeatably(plan, &|_, _| states, None) else {
-            return Cell::Undecided;
-        };
-        let has = |row, assessment| Assessment::of(row, false) == assessment;
-        match check.rows().find(|row| has(*row, Assessment::Violated)) {
-            Some(row) => Cell::Violates(row.id),
-            None if check.error.is_none()
-                && check.rows().all(|row| has(row, Assessment::Holds)) =>
-            {
-                Cell::Holds
-            }
-            None => Cell::Undecided,
-        }
-    }
+        })
 }

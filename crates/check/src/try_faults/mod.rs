@@ -5,32 +5,23 @@ mod kinds;
 use std::sync::Arc;
 
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
-use fencepost_loader::{ModelFile, Override};
+use fencepost_loader::ModelFile;
 use fencepost_search::meter::Purpose;
-use fencepost_search::{Limit, Limits, Undecided, Verdict};
+use fencepost_search::{Limit, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::PropertyId;
 
 use crate::advice::Assessment;
+use crate::derived::limits::{self, StateLimit};
+use crate::derived::{DerivedCheck, Task};
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::notice::Notice;
 use crate::older_files::harmless;
 use crate::plan::{CheckPlan, CheckPlanExt};
-use crate::request::Request;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::search::is_progress;
 use crate::session::Session;
 use kinds::{Fault, Kind};
-
-/// Each search gets this many times the states of the check itself, within the limits below.
-/// With a limit of the user's, the faults share that instead.
-const GROWTH: usize = 12;
-const STATES: (usize, usize) = (30_000, 1_000_000);
-const ZONES: (usize, usize) = (5_000, 50_000);
-
-/// The rows whose safety is still undecided share these. Each gets a quarter at most.
-const FURTHER_STATES: usize = 28_000_000;
-const FURTHER_ZONES: usize = 200_000;
 
 /// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
 pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
@@ -81,46 +72,29 @@ fn assessment(row: &PropertyResult) -> Assessment {
 }
 
 fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
-    let plan = &base.plan;
-    let file = plan.file.as_ref().ok_or("the model has no file")?;
-    let states = base.statistics().states.saturating_mul(GROWTH);
-    let (least, most) = plan.model.program.timing.as_ref().map_or(STATES, |_| ZONES);
-    let states = states.clamp(least, most);
-    let faults = kinds::all(&plan.model.program, file.is_short());
-    let mut searches = Searches {
-        base,
-        file,
-        session,
-        states,
-    };
-    let mut rows = searches.round(&Vec::from_iter(&faults), states);
+    let file = base.plan.file.as_ref().ok_or("the model has no file")?;
+    let (program, states) = (&base.plan.model.program, limits::of_fault(base));
+    let faults = kinds::all(program, file.is_short());
+    let mut round = Round { base, file, states };
+    let mut rows = round.run(&Vec::from_iter(&faults), session);
     let (open, faults): (Vec<_>, Vec<_>) = rows
         .iter_mut()
         .zip(&faults)
-        .filter(|(row, fault)| {
-            row.needs_more_states && !fault.kind.multiplies_servers(&plan.model.program)
-        })
+        .filter(|(row, fault)| row.needs_more_states && !fault.kind.multiplies_servers(program))
         .unzip();
-    let further = plan
-        .model
-        .program
-        .timing
-        .as_ref()
-        .map_or(FURTHER_STATES, |_| FURTHER_ZONES);
-    let most = further / faults.len().max(4);
-    if states < most && !searches.session.budget.limits_states() {
-        for (row, again) in open.into_iter().zip(searches.round(&faults, most)) {
+    round.states = limits::of_undecided_fault(base, faults.len());
+    if states < round.states && !session.budget.limits_states() {
+        for (row, again) in open.into_iter().zip(round.run(&faults, session)) {
             *row = again;
         }
     }
     Ok(rows.into_iter().map(|tried| tried.row).collect())
 }
 
-struct Searches<'a> {
+struct Round<'a> {
     base: &'a CheckResult,
     file: &'a ModelFile,
-    session: &'a mut Session,
-    /// The limit of each search for progress.
+    /// The limit of each search for safety.
     states: usize,
 }
 
@@ -130,77 +104,80 @@ struct Tried {
     needs_more_states: bool,
 }
 
-impl Searches<'_> {
-    /// Tries each fault, with this many states for safety.
-    fn round(&mut self, faults: &[&Fault], states: usize) -> Vec<Tried> {
+impl Round<'_> {
+    fn run(&self, faults: &[&Fault], session: &mut Session) -> Vec<Tried> {
         let count = faults.len();
-        let row = |(number, fault): (usize, &&Fault)| {
-            if let Some(notify) = self.session.notify {
-                let name = &fault.name;
-                notify(Notice::Fault {
-                    name,
-                    number,
-                    count,
-                });
-            }
-            let tried = self.try_fault(fault, states, count + 1 - number);
-            tried.unwrap_or_else(|(outcome, reason)| Tried {
-                row: FaultRow {
-                    fault: fault.name.clone(),
-                    outcome,
-                    notes: vec![reason],
-                    trial: None,
-                },
-                needs_more_states: false,
+        let tasks = (1..).zip(faults).map(|(number, fault)| -> Task<'_, Tried> {
+            Box::new(move |session, plan| {
+                if let Some(notify) = session.notify {
+                    let name = &fault.name;
+                    notify(Notice::Fault {
+                        name,
+                        number,
+                        count,
+                    });
+                }
+                let tried = self.try_fault(fault, count + 1 - number, plan, session);
+                tried.unwrap_or_else(|(outcome, reason)| Tried {
+                    row: FaultRow {
+                        fault: fault.name.clone(),
+                        outcome,
+                        notes: vec![reason],
+                        trial: None,
+                    },
+                    needs_more_states: false,
+                })
             })
-        };
-        (1..).zip(faults).map(row).collect()
+        });
+        session.side_by_side(&self.base.plan, tasks.collect())
     }
 
-    /// Checks safety, and then progress. A limit of the user's is shared by the faults left.
+    /// Checks safety, and then progress.
     fn try_fault(
-        &mut self,
+        &self,
         fault: &Fault,
-        states: usize,
         faults_left: usize,
+        own: &CheckPlan,
+        session: &mut Session,
     ) -> Result<Tried, Untried> {
-        let (plan, excused) = with_fault(self.base, self.file, fault)?;
+        let (plan, excused) = with_fault(self.base, own, self.file, fault)?;
         let (program, plan) = (Arc::clone(&plan.model.program), Arc::new(plan));
         let properties = plan.properties.iter();
         let (progress, safety): (Vec<_>, Vec<_>) =
             properties.partition(|id| id.is_liveness(&program));
         let mut check = CheckResult::new(&plan, Vec::new());
-        let servers = fault.kind.servers(&program);
-        let weight = if states > self.states { 1 } else { servers };
+        let (servers, first_round) = (fault.kind.servers(&program), limits::of_fault(self.base));
+        let weight = if self.states > first_round {
+            1
+        } else {
+            servers
+        };
         // Progress has no second round, and faster steps multiply its states.
-        let for_progress = self.states / servers;
+        let for_progress = first_round / servers;
         for (properties, states, after_lockstep) in [
-            (safety, states / weight, None),
+            (safety, self.states / weight, None),
             (progress, for_progress, Some(3 * for_progress)),
         ] {
             if properties.is_empty() || check.error.is_some() {
                 continue;
             }
-            let max_states = |limits: &Limits, _| match limits.states {
-                Some(most) => most.saturating_sub(limits.spent.states) / faults_left,
-                None => states,
-            };
-            let part = CheckPlan {
-                properties,
-                meter: self
-                    .base
-                    .plan
-                    .meter
-                    .part(Some(Purpose::Fault(fault.name.clone()))),
-                ..CheckPlan::clone(&plan)
-            };
-            match self
-                .session
-                .check_repeatably(part, &max_states, after_lockstep)
-            {
-                Ok(part) if part.error.is_some() => check = part,
-                Ok(part) => check.extend(part),
-                Err(_) => return Err(undecided("the search had an internal error")),
+            let part = session.check_derived(DerivedCheck {
+                plan: CheckPlan {
+                    properties,
+                    ..CheckPlan::clone(&plan)
+                },
+                decisive: Vec::new(),
+                purpose: Purpose::Fault(fault.name.clone()),
+                limit: &mut StateLimit {
+                    states,
+                    is_total: false,
+                    after_lockstep,
+                    shares: Some(faults_left),
+                },
+            });
+            match part.map_err(undecided)? {
+                part if part.error.is_some() => check = part,
+                part => check.extend(part),
             }
         }
         harmless::turn_into_notes(&mut check);
@@ -230,6 +207,7 @@ fn undecided(reason: &str) -> Untried {
 /// The check with the fault, and the required properties that it leaves out because the fault excuses them.
 fn with_fault(
     base: &CheckResult,
+    own: &CheckPlan,
     file: &ModelFile,
     fault: &Fault,
 ) -> Result<(CheckPlan, Vec<PropertyId>), Untried> {
@@ -237,7 +215,8 @@ fn with_fault(
     if !has_messages(base, &fault.kind) {
         return not_applicable("no such message is sent");
     }
-    let mut plan = with_settings(&base.plan, file, &fault.settings).map_err(|it| undecided(&it))?;
+    let plan = own.with_settings(file, &fault.settings);
+    let mut plan = plan.map_err(|error| undecided(error.title()))?;
     let program = &plan.model.program;
     match fault.kind.extent(program) {
         0 => return not_applicable(fault.kind.why_absent()),
@@ -264,35 +243,6 @@ fn with_fault(
         return not_applicable("no design could keep a required property under it");
     }
     Ok((CheckPlan { properties, ..plan }, excused))
-}
-
-/// It has the configured number of clients. The error is the title of the loader's.
-pub(crate) fn with_settings(
-    base: &CheckPlan,
-    file: &ModelFile,
-    settings: &[String],
-) -> Result<CheckPlan, String> {
-    let title = |error: fencepost_document::SpecError| error.title().to_owned();
-    let mut overrides = match &base.any_clients {
-        Some(family) => {
-            family
-                .member(base.model.program.clients.len())
-                .map_err(title)?
-                .1
-        }
-        None => base.overrides.clone(),
-    };
-    for setting in settings {
-        let setting = Override::parse(setting).map_err(title)?;
-        overrides.retain(|it| it.key() != setting.key());
-        overrides.push(setting);
-    }
-    let (variant, named) = (base.variant.as_deref(), base.named_properties());
-    let model = file
-        .model(variant, &overrides)
-        .map_err(|it| title(fencepost_loader::first(it)))?;
-    let variant = variant.and_then(|it| file.variant(it).ok());
-    Ok(Request::new(file, &overrides, named).plan_for(variant, model))
 }
 
 /// Whether the check has sent a message that the fault can affect, if it is a fault of messages.

@@ -209,7 +209,10 @@ fn storage_bounds(check: &CheckResult) -> String {
 }
 
 fn scope(check: &CheckResult) -> String {
-    let mut parts = Vec::from_iter(check.cut_off().map(|limit| format!("CUT OFF by {limit}")));
+    let of_table = check.storage_answer().and_then(|answer| answer.cut_off);
+    let of_table = of_table.map(|limit| format!("further checks were CUT OFF by {limit}"));
+    let own = check.cut_off().map(|limit| format!("CUT OFF by {limit}"));
+    let mut parts = Vec::from_iter(own.or(of_table));
     parts.push(assumptions::in_brief(check));
     if check.conclusion() != Conclusion::Fails {
         parts.extend(check.bounds());

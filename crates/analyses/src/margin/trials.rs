@@ -2,23 +2,22 @@
 
 use std::sync::Arc;
 
+use fencepost_check::prelude::*;
+use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{Hints, Limit, Sketch};
-
-use crate::plan::{CheckPlan, CheckPlanExt};
-use crate::result::{CheckResult, CheckResultExt};
 
 /// What one question may cost.
 #[derive(Clone, Copy)]
-pub struct Effort {
+pub(super) struct Effort {
     pub checks: usize,
     /// The states or zones of all these checks together.
     pub states: usize,
 }
 
 /// Checks one configuration, and gives up beyond a number of states or zones.
-pub type Searcher<'a, E> = dyn FnMut(CheckPlan, usize) -> Result<CheckResult, E> + 'a;
+pub(super) type Searcher<'a, E> = dyn FnMut(CheckPlan, usize) -> Result<CheckResult, E> + 'a;
 
-pub struct Trials<'a, E> {
+pub(super) struct Trials<'a, E> {
     searcher: &'a mut Searcher<'a, E>,
     effort: Effort,
     left: Effort,
@@ -29,7 +28,7 @@ pub struct Trials<'a, E> {
 }
 
 impl<'a, E> Trials<'a, E> {
-    pub fn new(searcher: &'a mut Searcher<'a, E>, effort: Effort) -> Self {
+    pub(super) fn new(searcher: &'a mut Searcher<'a, E>, effort: Effort) -> Self {
         Trials {
             searcher,
             effort,
@@ -40,37 +39,28 @@ impl<'a, E> Trials<'a, E> {
     }
 
     /// Restores the whole effort.
-    pub fn begin_question(&mut self) {
+    pub(super) fn begin_question(&mut self) {
         self.left = self.effort;
     }
 
     /// A check for which one violation is answer enough. A large search tries the sketch first.
-    pub fn refute(
+    /// `None` if the effort is used up.
+    pub(super) fn refute(
         &mut self,
         plan: CheckPlan,
         sketch: Option<&Arc<Sketch>>,
-    ) -> Result<Option<CheckResult>, E> {
-        let hints = Hints {
-            sketch: sketch.cloned(),
-            ..Hints::default()
-        };
-        self.check(plan.refuting(hints), 1)
-    }
-
-    /// `None` if the effort is used up. Each state of this check counts `weight` times.
-    pub(super) fn check(
-        &mut self,
-        plan: CheckPlan,
-        weight: usize,
     ) -> Result<Option<CheckResult>, E> {
         if self.is_stopped || self.left.checks == 0 || self.left.states == 0 {
             self.is_incomplete = true;
             return Ok(None);
         }
-        let check = (self.searcher)(plan, self.left.states / weight)?;
-        let spent = check.statistics().states.saturating_mul(weight);
+        let hints = Hints {
+            sketch: sketch.cloned(),
+            ..Hints::default()
+        };
+        let check = (self.searcher)(plan.refuting(hints), self.left.states)?;
         self.left.checks -= 1;
-        self.left.states = self.left.states.saturating_sub(spent);
+        self.left.states = self.left.states.saturating_sub(check.statistics().states);
         if let Some(limit) = check.cut_off() {
             (self.is_incomplete, self.left.states) = (true, 0);
             self.is_stopped = !matches!(limit, Limit::States(_));

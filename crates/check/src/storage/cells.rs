@@ -1,0 +1,161 @@
+//! [`Cells`]: decides what one fault does to a lock and its storage.
+
+use fencepost_document::duration;
+use fencepost_language::library_work;
+use fencepost_loader::{FENCING, Override, SingleFault, work_of};
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::alone::{self, harms};
+use super::answer::Cell;
+use crate::advice::Assessment;
+use crate::derived::{DerivedCheck, limits};
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::result::CheckResultExt;
+use crate::session::Session;
+
+const NO_DELAY: &str = "storage-delay=0";
+
+/// One late request at a time shows most harms, in a fraction of the states. That proves nothing, because
+/// no write can then overtake the same client's last.
+const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
+
+/// The checks under one fault.
+pub(super) struct Cells<'a> {
+    pub session: &'a mut Session,
+    pub base: &'a CheckPlan,
+    /// The value of `only-fault`.
+    pub fault: &'static str,
+}
+
+impl<'a> Cells<'a> {
+    pub(super) fn without_fault(session: &'a mut Session, base: &'a CheckPlan) -> Self {
+        Cells {
+            session,
+            base,
+            fault: "none",
+        }
+    }
+
+    fn only(&self) -> String {
+        format!("{}={}", SingleFault::KEY, self.fault)
+    }
+
+    /// `restrictions` apply to the fault itself, and so come after it.
+    pub(super) fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
+        let all = [settings, &[self.only()], restrictions].concat();
+        self.base.with_settings(self.base.file()?, &all).ok()
+    }
+
+    /// Whether the work alone is safe with late messages, which cover every other fault.
+    pub(super) fn needs_no_lock(&mut self, settings: &[String]) -> bool {
+        let prompt = self.load(&[settings, &[NO_DELAY.to_owned()]].concat(), &[]);
+        let Some(alone) = prompt.and_then(|plan| alone::plan(&plan, true)) else {
+            return false;
+        };
+        let alone = alone.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
+        self.check(&alone, &[], Purpose::WorkAlone, 1) == Cell::Holds
+    }
+
+    /// Whether the lock works, and else the first options with which it does.
+    pub(super) fn lock_and_repair(&mut self) -> (Cell, Vec<Override>) {
+        let repairs = work_of(&self.base.model).map_or(&[][..], |work| &work.repairs);
+        let mut lock = |settings: &[String]| {
+            let unfenced = self.load(&[settings, &[format!("{FENCING}=off")]].concat(), &[]);
+            let own = [Property::BeliefOverlap, Property::StuckLock].map(PropertyId::from);
+            let purpose = Purpose::Fault(self.only());
+            unfenced.map_or(Cell::NotModelled, |plan| {
+                self.check(&plan, &own, purpose, 1)
+            })
+        };
+        let own = lock(&[]);
+        let is_broken = matches!(own, Cell::Violates(_));
+        let repair = repairs
+            .iter()
+            .find(|set| is_broken && lock(set) == Cell::Holds);
+        let options = repair.into_iter().flatten();
+        (own, options.flat_map(|set| Override::parse(set)).collect())
+    }
+
+    pub(super) fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
+        let restrictions = [ONE_IN_FLIGHT.to_owned()];
+        if let Some(mut probe) = self.load(settings, &restrictions)
+            && let harm @ Cell::Violates(_) = self.decide(&mut probe, settings, &restrictions)
+        {
+            *plan = probe;
+            return harm;
+        }
+        self.decide(plan, settings, &[])
+    }
+
+    /// If only the shortest delays show a harm, their plan replaces this one.
+    pub(super) fn decide(
+        &mut self,
+        plan: &mut CheckPlan,
+        settings: &[String],
+        restrictions: &[String],
+    ) -> Cell {
+        let (shortest, purpose) = (shortest_delays(plan), Purpose::Fault(self.only()));
+        let attempts = if shortest.is_empty() { 1 } else { 2 };
+        let cell = self.check(plan, &[], purpose.clone(), attempts);
+        if cell == Cell::Undecided
+            && attempts > 1
+            && let Some(smaller) = self.load(settings, &[restrictions, &shortest].concat())
+            && let harm @ Cell::Violates(_) = self.check(&smaller, &[], purpose, attempts)
+        {
+            *plan = smaller;
+            return harm;
+        }
+        cell
+    }
+
+    /// Checks the harms, and `further` properties.
+    fn check(
+        &mut self,
+        plan: &CheckPlan,
+        further: &[PropertyId],
+        purpose: Purpose,
+        attempts: usize,
+    ) -> Cell {
+        let mut properties = [&harms(&plan.model), further].concat();
+        properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
+        let Ok(check) = self.session.check_derived(DerivedCheck {
+            decisive: properties.clone(),
+            purpose,
+            limit: &mut limits::of_cell(plan, attempts),
+            plan: CheckPlan {
+                properties,
+                ..plan.clone()
+            },
+        }) else {
+            return Cell::Undecided;
+        };
+        let has = |row, assessment| Assessment::of(row, false) == assessment;
+        match check.rows().find(|row| has(*row, Assessment::Violated)) {
+            Some(row) => Cell::Violates(row.id),
+            None if check.error.is_none()
+                && check.rows().all(|row| has(row, Assessment::Holds)) =>
+            {
+                Cell::Holds
+            }
+            None => Cell::Undecided,
+        }
+    }
+}
+
+/// The settings that fix each of the lock's ranges of delays at its minimum, which only removes executions.
+fn shortest_delays(plan: &CheckPlan) -> Vec<String> {
+    let program = &plan.model.program;
+    let services = (0..).zip(&program.services);
+    let of_lock = services.filter(|(id, _)| Some(*id) != library_work::storage(program));
+    let settings = of_lock.filter_map(|(id, service)| {
+        let delay = program.network.delay(id)?;
+        let least = match &program.timing {
+            Some(timing) => format!("\"{}\"", duration::format(timing.duration(delay.least))),
+            None => delay.least.to_string(),
+        };
+        (!delay.endless && delay.least != delay.most)
+            .then(|| format!("network.{}.delay=[{least},{least}]", service.name))
+    });
+    settings.collect()
+}
