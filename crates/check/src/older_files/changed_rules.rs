@@ -1,7 +1,7 @@
 //! The rules for calls that came with formats 8 and 9 only warn in an older file.
 //!
-//! Every file is searched by the current rules. What fails is checked again without them, and is a
-//! warning if it then passes.
+//! Every file is searched by the current rules. What fails is checked again without them, unless its counterexample
+//! does not need them, and is a warning if it then passes.
 
 use std::sync::Arc;
 
@@ -9,10 +9,12 @@ use fencepost_language::failed_calls;
 use fencepost_loader::Model;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::Trace;
 
 use crate::plan::CheckPlan;
-use crate::result::{CheckResult, CheckResultExt};
-use crate::status::{Status, Waiver};
+use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::search::SearchExt;
+use crate::status::{Status, StatusExt, Waiver};
 
 /// `check` runs a further plan.
 pub(crate) fn waive<E>(
@@ -52,12 +54,45 @@ pub(crate) fn waive<E>(
     Ok(())
 }
 
-/// The properties that do not pass, although no limit has stopped their search.
+/// The rows that do not pass, but may by the rules of the file's format. Once the check has failed by those rules, an
+/// unknown row stays unknown: no further search could change the result.
+pub(super) fn in_doubt(result: &CheckResult) -> Vec<&PropertyResult> {
+    let failed = result.rows().filter(|row| !row.status.passes());
+    let (certain, mut others): (Vec<_>, Vec<_>) =
+        failed.partition(|row| fails_in_every_format(row));
+    others.retain(|row| certain.is_empty() || !matches!(row.verdict, Verdict::Unknown(_)));
+    others
+}
+
+/// Whether the row has a counterexample to safety that replays in lockstep by the oldest rules, and that no other
+/// verdict or search can excuse.
+fn fails_in_every_format(row: &PropertyResult) -> bool {
+    let needs_others = row.id == Property::BeliefOverlap.into()
+        || row.plan.harmless_if(row.id).is_some()
+        || row.search.assumed_verdict(row.id).is_some();
+    let replays = |trace: Trace| {
+        let events = trace.steps.into_iter().map(|step| step.event).collect();
+        fencepost_oracle::witness(
+            &as_in_format_7(row.model()).program,
+            row.check(),
+            events,
+            None,
+        )
+        .is_ok()
+    };
+    row.status.is_failure()
+        && !needs_others
+        && !row.check().is_liveness()
+        && !row.needs_fast_steps()
+        && row.trace().is_some_and(replays)
+}
+
+/// The properties in doubt whose search no limit has stopped.
 fn failures(result: &CheckResult) -> Vec<PropertyId> {
-    let failed = result.rows().filter(|row| {
-        !row.status.passes() && !matches!(row.verdict, Verdict::Unknown(why) if why.is_limit() || why == Undecided::Skipped)
+    let finished = in_doubt(result).into_iter().filter(|row| {
+        !matches!(row.verdict, Verdict::Unknown(why) if why.is_limit() || why == Undecided::Skipped)
     });
-    failed.map(|row| row.id).collect()
+    finished.map(|row| row.id).collect()
 }
 
 fn waive_passing(result: &mut CheckResult, older: &CheckResult, waiver: Waiver) {

@@ -6,6 +6,7 @@ use fencepost_search::meter::Purpose;
 use fencepost_search::{Steps, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 
+use super::changed_rules::in_doubt;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::status::{Status, Waiver};
@@ -43,11 +44,11 @@ pub(crate) fn plan(plan: &CheckPlan, properties: Vec<PropertyId>) -> Arc<CheckPl
 
 /// For the failures that faster steps may have caused, if there are any.
 pub(crate) fn plan_after(own: &CheckPlan, result: &CheckResult) -> Option<Arc<CheckPlan>> {
-    let failed = result.rows().filter(|row| {
+    let failed = in_doubt(result).into_iter().filter(|row| {
         let is_in_lockstep = row.verdict.counterexample().is_some()
             && !row.needs_fast_steps()
             && row.unfenced().is_none();
-        !row.status.passes() && !is_in_lockstep && !row.is_skipped()
+        !is_in_lockstep && !row.is_skipped()
     });
     let mut failed = Vec::from_iter(failed.map(|row| row.id));
     // Whether two holders fail a check depends on the other verdicts.
