@@ -119,10 +119,6 @@ impl Pass {
             .meter
             .measure(self.reason, &self.program, self.asked, unit, search)
     }
-
-    pub(crate) fn because(self, reason: &'static str) -> Pass {
-        Pass { reason, ..self }
-    }
 }
 
 /// When a search may end. It always finishes the states of one cost, so that its result is deterministic.
