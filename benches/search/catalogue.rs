@@ -1,6 +1,9 @@
 //! The tables that cover the catalogue's systems, with reductions and on two threads.
 
 use std::collections::HashMap;
+use std::io::{BufRead, BufReader};
+use std::process::Stdio;
+use std::time::Instant;
 
 use fencepost_semantics::property::Property;
 use serde_json::Value;
@@ -53,6 +56,7 @@ pub(crate) fn storage(options: &Options) -> Fallible<()> {
         .filter(fencepost_loader::takes_storage)
         .map(|file| file.name);
     let columns = [
+        "`sql`, until the timeline (s)",
         "`sql` (s)",
         "With `--fencing cas` (s)",
         "`api` (s)",
@@ -65,7 +69,7 @@ pub(crate) fn storage(options: &Options) -> Fallible<()> {
         ("api --fencing idempotency-key", 0),
     ];
     table::print(&columns, &options.select(locks), |lock| {
-        let mut cells = Vec::new();
+        let mut cells = vec![rounded(until_timeline(&options.fencepost, lock)?)];
         for (storage, exit_code) in checks {
             let line = format!("check {lock} --storage {storage} --threads 2");
             let run = options.fencepost.run(&line)?;
@@ -77,6 +81,19 @@ pub(crate) fn storage(options: &Options) -> Fallible<()> {
         Ok((cells.join(" | "), ()))
     })?;
     Ok(())
+}
+
+/// The seconds until a failing check with an SQL database has printed the step that does the harm.
+fn until_timeline(fencepost: &Fencepost, lock: &str) -> Fallible<f64> {
+    let mut command = fencepost.command(["check", lock, "--storage", "sql", "--threads", "2"]);
+    let begin = Instant::now();
+    let mut child = command.stdout(Stdio::piped()).spawn()?;
+    let mut lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
+    let has_harm = lines.any(|line| line.is_ok_and(|line| line.contains("<--")));
+    let seconds = begin.elapsed().as_secs_f64();
+    child.kill()?;
+    child.wait()?;
+    has_harm.then_some(seconds).ok_or("no timeline".into())
 }
 
 pub(crate) fn three_clients(options: &Options) -> Fallible<()> {

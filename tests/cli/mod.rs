@@ -21,6 +21,7 @@ mod compare;
 mod compatibility;
 mod counterexamples;
 mod coverage;
+mod derived_checks;
 mod durations;
 mod empty_checks;
 mod encodings;

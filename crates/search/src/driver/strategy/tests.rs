@@ -23,11 +23,27 @@ enum Answer {
 }
 use Answer::{AtBound, Holds, Idle, Stopped, TooLarge, Vacuous, Violates};
 
-/// Requires searches at exactly these widths, and returns the findings in lockstep.
+/// Requires searches at exactly these widths, and returns the findings of the narrowest program.
 fn play(asked: &[Property], demand: Demand, script: &[(Width, Answer)]) -> Findings {
-    let file = ModelFile::parse("test.toml", catalogue::text("study-guide")).unwrap();
+    play_in("study-guide", asked, demand, script)
+}
+
+/// Likewise, for another model of the catalogue. The zone engine takes no shortcuts.
+fn play_in(
+    model: &str,
+    asked: &[Property],
+    demand: Demand,
+    script: &[(Width, Answer)],
+) -> Findings {
+    let file = ModelFile::parse("test.toml", catalogue::text(model)).unwrap();
     let asked = asked.iter().copied().collect();
-    let programs = Approximations::new(&file.program(None, &[]).unwrap(), Steps::Faster, asked);
+    let program = file.program(None, &[]).unwrap();
+    let takes_shortcuts = program.timing.is_none();
+    let programs = Approximations::new(
+        &program,
+        Steps::Faster,
+        CheckSet::filter(asked, |_| takes_shortcuts),
+    );
     let mut board = Board::new(
         &programs,
         Findings {
@@ -36,7 +52,7 @@ fn play(asked: &[Property], demand: Demand, script: &[(Width, Answer)]) -> Findi
         },
     );
     let mut strategy = Strategy {
-        takes_shortcuts: true,
+        takes_shortcuts,
         demand,
         ..Strategy::default()
     };
@@ -69,7 +85,7 @@ fn play(asked: &[Property], demand: Demand, script: &[(Width, Answer)]) -> Findi
         strategy.charge(&board);
     }
     assert_eq!(strategy.next(&board), None);
-    board.findings(Lockstep, None)
+    board.findings(programs.narrowest, None)
 }
 
 fn verdict(script: &[(Width, Answer)]) -> (&'static str, bool) {
@@ -153,4 +169,40 @@ fn an_unprovable_property_gets_one_limited_search_at_each_pace() {
         play(&[StuckLock], demand, &script).verdict(StuckLock, &[]),
         unknown
     );
+}
+
+#[test]
+fn a_timed_program_is_searched_only_as_it_is() {
+    let verdict = |answer| {
+        let found = play_in(
+            "lease",
+            &[LostUpdate],
+            Demand::default(),
+            &[(Model, answer)],
+        );
+        found.verdict(LostUpdate, &[]).word()
+    };
+    let answers = [Holds, Violates(LostUpdate), Stopped(Limit::States(9))];
+    assert_eq!(answers.map(verdict), ["proved", "violated", "unknown"]);
+}
+
+#[test]
+fn after_a_decisive_violation_a_timed_program_gets_one_search_for_progress_and_none_for_safety() {
+    let demand = Demand {
+        decisive: [LostUpdate].into_iter().collect(),
+        states_after_failure: AFTER_FAILURE,
+        ..Demand::default()
+    };
+    let failure = (Model, Violates(LostUpdate));
+    let safety = play_in("lease", &[GrantOverlap, LostUpdate], demand, &[failure]);
+    assert!(!safety.verdict(GrantOverlap, &[]).is_proof());
+    for (answer, is_proof) in [(Holds, true), (TooLarge, false)] {
+        let found = play_in(
+            "lease",
+            &[LostUpdate, StuckLock],
+            demand,
+            &[failure, (Model, answer)],
+        );
+        assert_eq!(found.verdict(StuckLock, &[]).is_proof(), is_proof);
+    }
 }

@@ -1,0 +1,163 @@
+//! The table of a storage, fixes and tried faults: their order, their reuse of results, and what is printed before them.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use fencepost_check::prelude::*;
+use fencepost_check::{Backend, Cell, Conclusion, Options, Session};
+use fencepost_loader::Override;
+use fencepost_pipeline::Stage;
+use fencepost_report::formats::text;
+use fencepost_report::{Invocation, ReportOptions};
+use fencepost_search::meter::Purpose;
+use fencepost_search::{Fast, Limits};
+use serde_json::Value;
+
+use crate::process::{run, shows, stdout, unwrapped};
+
+fn with_sql(settings: &[&str]) -> Options {
+    let settings = ["resource.storage=sql"].iter().chain(settings);
+    Options {
+        set: settings
+            .map(|text| Override::parse(text).unwrap())
+            .collect(),
+        ends_after_failure: true,
+        ..Options::default()
+    }
+}
+
+/// Why each search of a check with an SQL database was made, in order.
+fn purposes(settings: &[&str], limits: &Limits) -> Vec<Vec<Purpose>> {
+    let file = fencepost_catalogue::get("lease").unwrap();
+    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), limits));
+    let result =
+        fencepost_pipeline::check::<()>(&[&file], &with_sql(settings), start, |_, _| Ok(()));
+    let (reports, _) = result.unwrap();
+    let entries = reports.checks[0].plan().meter().entries().into_iter();
+    entries.map(|entry| entry.purposes).collect()
+}
+
+fn only_fault(word: &str) -> Purpose {
+    Purpose::Fault(format!("only-fault={word}"))
+}
+
+#[test]
+fn a_failure_is_shown_before_its_table_and_outlasts_an_interruption() {
+    let file = fencepost_catalogue::get("lease").unwrap();
+    let stop = Arc::new(AtomicBool::new(false));
+    let limits = Limits {
+        interrupt: Some(Arc::clone(&stop)),
+        ..Limits::default()
+    };
+    let start = |_: &[_]| Ok(Session::new(Backend::Fast(Fast::default()), &limits));
+    let invocation = Invocation {
+        program: "fencepost".to_owned(),
+        explorer: ([127, 0, 0, 1], 3000).into(),
+    };
+    let (style, mut parts) = (ReportOptions::plain(invocation), Vec::new());
+    let result =
+        fencepost_pipeline::check::<()>(&[&file], &with_sql(&[]), start, |stage, checks| {
+            stop.store(true, Ordering::Relaxed);
+            parts.push(match stage {
+                Stage::Verdicts => text::verdicts(checks, true, &style, false),
+                Stage::Advice => text::advice(checks, &style, false),
+            });
+            Ok(())
+        });
+    let (reports, _) = result.unwrap();
+    assert_eq!(reports.conclusion(), Conclusion::Fails);
+    let rows = &reports.checks[0].storage_answer().unwrap().rows;
+    assert_eq!(rows[0].as_it_is, Cell::Undecided);
+    assert!(parts[0].contains("<-- lost update"), "{}", parts[0]);
+    assert!(
+        parts[1].contains("CUT OFF by an interruption"),
+        "{}",
+        parts[1]
+    );
+    let whole = stdout(&run("check lease --storage sql"));
+    assert!(whole.starts_with(&parts[0]), "{whole}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_proof_of_the_rule_and_the_fix_come_before_the_faults() {
+    let all = purposes(&[], &Limits::default());
+    let mut advice = all.iter().filter(|purposes| !purposes.is_empty());
+    assert!(advice.next().unwrap().contains(&Purpose::WorkAlone));
+    let first = |purpose| {
+        all.iter()
+            .position(|purposes| purposes.first() == Some(&purpose))
+            .unwrap()
+    };
+    assert!(first(Purpose::Fix) < first(only_fault("crash")));
+}
+
+#[test]
+#[ignore = "slow"]
+fn under_a_timeout_the_configured_rule_is_proved_before_the_check_and_only_once() {
+    let timeout = Limits {
+        time: Some(std::time::Duration::from_secs(3600)),
+        ..Limits::default()
+    };
+    let [early, late] =
+        [timeout, Limits::default()].map(|limits| purposes(&["resource.fencing=cas"], &limits));
+    assert_eq!(early[0], [only_fault("none"), Purpose::WorkAlone]);
+    assert_ne!(late[0], early[0]);
+    assert_eq!(early.len(), late.len());
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_row_reuses_the_check_of_the_same_model() {
+    let all = purposes(&["only-fault=crash"], &Limits::default());
+    let is_searched = |word| {
+        all.iter()
+            .any(|purposes| purposes.contains(&only_fault(word)))
+    };
+    assert!(!is_searched("crash") && is_searched("pause"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn reports_and_counted_work_do_not_depend_on_the_number_of_threads() {
+    fn remove_times(value: &mut Value) {
+        match value {
+            Value::Object(fields) => {
+                fields.remove("seconds");
+                fields.values_mut().for_each(remove_times);
+            }
+            Value::Array(items) => items.iter_mut().for_each(remove_times),
+            _ => {}
+        }
+    }
+    for (options, table) in [
+        ("lease --storage sql", "single_faults"),
+        (
+            "--fencing reads --set lock.servers=1 --set lock.ttl=3 --try-faults",
+            "tried_faults",
+        ),
+    ] {
+        let [one, three] = [1, 3].map(|threads| {
+            let output = run(&format!(
+                "check {options} --format json --threads {threads}"
+            ));
+            let mut report: Value = serde_json::from_slice(&output.stdout).unwrap();
+            remove_times(&mut report);
+            report
+        });
+        assert!(!one["runs"][0][table].is_null(), "{one}");
+        assert_eq!(one, three, "{options}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_older_file_that_fails_by_its_own_rules_is_not_searched_by_them_again() {
+    let output = run("check tests/cli/older/token-in-memory.toml --verbose");
+    shows(&output, 1, &["lost-update", "for a fix"]);
+    let (_, text) = unwrapped(&output);
+    assert!(
+        !text.contains("by the rules of the file's format"),
+        "{text}"
+    );
+}
