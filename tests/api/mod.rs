@@ -3,8 +3,8 @@
 //! At a release, run these commands with Rust 1.95, add the new module below, and empty `hidden-allowed.txt`:
 //!
 //! ```sh
-//! RUSTDOC=$PWD/tests/api/rustdoc-json cargo doc --lib --no-deps
-//! python3 tests/api/generate.py target/doc tests/api/v0_{1..9}.rs > tests/api/v0_10.rs
+//! RUSTDOC=$PWD/tests/api/rustdoc-json cargo doc --workspace --lib --no-deps
+//! python3 tests/api/generate.py target/doc tests/api/v0_{1..10}.rs > tests/api/v0_11.rs
 //! python3 tests/api/hidden.py target/doc --list > tests/api/hidden-released.txt
 //! ```
 //!
@@ -60,3 +60,5 @@ mod v0_7;
 mod v0_8;
 #[rustfmt::skip]
 mod v0_9;
+#[rustfmt::skip]
+mod v0_10;

@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 8, and of 0.5.0 and 0.7.0.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 9, and of 0.5.0 and 0.7.0.
 //! Never edit them.
 
 use std::process::Output;
@@ -15,7 +15,7 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 9] = [
+const RELEASED_MODELS: [(&str, usize); 10] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
@@ -25,6 +25,7 @@ const RELEASED_MODELS: [(&str, usize); 9] = [
     ("0.7.0/models", 5),
     ("format-7/models", 7),
     ("format-8/models", 8),
+    ("format-9/models", 8),
 ];
 
 fn released(path: &str) -> String {
@@ -87,6 +88,10 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
         (8, "redisson"),
         (8, "s3-conditional-writes"),
         (8, "study-guide"),
+        (9, "lease"),
+        (9, "postgres-locks"),
+        (9, "redisson"),
+        (9, "shedlock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
@@ -132,6 +137,7 @@ fn small_released_models_pass_without_warnings() {
         (6, "my-lock"),
         (7, "my-lock"),
         (8, "my-lock"),
+        (9, "my-lock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
@@ -187,6 +193,38 @@ fn a_released_model_with_under_keeps_its_proof() {
         0,
         &fencepost(&["check", &path, "--property=stale-overwrite"]),
     );
+}
+
+#[track_caller]
+fn expect_exit_with_sql(code: i32, model: &str, options: &str) {
+    let line = format!("check {model}.toml --storage sql {options}");
+    expect_exit(code, &run_in(released("format-9/models"), &line));
+}
+
+/// Each lock can be lost between the read and the write, which only a rule of the storage survives.
+#[test]
+#[ignore = "slow"]
+fn released_locks_keep_their_exit_codes_with_a_storage() {
+    for model in ["lease", "my-lock", "postgres-locks", "redisson", "shedlock"] {
+        expect_exit_with_sql(1, model, "--fencing off");
+        expect_exit_with_sql(0, model, "--fencing cas");
+    }
+}
+
+/// The work takes 5 s of a lease of 30 s, so only a pause or a late request can land a write after the lease.
+#[test]
+#[ignore = "slow"]
+fn a_released_lease_keeps_its_exit_code_under_each_single_fault() {
+    for (fault, code) in [
+        ("none", 0),
+        ("pause", 1),
+        ("crash", 0),
+        ("lost-renewals", 0),
+        ("late-request", 1),
+        ("lost-answer", 0),
+    ] {
+        expect_exit_with_sql(code, "lease", &format!("--set only-fault={fault}"));
+    }
 }
 
 /// Objects may have gained fields.
@@ -262,6 +300,12 @@ fn released_profiles_find_the_overlap_in_their_logs() {
         ),
         (
             "format-6/profiles/shedlock",
+            "format-6/logs/shedlock.log",
+            "belief-overlap",
+            2,
+        ),
+        (
+            "format-9/profiles/shedlock",
             "format-6/logs/shedlock.log",
             "belief-overlap",
             2,
@@ -470,7 +514,7 @@ fn json_matches_the_released_schemas() {
         let output = json(&check_text(first_variant(FORMAT_1), options));
         for release in [
             "format-2", "format-3", "format-4", "format-5", "0.5.0", "format-6", "0.7.0",
-            "format-7", "format-8",
+            "format-7", "format-8", "format-9",
         ] {
             let schema = released(&format!("{release}/{schema}.schema.json"));
             crate::schema::assert_valid(&schema, &output.to_string());
@@ -513,7 +557,7 @@ fn released_flags_still_exist() {
             ],
         ),
         ("run", &["fencing clients set property verbose format out"]),
-        ("study", &[search]),
+        ("study", &[search, "verbose"]),
         ("models", &[model, "expanded slots format pages verbose"]),
         ("new", &["worker server application"]),
         ("fmt", &["check"]),

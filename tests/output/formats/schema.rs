@@ -113,6 +113,7 @@ fn the_report_of_a_test_matches_its_schema() {
         "../tests/cli/released/0.7.0/test.schema.json",
         "../tests/cli/released/format-7/test.schema.json",
         "../tests/cli/released/format-8/test.schema.json",
+        "../tests/cli/released/format-9/test.schema.json",
     ] {
         assert_eq!(validation_errors(schema, &[&report]), "");
     }
