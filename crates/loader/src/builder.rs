@@ -188,10 +188,9 @@ impl ModelBuilder {
                 .find(|(_, known)| known.name == storage::SERVICE);
             if let Some((id, _)) = named.filter(|_| has_work) {
                 library_work::mark(&mut program, id);
-                let rule = store.and_then(|store| store.get("fencing")?.text());
                 let timeout = procedure::timeout(root);
                 work = Some(StorageWork {
-                    rule: rule.unwrap_or_default().to_owned(),
+                    rule: storage::rule(&read.decl).unwrap_or_default().to_owned(),
                     is_reliable: procedure::is_reliable(&program, id, &timeout),
                     repairs: storage::repairs(root),
                     timeout,

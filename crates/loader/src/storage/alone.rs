@@ -14,6 +14,9 @@ use super::kinds::needs_token;
 use super::procedure::names;
 use crate::Model;
 
+/// The variables in which `work-on-storage` keeps what it has read. Nothing else may assign them.
+const VARIABLES: [&str; 3] = ["loaded", "job-id", "last-job"];
+
 /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
 /// `is_late`, each message can take any time, so that a write can outlast its timeout.
 #[must_use]
@@ -35,16 +38,18 @@ pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
                 _ if calls_store(line) => {
                     is_thread
                         && span.start > own.len()
-                        && names(own)
-                            .all(|(_, name)| !["loaded", "job-id", "last-job"].contains(&name))
+                        && names(own).all(|(_, name)| !VARIABLES.contains(&name))
                 }
                 _ => true,
             })
     });
+    let mut of_nodes = program.nodes.iter().flat_map(|node| &node.state);
+    let is_shared = of_nodes.any(|variable| VARIABLES.contains(&&*variable.name));
     let threads = (0..).take(program.threads.len());
     let mut workers = threads.filter(|thread| program.lines_of(*thread).any(calls_store));
     let mut clients = BTreeSet::new();
     let applies = is_untouched
+        && !is_shared
         && workers.all(|thread| clients.insert(program.client_of(thread)))
         && work.is_reliable
         && service.servers == 1

@@ -15,6 +15,7 @@ use fencepost_document::fields::{Field, must_be};
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::wording::quoted;
 use fencepost_document::{SpecError, duration};
+use fencepost_language::resolve::declaration::{Constant, ModelDecl};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::model::Model;
@@ -64,6 +65,15 @@ pub fn storage_of(model: &Model) -> Option<Storage> {
 
 pub(crate) fn service(root: &Node) -> Option<&Node> {
     root.get("service")?.get(SERVICE)
+}
+
+/// The rule that the store applies. The text of its `fencing` can instead name a parameter.
+pub(crate) fn rule(decl: &ModelDecl) -> Option<&str> {
+    let store = decl.services.iter().find(|known| known.name == SERVICE)?;
+    match &store.parameters.first()?.value {
+        Constant::Word(rule) => Some(rule),
+        _ => None,
+    }
 }
 
 /// Replaces the model's store by the one that the entry names, without fencing.
