@@ -12,3 +12,4 @@ mod messages;
 mod ranks;
 mod stopped_time;
 mod work;
+mod work_alone;
