@@ -115,12 +115,13 @@ fn every_system_accepts_a_third_client() {
     }
 }
 
-/// Runs `check` without limits on every variant in a directory.
+/// Runs `check` without limits on every variant in a directory, except those of the group `costly`.
 fn check_directory(directory: &str) {
     let mut failures = String::new();
     for name in files_in(directory) {
         let path = format!("{directory}/{name}.toml");
-        let report = work::run(Group::Catalogue, &format!("check {path}"), &mut failures);
+        let command = format!("check {path}");
+        let report = work::run(Group::Catalogue, &command, &mut failures);
         if report["exit_code"] != 0 {
             failures += &format!("`fencepost check {path}` failed\n");
             continue;
@@ -128,7 +129,7 @@ fn check_directory(directory: &str) {
         let runs = report["runs"].as_array().unwrap().iter();
         let complete = runs.filter(|run| run["complete"] == true).count();
         assert_eq!(
-            complete,
+            complete + work::costly_variants(&command).len(),
             catalogue::get(&name).unwrap().variants.len(),
             "{path}"
         );

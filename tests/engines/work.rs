@@ -1,19 +1,21 @@
 //! Compares the work of commands with `tests/work.tsv`; see `docs/internals/testing.md`.
 
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
 use fencepost_test_support::manual;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use tempfile::TempDir;
 
-use crate::process::{fencepost, stderr};
+use crate::process::{directory_with, fencepost_in, stderr};
 
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/work.tsv");
 
 /// Tests take turns to read and renew the table.
 static TURN: Mutex<()> = Mutex::new(());
 
-/// Which test runs a command.
+/// Which test runs a row. A costly variant makes its test run the whole file.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Group {
@@ -87,6 +89,25 @@ fn table() -> Vec<Row> {
     with_table(|_| false)
 }
 
+/// The variants of a command that the tests of the catalogue leave out.
+pub(super) fn costly_variants(command: &str) -> Vec<String> {
+    let rows = table().into_iter();
+    let costly = rows.filter(|row| row.command == command && row.group == Group::Costly);
+    costly.map(|row| row.variant).collect()
+}
+
+/// A directory with a copy of the model file that lacks these variants. `--variant` would ignore the expectations.
+fn without_variants(path: &str, names: &[String]) -> TempDir {
+    const HEADER: &str = "\n[[variant]]\n";
+    let text = std::fs::read_to_string(Path::new(crate::REPOSITORY).join(path)).unwrap();
+    let is_named = |block: &str| {
+        let name = block.lines().next().and_then(|line| line.split('"').nth(1));
+        names.iter().any(|costly| Some(costly.as_str()) == name)
+    };
+    let kept = Vec::from_iter(text.split(HEADER).filter(|block| !is_named(block)));
+    directory_with(&[(path, &kept.join(HEADER))])
+}
+
 /// Runs a command and returns its report. Adds to `failures` if its rows have moved.
 pub(super) fn run(group: Group, command: &str, failures: &mut String) -> Value {
     let is_study = command == "study";
@@ -96,7 +117,17 @@ pub(super) fn run(group: Group, command: &str, failures: &mut String) -> Value {
         "--format json"
     };
     let words = shlex::split(&format!("{command} --threads 1 {format}")).unwrap();
-    let output = fencepost(&Vec::from_iter(words.iter().map(String::as_str)));
+    let left_out = if group == Group::Catalogue {
+        costly_variants(command)
+    } else {
+        Vec::new()
+    };
+    let copy = (!left_out.is_empty()).then(|| without_variants(&words[1], &left_out));
+    let output = fencepost_in(
+        copy.as_ref()
+            .map_or(Path::new(crate::REPOSITORY), TempDir::path),
+        &Vec::from_iter(words.iter().map(String::as_str)),
+    );
     let report: Value = if is_study {
         let text = String::from_utf8_lossy(&output.stdout).replace(',', "");
         let (_, total) = text.split_once("Total work:").unwrap();
@@ -116,12 +147,12 @@ pub(super) fn run(group: Group, command: &str, failures: &mut String) -> Value {
     let runs = report["runs"]
         .as_array()
         .map_or(std::slice::from_ref(&report), Vec::as_slice);
-    let measured = Vec::from_iter(runs.iter().map(|run| {
+    let mut measured = Vec::from_iter(runs.iter().map(|run| {
         let variant = run["variant"].as_str().unwrap_or_default();
         let old = recorded.iter().find(|row| row.variant == variant);
         let count = |name| run["work"][name].as_u64().unwrap();
         Row {
-            group,
+            group: old.or(recorded.first()).map_or(group, |row| row.group),
             command: command.to_owned(),
             variant: variant.to_owned(),
             exit: output.status.code().unwrap(),
@@ -133,6 +164,11 @@ pub(super) fn run(group: Group, command: &str, failures: &mut String) -> Value {
             reason: old.map(|row| row.reason.clone()).unwrap_or_default(),
         }
     }));
+    for (index, row) in recorded.iter().enumerate() {
+        if left_out.contains(&row.variant) {
+            measured.insert(index.min(measured.len()), row.clone());
+        }
+    }
     if std::env::var_os("FENCEPOST_RENEW_WORK").is_some() {
         with_table(|rows| {
             rows.retain(|row| row.command != command);
