@@ -13,7 +13,7 @@ use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;
 use stateright::{Checker, Model};
 
-use crate::common::effort::cases;
+use crate::common::effort::{cases, sample, scale};
 use crate::common::{
     any_model, max_states, models_of_the_catalogue, study_guide, task, try_pass, violable,
 };
@@ -54,7 +54,7 @@ fn compare(model: &Spec) -> bool {
 #[test]
 #[ignore = "slow"]
 fn the_plain_engine_matches_stateright_on_the_study_guide() {
-    for fencing in Fencing::ALL {
+    for fencing in sample(Fencing::ALL) {
         assert!(compare(&study_guide(fencing)));
     }
 }
@@ -71,7 +71,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
             threads: 2,
             reductions: Reductions::NONE,
         };
-        let limits = max_states(2_500);
+        let limits = max_states(scale(1_000, 2_500));
         let ours = cross_checked(|| try_pass(&fast, &pass, &limits)).unwrap();
         if ours.as_ref().is_some_and(|it| it.limit().is_some()) {
             left_out += 1;
@@ -82,7 +82,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
         assert_eq!(ours.map(summary), theirs.map(summary), "{name}");
     }
     assert!(
-        compared >= crate::common::effort::scale(15, 75),
+        compared >= scale(5, 75),
         "{left_out} left out, {compared} compared"
     );
 }

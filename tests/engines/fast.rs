@@ -8,7 +8,7 @@ use fencepost_search::{Fast, Findings, Limits, Pass, Reference};
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
-use crate::common::effort::{cases, scale};
+use crate::common::effort::{cases, sample, scale};
 use crate::common::{
     any_model, any_symmetric_model, asked_of, max_states, model, models_of_the_catalogue, search,
     short_form, study_guide, study_guide_with, task, try_pass, workers,
@@ -155,14 +155,17 @@ fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
 fn matches_the_plain_engine_on_the_catalogue() {
     let mut compared = 0;
     for (name, model) in models_of_the_catalogue() {
-        let Some(plain) = reference(&model, 5_000) else {
+        let Some(plain) = reference(&model, scale(1_000, 5_000)) else {
             continue;
         };
         assert_same(&fast(&model, 2, Reductions::NONE), &plain, &name);
         assert_same_verdicts(&fast(&model, 1, Reductions::ALL), &plain, &name);
         compared += 1;
     }
-    assert!(compared >= 110, "only {compared} are small enough");
+    assert!(
+        compared >= scale(5, 110),
+        "only {compared} are small enough"
+    );
 }
 
 /// Runs with one to four threads, in no particular order.
@@ -200,7 +203,7 @@ fn matches_the_plain_engine_on_ids_created_by_a_service() {
 #[test]
 #[ignore = "slow"]
 fn matches_the_plain_engine_under_every_fencing_rule() {
-    for fencing in Fencing::ALL {
+    for fencing in sample(Fencing::ALL) {
         compare(&study_guide(fencing));
     }
 }

@@ -81,7 +81,7 @@ fn the_first_reply_can_be_overtaken_if_its_value_matters() {
 #[test]
 #[ignore = "slow"]
 fn random_calls_end_at_the_same_times_as_on_a_grid() {
-    let violated = each_seed(seeds(24, 24), |seed| {
+    let violated = each_seed(seeds(4, 24), |seed| {
         let mut rng = Rng::new(seed);
         let operation = rng.one(&[
             "",

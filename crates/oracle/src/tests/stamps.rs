@@ -319,7 +319,7 @@ fn agrees(text: &str) -> Result<Checked, String> {
 #[test]
 #[ignore = "slow"]
 fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
-    let results = each_seed(seeds(40, 40), |seed| {
+    let results = each_seed(seeds(4, 40), |seed| {
         let text = match seed % 8 {
             7 => random_model::timed_with_instants(seed),
             _ => random_stamps::text(seed),
@@ -334,7 +334,7 @@ fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
     println!("{counts:?}");
     let compared = results.iter().filter(|it| it.0 >= Checked::PartOfGrid);
     assert!(3 * compared.clone().count() >= results.len());
-    assert!(counts.get(&Checked::WholeGrid).unwrap_or(&0) >= &(results.len() / 8));
+    assert!(counts.get(&Checked::WholeGrid).unwrap_or(&0) >= &results.len().div_ceil(8));
     for (at, construct) in CONSTRUCTS.iter().enumerate() {
         let count = compared.clone().filter(|it| it.1[at]).count();
         println!("{count} with `{construct}`");

@@ -81,7 +81,7 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
 #[test]
 #[ignore = "slow"]
 fn zones_agree_with_a_grid_on_single_properties() {
-    let compared = each_seed(seeds(30, 30), |seed| {
+    let compared = each_seed(seeds(4, 30), |seed| {
         let text = random_property::timed(seed);
         let model = model(&text)?;
         let stated = PropertyId::stated_in(&model.program)
