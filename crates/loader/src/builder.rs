@@ -20,8 +20,7 @@ use super::model::{Model, Required};
 use super::remarks;
 use super::short;
 use super::storage::branches::{Answers, Chosen};
-use super::storage::procedure;
-use super::storage::{self, Storage};
+use super::storage::{self, Storage, StorageFaults, procedure};
 use super::{long, origin, overrides};
 
 #[derive(Debug)]
@@ -115,7 +114,15 @@ impl ModelBuilder {
         let mut services = root.entries_of("service").iter();
         match with(Answers::Plain) {
             Ok(model) if model.work.as_ref().is_some_and(|work| !work.is_reliable) => {
-                with(Answers::WithJob)
+                let rule = model.work.as_ref().map_or("", |work| &work.rule);
+                match storage::service(root).and_then(Storage::of_service) {
+                    Some(Storage::Api) => Ok(model),
+                    // These refuse an older job's write anyway, or keep no record.
+                    Some(Storage::Sql) if !["off", "cas", "issued"].contains(&rule) => {
+                        with(Answers::WithAllJobs)
+                    }
+                    _ => with(Answers::WithJob),
+                }
             }
             // The model may use the result of a write as a version.
             Err(errors) if services.any(|service| Storage::of_service(&service.node).is_some()) => {
@@ -138,8 +145,11 @@ impl ModelBuilder {
         let chosen = Chosen {
             storage: storage::chosen(root),
             has_unbounded_work: without_work.is_some(),
+            unlocks_early: storage::unlock::is_early(root),
+            has_slow_start_up: storage::single_fault::start_up_time(root).is_some(),
             library: None,
         };
+        let longest = storage::work::longest(root);
         let root = without_work.as_ref().unwrap_or(root);
         // A branch for another storage may be the only use of a parameter.
         let as_written = as_written
@@ -168,7 +178,8 @@ impl ModelBuilder {
                 .any(|kind| kind.component().code == source.code());
             let library = (calls || is_storage).then_some(answers);
             if library.is_some() || root.get("storage").is_some() {
-                storage::branches::select(&mut parsed.code, Chosen { library, ..chosen });
+                let start = if calls { source.own_code().len() } else { 0 };
+                storage::branches::select(&mut parsed.code, Chosen { library, ..chosen }, start);
             }
         }
         let mut work = None;
@@ -194,6 +205,9 @@ impl ModelBuilder {
                     is_reliable: procedure::is_reliable(&program, id, &timeout),
                     repairs: storage::repairs(root),
                     timeout,
+                    longest,
+                    unlocks_early: chosen.unlocks_early,
+                    stopping: storage::work::stopping(root),
                 });
             }
             program.sharing.fair_polling = read.fair_polling;
@@ -227,6 +241,7 @@ impl ModelBuilder {
                     _ => None,
                 }),
                 storage: None,
+                storage_faults: StorageFaults::default(),
                 work,
                 accepted: Vec::new(),
                 line: read.line,

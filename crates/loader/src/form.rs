@@ -18,6 +18,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         replace_faults(root, entry)?
             .iter()
             .try_for_each(|setting| apply(root, setting, layer))
+    } else if has_storage && storage::unlock::is_key(root, &entry.key) {
+        storage::unlock::apply(root, &entry.clone().in_layer(layer))
     } else if has_storage && entry.key == TIMEOUT {
         long_overrides::put(
             root,

@@ -11,7 +11,9 @@ use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::short::shape::{Arrival, Short};
+use super::storage::StorageFaults;
 use super::storage::kinds::Storage;
+use super::storage::work::Stopping;
 use super::warning::Warning;
 
 /// A model that is ready to be checked.
@@ -26,6 +28,7 @@ pub struct Model {
     pub(super) bounds: Vec<String>,
     pub(super) fencing: Option<Fencing>,
     pub(super) storage: Option<Storage>,
+    pub(crate) storage_faults: StorageFaults,
     pub(super) work: Option<StorageWork>,
     pub(super) required: Required,
     /// The `accept` key, as far as it applies to this configuration.
@@ -58,6 +61,12 @@ pub struct StorageWork {
     pub timeout: String,
     /// Each has the values of `--set` that may repair a lock which fails without a fault.
     pub repairs: Vec<Vec<String>>,
+    /// The value of `work`, if the model has that parameter.
+    pub longest: Option<String>,
+    /// Whether `unlock` is `before-commit`.
+    pub unlocks_early: bool,
+    /// `None` if the model names no such setting.
+    pub stopping: Option<Stopping>,
     pub(crate) is_reliable: bool,
 }
 

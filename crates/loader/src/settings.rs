@@ -7,6 +7,8 @@ use fencepost_document::collections::IntoTree;
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_language::settings::Override;
 
+use crate::storage::unlock;
+
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
 /// Table names omitted from keys: `--set fence=reads`, not `--set parameter.fence.value=reads`.
@@ -51,6 +53,8 @@ pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     {
         collect(vec![&entry.key], &entry.node, &mut leaves);
     }
+    let unlock = unlock::early(root).map(|value| (unlock::KEY.to_owned(), value));
+    leaves.extend(unlock);
     leaves
 }
 

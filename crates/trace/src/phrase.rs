@@ -207,7 +207,17 @@ pub(super) fn third_person(verb: &str) -> String {
 pub(crate) fn is_of_library(program: &Program, text: &str) -> bool {
     let name = text.split(char::is_whitespace).next().unwrap_or_default();
     fencepost_language::library_work::storage(program).is_some()
-        && ["succeeds", "loaded", "job-id", "last-job"].contains(&name)
+        && [
+            "succeeds",
+            "loaded",
+            "job-id",
+            "last-job",
+            "previous-job",
+            "job-series",
+            "last-series",
+            "awaits-storage",
+        ]
+        .contains(&name)
 }
 
 /// Operation names that are conjugated. Others become "calls NAME".

@@ -3,19 +3,18 @@
 //! Suppose that only `work-on-storage` calls the store, in one thread of each client, and that
 //! nothing else writes data or has an effect. A rule that ignores the token then sees only a
 //! sequence of those calls, and this model has every such sequence. A crash, a pause or a lost lock
-//! just delays or abandons the work.
+//! just delays or abandons the work. So does `unlock=before-commit`: its thread makes the last call
+//! of a job, and the next job waits for it.
 
 use std::collections::BTreeSet;
 
 use fencepost_language::library_work;
-use fencepost_language::program::{Instruction, service_codes};
+use fencepost_language::program::{Instruction, ThreadId, service_codes};
 
 use super::kinds::needs_token;
-use super::procedure::names;
+use super::procedure::{INTERNAL_NAMES, names};
+use super::unlock;
 use crate::Model;
-
-/// The variables in which `work-on-storage` keeps what it has read. Nothing else may assign them.
-const VARIABLES: [&str; 3] = ["loaded", "job-id", "last-job"];
 
 /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
 /// `is_late`, each message can take any time, so that a write can outlast its timeout.
@@ -38,15 +37,19 @@ pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
                 _ if calls_store(line) => {
                     is_thread
                         && span.start > own.len()
-                        && names(own).all(|(_, name)| !VARIABLES.contains(&name))
+                        && names(own).all(|(_, name)| !INTERNAL_NAMES.contains(&name))
                 }
                 _ => true,
             })
     });
     let mut of_nodes = program.nodes.iter().flat_map(|node| &node.state);
-    let is_shared = of_nodes.any(|variable| VARIABLES.contains(&&*variable.name));
+    let is_shared = of_nodes.any(|variable| INTERNAL_NAMES.contains(&&*variable.name));
     let threads = (0..).take(program.threads.len());
-    let mut workers = threads.filter(|thread| program.lines_of(*thread).any(calls_store));
+    let is_late_commit = |thread: &ThreadId| {
+        work.unlocks_early && program.threads[usize::from(*thread)].name == unlock::THREAD
+    };
+    let mut workers = threads
+        .filter(|thread| !is_late_commit(thread) && program.lines_of(*thread).any(calls_store));
     let mut clients = BTreeSet::new();
     let applies = is_untouched
         && !is_shared

@@ -1,8 +1,8 @@
 //! Decides `if storage is …` before names are resolved, because each storage has other operations.
 //! Likewise `if work is unbounded`, since such work has no parameter.
-//! The library also tests `answer is certain` and `result is wanted`, which change what operations return.
+//! The library has further tests, for its [`Answers`] and for the keys `unlock` and `only-fault`.
 
-use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Stmt};
+use fencepost_language::syntax::ast::{BinaryOp, Block, Code, Expr, Item, Name, Stmt};
 
 use super::kinds::Storage;
 
@@ -13,6 +13,8 @@ const OWN: &str = "own";
 pub(crate) struct Chosen {
     pub storage: Option<Storage>,
     pub has_unbounded_work: bool,
+    pub unlocks_early: bool,
+    pub has_slow_start_up: bool,
     /// Present for code of the library.
     pub library: Option<Answers>,
 }
@@ -24,24 +26,41 @@ pub(crate) enum Answers {
     Plain,
     /// A write returns the new version.
     WithVersion,
-    /// A read also returns the caller's last job, because a write may have had no answer.
+    /// As `Plain`, and the work names its job, because a write may have had no answer.
     WithJob,
+    /// As `WithJob`, and the store recognises older jobs than the last.
+    WithAllJobs,
 }
 
-/// Keeps only the branches that apply.
-pub(crate) fn select(code: &mut Code, chosen: Chosen) {
+impl Answers {
+    fn has_jobs(self) -> bool {
+        matches!(self, Answers::WithJob | Answers::WithAllJobs)
+    }
+}
+
+impl Chosen {
+    /// Whether the library uses its variable, argument or procedure of this name.
+    fn uses(self, name: &str) -> bool {
+        self.library.is_none_or(|answers| match name {
+            "job-id" | "last-job" | "finish-storage-job" => answers.has_jobs(),
+            "previous-job" | "job-series" | "last-series" => answers == Answers::WithAllJobs,
+            "awaits-storage" => self.has_slow_start_up,
+            _ => true,
+        })
+    }
+}
+
+/// Keeps only the branches that apply, and the declarations that they use. The library's code begins
+/// at `library_start`.
+pub(crate) fn select(code: &mut Code, chosen: Chosen, library_start: usize) {
+    let is_used = |name: &Name| name.span.start < library_start || chosen.uses(&name.node);
+    code.items
+        .retain(|item| !matches!(&item.node, Item::Procedure { name, .. } if !is_used(name)));
     for item in &mut code.items {
-        if chosen
-            .library
-            .is_some_and(|answers| answers != Answers::WithJob)
-        {
-            match &mut item.node {
-                Item::State { fields, .. } => fields.retain(|field| field.name.node != "last-job"),
-                Item::Operation { params, .. } => {
-                    params.retain(|param| param.name.node != "job-id");
-                }
-                _ => {}
-            }
+        match &mut item.node {
+            Item::State { fields, .. } => fields.retain(|field| is_used(&field.name)),
+            Item::Operation { params, .. } => params.retain(|param| is_used(&param.name)),
+            _ => {}
         }
         if let Item::Thread { body, .. }
         | Item::Procedure { body, .. }
@@ -105,7 +124,10 @@ fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
     let is_equal = match name.as_str() {
         "storage" if is_known => word == chosen.storage.map_or(OWN, Storage::name),
         "work" if word == "unbounded" => chosen.has_unbounded_work,
-        "answer" if word == "certain" => chosen.library? != Answers::WithJob,
+        "answer" if word == "certain" => !chosen.library?.has_jobs(),
+        "job-record" if word == "whole" => chosen.library? == Answers::WithAllJobs,
+        "start-up" if word == "slow" => chosen.library.map(|_| chosen.has_slow_start_up)?,
+        "storage-unlock" if word == "early" => chosen.library.map(|_| chosen.unlocks_early)?,
         "result" if word == "wanted" => chosen.library? == Answers::WithVersion,
         _ => return None,
     };

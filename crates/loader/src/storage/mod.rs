@@ -9,6 +9,7 @@ pub(crate) mod kinds;
 pub(crate) mod procedure;
 pub(crate) mod single_fault;
 pub(crate) mod table;
+pub(crate) mod unlock;
 pub(crate) mod work;
 
 use fencepost_document::fields::{Field, must_be};
@@ -31,7 +32,7 @@ pub(crate) const DELAY: &str = "storage-delay";
 pub(crate) const DELAY_IN_FULL: &str = "network.store.delay";
 
 /// The keys that every lock has with a storage, and their meanings.
-pub(crate) const KEYS: [(&str, &str); 5] = [
+pub(crate) const KEYS: [(&str, &str); 6] = [
     ("work", "the longest time between the read and the write"),
     ("pause", "the longest pause"),
     (
@@ -43,10 +44,17 @@ pub(crate) const KEYS: [(&str, &str); 5] = [
         "the longest wait for the answer to a write",
     ),
     (
+        unlock::KEY,
+        "whether the work unlocks `after-commit` or `before-commit`",
+    ),
+    (
         single_fault::SingleFault::KEY,
         "a row of the table of faults, in place of the model's faults",
     ),
 ];
+
+/// What a storage must prevent, the worse first.
+pub const HARMS: [Property; 2] = [Property::LostUpdate, Property::DuplicateEffect];
 
 /// The service of the component.
 pub(crate) const SERVICE: &str = "store";
@@ -61,6 +69,21 @@ pub(crate) fn chosen(root: &Node) -> Option<Storage> {
 #[must_use]
 pub fn storage_of(model: &Model) -> Option<Storage> {
     model.storage
+}
+
+/// What a model with a storage says about the rows of its table.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct StorageFaults {
+    /// The value of `only-fault`.
+    pub only: Option<single_fault::SingleFault>,
+    /// Whether the restart of the lock service is modelled.
+    pub has_restart: bool,
+}
+
+/// The default for a model without a storage.
+#[must_use]
+pub fn storage_faults(model: &Model) -> StorageFaults {
+    model.storage_faults
 }
 
 pub(crate) fn service(root: &Node) -> Option<&Node> {
@@ -150,10 +173,7 @@ pub(crate) fn duration(root: &Node, entry: &Entry) -> Result<Entry, SpecError> {
 
 /// Options that may repair a lock that fails without a fault.
 pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
-    let length = |name| {
-        let parameter = root.get("parameter")?.get(name)?;
-        duration::parse(parameter.get("value").unwrap_or(parameter).text()?).ok()
-    };
+    let length = |name| duration::parse(table::parameter(root, name)?.text()?).ok();
     let longer = table::text(root, "lease").and_then(|lease| {
         let work = length(table::parameter_for(root, "work").unwrap_or("work"))?;
         let longest = work.max(length(lease)?);
@@ -163,17 +183,14 @@ pub(crate) fn repairs(root: &Node) -> Vec<Vec<String>> {
     let stated = table::settings(root, "repair")
         .unwrap_or_default()
         .into_iter();
-    let stated = stated.map(|entry| {
-        format!(
-            "{}={}",
-            entry.key,
-            entry.node.value.written().trim_matches('"')
-        )
-    });
-    longer
+    let stated = stated.map(|entry| format!("{}={}", entry.key, work::word(&entry.node)));
+    // No other setting makes up for an early unlock.
+    let needed = Vec::from_iter(unlock::repair(root));
+    [Vec::new()]
         .into_iter()
-        .flatten()
-        .chain([stated.collect()])
+        .chain(longer.into_iter().flatten())
+        .chain(Some(Vec::from_iter(stated)).filter(|all| !all.is_empty()))
+        .map(|further| [needed.clone(), further].concat())
         .filter(|all| !all.is_empty())
         .collect()
 }
@@ -227,13 +244,21 @@ pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
 }
 
 impl Model {
-    /// By default, the data and the work decide the check, with the model's own properties.
+    /// By default, the data and the work decide the check, with the model's own properties. A row of
+    /// the table asks only about the data, since no lock makes progress under a fault that never ends.
     pub(crate) fn with_storage(
         mut self,
         storage: Storage,
         root: &Node,
     ) -> Result<Model, SpecError> {
         (self.storage, self.fencing) = (Some(storage), None);
+        self.storage_faults = StorageFaults {
+            only: single_fault::chosen(root),
+            has_restart: single_fault::restart(root).is_ok(),
+        };
+        if self.work.is_none() {
+            unlock::reject_for_own_work(root)?;
+        }
         let required = storage.required().map(PropertyId::from);
         for id in required {
             self.check_requirement(id, service(root).unwrap_or(root))?;
@@ -243,7 +268,10 @@ impl Model {
         let repeats = self.work.is_some() && storage != Storage::Api;
         let stated = stated.chain(repeats.then_some(Property::DuplicateEffect.into()));
         let stated = stated.filter(|id| self.why_inapplicable(*id).is_none());
-        let required = Vec::from_iter(required.into_iter().chain(stated));
+        let mut required = Vec::from_iter(required.into_iter().chain(stated));
+        if self.storage_faults.only.is_some() {
+            required.retain(|id| !id.is_liveness(&self.program));
+        }
         Ok(self.requiring(&required))
     }
 }

@@ -13,6 +13,17 @@ use crate::origin::BUILT_IN;
 const NAME: &str = "work-on-storage";
 const WRITE_WORK: &str = include_str!("../../library/write-work.lock");
 
+/// The names with which a model could interfere with the work.
+pub(crate) const INTERNAL_NAMES: [&str; 7] = [
+    "loaded",
+    "job-id",
+    "previous-job",
+    "job-series",
+    "commit-to-storage",
+    "finish-storage-job",
+    super::unlock::THREAD,
+];
+
 /// The parameter for the timeout of a write.
 pub(crate) const TIMEOUT: &str = "storage-timeout";
 
@@ -60,6 +71,13 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         Storage::Api => include_str!("../../library/call-work.lock"),
     }
     .to_owned();
+    if super::unlock::is_early(root) {
+        let shortest = root.get("time").map_or("1", |_| "0");
+        text += &include_str!("../../library/late-commit.lock").replace("shortest-wait", shortest);
+    }
+    if let Some(time) = super::single_fault::start_up_time(root) {
+        text = text.replace("start-up-time", &duration::literal(time));
+    }
     if root
         .get("parameter")
         .and_then(|all| all.get(TIMEOUT))
@@ -74,8 +92,12 @@ pub(crate) fn append(source: &mut Source, storage: Storage, root: &Node) -> bool
         .unwrap_or_default();
     let (argument, mut own) = (rest.trim_end(), code.to_owned());
     if argument.is_empty() || names(code).filter(|(_, name)| *name == NAME).count() == 1 {
+        let token = argument.trim_start().strip_prefix('(');
+        let token = token.and_then(|token| token.strip_suffix(')'));
+        let token = token.filter(|token| !token.trim().is_empty());
         text = text
             .replace("(token: counter)", "")
+            .replace("(token,", &format!("({},", token.unwrap_or("none")))
             .replace("(token)", argument);
         own.replace_range(
             at + NAME.len()..at + NAME.len() + argument.len(),

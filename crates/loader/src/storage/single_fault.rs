@@ -1,10 +1,11 @@
 //! The key `only-fault`, which replaces the faults of a lock by one that every lock can have.
 
-use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Table, Value};
+use fencepost_document::{SpecError, duration};
 
 use super::table;
+use crate::overrides;
 use crate::settings::derived;
 
 /// A row in the table of a check with a storage.
@@ -14,34 +15,93 @@ pub enum SingleFault {
     None,
     Pause,
     Crash,
-    LostRenewals,
+    CutOff,
+    Restart,
     LateRequest,
     LostAnswer,
+    /// A part of `CutOff`, without a row of its own.
+    LostRenewals,
 }
 
 impl SingleFault {
     /// The key of `--set`.
     pub const KEY: &str = "only-fault";
 
-    /// With their values of that key.
-    pub const ALL: [(&str, SingleFault); 6] = [
+    /// Those of the table, with their values of that key.
+    pub const ROWS: [(&str, SingleFault); 7] = [
         ("none", SingleFault::None),
         ("pause", SingleFault::Pause),
         ("crash", SingleFault::Crash),
-        ("lost-renewals", SingleFault::LostRenewals),
+        ("cut-off", SingleFault::CutOff),
+        ("restart", SingleFault::Restart),
         ("late-request", SingleFault::LateRequest),
         ("lost-answer", SingleFault::LostAnswer),
     ];
+
+    fn of(entry: &Entry) -> Result<SingleFault, SpecError> {
+        let older = [("lost-renewals", SingleFault::LostRenewals)];
+        field(entry).choice(&[&SingleFault::ROWS[..], &older].concat())
+    }
+}
+
+fn field(entry: &Entry) -> Field<'_> {
+    Field {
+        path: entry.key.clone(),
+        node: &entry.node,
+    }
+}
+
+/// The fault that has replaced the model's own.
+pub(crate) fn chosen(root: &Node) -> Option<SingleFault> {
+    SingleFault::of(root.get("storage")?.entry(SingleFault::KEY)?).ok()
+}
+
+/// The key in `[adversary]` for the restart of the lock service, or what the model lacks for that.
+pub(crate) fn restart(root: &Node) -> Result<&str, String> {
+    let is_off = |flag: &&str| {
+        table::parameter(root, flag).is_none_or(|value| !matches!(value.value, Value::Flag(true)))
+    };
+    match (
+        table::text(root, "restart"),
+        table::text(root, "restart-if").filter(is_off),
+    ) {
+        (None, _) => Err("a lock whose `[storage]` names a `restart`".to_owned()),
+        (_, Some(flag)) => Err(format!("`{flag}=true`, without which nothing is forgotten")),
+        (Some(key), None) => Ok(key),
+    }
+}
+
+fn storage_delay(root: &Node) -> Option<&Node> {
+    let stated = [super::DELAY_IN_FULL, "network.delay"]
+        .into_iter()
+        .find_map(|key| key.split('.').try_fold(root, Node::get));
+    stated.filter(|delay| delay.text() != Some("none"))
+}
+
+/// A delay of one step, if the storage has none. In ticks, the shortest delay would double the work.
+fn write_time(root: &Node, origin: &Entry) -> Option<Entry> {
+    let step = root.get("time")?.get("step")?;
+    storage_delay(root)
+        .is_none()
+        .then(|| derived(origin, super::DELAY, step.value.clone()))
+}
+
+/// For `crash`, the nanoseconds that a process needs to come back: longer than its write takes, unless that is
+/// a second or more. No real process is quick enough to take the lock again and overtake a prompt write.
+pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
+    const SECOND: i64 = 1_000_000_000;
+    root.get("time")?;
+    let delay = storage_delay(root).filter(|_| chosen(root) == Some(SingleFault::Crash))?;
+    let longest = delay.list().and_then(<[Node]>::last).unwrap_or(delay);
+    let longest = longest.text().and_then(|text| duration::parse(text).ok());
+    Some(longest.map_or(SECOND, |time| time.saturating_mul(2).min(SECOND)))
 }
 
 /// Removes the faults, and returns the settings of the chosen one. Bounded delays stay, and so do
 /// the configured pauses for `pause`.
 pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry>, SpecError> {
-    let field = Field {
-        path: entry.key.clone(),
-        node: &entry.node,
-    };
-    let fault = field.choice(&SingleFault::ALL)?;
+    let (fault, field) = (SingleFault::of(entry)?, field(entry));
+    overrides::put(root, &["storage"], SingleFault::KEY, entry)?;
     let is_on = |node: &Node| {
         let count = node.get("count").unwrap_or(node);
         count.text() != Some("none") && count.whole() != Some(0)
@@ -63,7 +123,21 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
             let kinds = root.entries_of("client").iter();
             kinds
                 .map(|kind| set(&format!("adversary.{}.crash", kind.key), Value::Whole(1)))
+                .chain(write_time(root, entry))
                 .collect()
+        }
+        SingleFault::CutOff => {
+            let services = root.entries_of("service").iter();
+            let of_lock = services.filter(|service| service.key != super::SERVICE);
+            let both = |service: &Entry| {
+                ["loss", "lost-answers"]
+                    .map(|kind| set(&format!("network.{}.{kind}", service.key), any.clone()))
+            };
+            of_lock.flat_map(both).collect()
+        }
+        SingleFault::Restart => {
+            let key = restart(root).map_err(|lacking| field.error(&format!("needs {lacking}")))?;
+            vec![set(&format!("adversary.{key}"), Value::Whole(1))]
         }
         SingleFault::LostRenewals => {
             let renewal = table::text(root, "renewal")

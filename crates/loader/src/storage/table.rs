@@ -23,6 +23,17 @@ pub(crate) const KEYS: &[Key] = &[
     key("renewal", r#""lock.renew""#)
         .about("The operation that renews the lock, for the fault `lost-renewals`.")
         .takes(words),
+    key("restart", r#""lock.restart""#)
+        .about(
+            "The key of `[adversary]` with which the lock service forgets what the real one does.",
+        )
+        .takes(words),
+    key("restart-if", r#""forgetful""#)
+        .about("A flag without which the service forgets nothing.")
+        .takes(words),
+    key("stops", "{ listener = true }")
+        .about("The settings, each of which makes the work stop when the lock is in doubt.")
+        .takes(any_table),
     key("lease", r#""ttl""#)
         .about("The parameter to raise if the work outlasts the lock.")
         .takes(words),
@@ -63,8 +74,8 @@ pub(crate) fn check(root: &Node, errors: &mut Errors) {
         };
         errors.take(match *name {
             "service" => name_in(name, &field),
-            "work" | "lease" => name_in("parameter", &field),
-            "set" | "token" | "repair" => overrides::settings(&field).map(drop),
+            "work" | "lease" | "restart-if" => name_in("parameter", &field),
+            "set" | "token" | "repair" | "stops" => overrides::settings(&field).map(drop),
             "replaces" => field.list("parameters").and_then(|nodes| {
                 nodes.iter().try_for_each(|node| {
                     let path = field.path.clone();
@@ -78,6 +89,12 @@ pub(crate) fn check(root: &Node, errors: &mut Errors) {
 
 pub(crate) fn text<'a>(root: &'a Node, key: &str) -> Option<&'a str> {
     root.get("storage")?.get(key)?.text()
+}
+
+/// The value of a parameter.
+pub(crate) fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Node> {
+    let parameter = root.get("parameter")?.get(name)?;
+    Some(parameter.get("value").unwrap_or(parameter))
 }
 
 /// The parameter that this key is another name for.

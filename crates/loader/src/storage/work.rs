@@ -1,8 +1,46 @@
-//! `work = "any"`: the work can take any time. The code tests for that with `if work is unbounded`.
+//! The parameters that describe the work. With `work = "any"`, it can take any time, and the code
+//! tests for that with `if work is unbounded`.
 
+use fencepost_document::duration;
 use fencepost_document::node::Node;
 
 use super::table;
+
+/// A setting that decides whether the work stops when its lock is in doubt.
+#[derive(Clone, Debug)]
+pub struct Stopping {
+    /// As `--set` takes it.
+    pub setting: String,
+    /// Whether the work stops with it.
+    pub stops: bool,
+}
+
+/// As `--set` takes it. Any zero becomes 0.
+pub(crate) fn word(value: &Node) -> String {
+    match value.text() {
+        Some(text) if matches!(duration::parse(text), Ok(0)) => "0".to_owned(),
+        Some(text) => text.to_owned(),
+        None => value.value.written(),
+    }
+}
+
+/// The value of the key `work`.
+pub(crate) fn longest(root: &Node) -> Option<String> {
+    table::parameter(root, name(root)).map(word)
+}
+
+/// The first parameter of `stops` that makes the work stop, or else its first.
+pub(crate) fn stopping(root: &Node) -> Option<Stopping> {
+    let wanted = table::settings(root, "stops").ok()?;
+    let all = wanted.iter().filter_map(|wanted| {
+        let value = word(table::parameter(root, &wanted.key)?);
+        Some(Stopping {
+            setting: format!("{}={value}", wanted.key),
+            stops: value == word(&wanted.node),
+        })
+    });
+    all.min_by_key(|stopping| !stopping.stops)
+}
 
 fn name(root: &Node) -> &str {
     table::parameter_for(root, "work").unwrap_or("work")

@@ -1,0 +1,55 @@
+//! The key `unlock`: whether the work unlocks before or after its commit.
+
+use fencepost_document::SpecError;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node};
+
+use super::table;
+use crate::overrides;
+
+pub(crate) const KEY: &str = "unlock";
+const AFTER: &str = "after-commit";
+const BEFORE: &str = "before-commit";
+
+/// The thread of `library/late-commit.lock`.
+pub(crate) const THREAD: &str = "late-commit";
+
+/// A parameter of that name takes precedence.
+pub(crate) fn is_key(root: &Node, key: &str) -> bool {
+    key == KEY && table::parameter(root, KEY).is_none()
+}
+
+pub(crate) fn apply(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
+    let field = Field {
+        path: KEY.to_owned(),
+        node: &entry.node,
+    };
+    field.choice(&[(AFTER, ()), (BEFORE, ())])?;
+    overrides::put(root, &["storage"], KEY, entry)
+}
+
+/// Its value, if it is `before-commit`.
+pub(crate) fn early(root: &Node) -> Option<&Node> {
+    let value = root.get("storage")?.get(KEY)?;
+    (value.text() == Some(BEFORE)).then_some(value)
+}
+
+pub(crate) fn is_early(root: &Node) -> bool {
+    early(root).is_some()
+}
+
+/// The setting that undoes an early unlock.
+pub(crate) fn repair(root: &Node) -> Option<String> {
+    early(root).map(|_| format!("{KEY}={AFTER}"))
+}
+
+/// Only the library's work can be rearranged.
+pub(crate) fn reject_for_own_work(root: &Node) -> Result<(), SpecError> {
+    early(root).map_or(Ok(()), |value| {
+        let label = "this model does not call `work-on-storage`";
+        Err(
+            SpecError::at(&value.place, "`unlock` does not apply", label)
+                .help(["in the model's code, move the write below the release"]),
+        )
+    })
+}
