@@ -5,6 +5,7 @@ use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
+use crate::storage;
 use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning, broken_limits};
 
 /// An option that does not change the model, although it does not just repeat a value.
@@ -84,6 +85,12 @@ impl IgnoredOption {
             file.changed(variant, options).ok()?,
             file.changed(variant, &others).ok()?,
         );
+        // That flag has its effect in a row of the storage's table.
+        if storage::chosen(&with).and(storage::table::text(&with, "restart-if"))
+            == Some(option.key())
+        {
+            return None;
+        }
         let settings = Settings::of(&with);
         let changes = Settings::of(&without).changes_to(&settings);
         if changes.is_empty() {
