@@ -20,7 +20,8 @@ use super::model::{Model, Required};
 use super::remarks;
 use super::short;
 use super::storage::branches::{Answers, Chosen};
-use super::storage::{self, Storage, StorageFaults, procedure};
+use super::storage::procedure::{self, Delivery};
+use super::storage::{self, Storage, StorageFaults};
 use super::{long, origin, overrides};
 
 #[derive(Debug)]
@@ -113,17 +114,20 @@ impl ModelBuilder {
         let with = |answers| self.resolve(root, directory, as_written, answers);
         let mut services = root.entries_of("service").iter();
         match with(Answers::Plain) {
-            Ok(model) if model.work.as_ref().is_some_and(|work| !work.is_reliable) => {
-                let rule = model.work.as_ref().map_or("", |work| &work.rule);
-                match storage::service(root).and_then(Storage::of_service) {
-                    Some(Storage::Api) => Ok(model),
-                    // These refuse an older job's write anyway, or keep no record.
-                    Some(Storage::Sql) if !["off", "cas", "issued"].contains(&rule) => {
-                        with(Answers::WithAllJobs)
-                    }
-                    _ => with(Answers::WithJob),
+            Ok(model) => match (
+                &model.work,
+                storage::service(root).and_then(Storage::of_service),
+            ) {
+                (None, _) | (_, Some(Storage::Api)) => Ok(model),
+                (Some(work), _) if work.delivery == Delivery::Reliable => Ok(model),
+                // The others refuse an older job's write anyway, or keep no record.
+                (Some(work), Some(Storage::Sql))
+                    if !["off", "cas", "issued"].contains(&&*work.rule) =>
+                {
+                    with(Answers::WithAllJobs)
                 }
-            }
+                _ => with(Answers::WithJob),
+            },
             // The model may use the result of a write as a version.
             Err(errors) if services.any(|service| Storage::of_service(&service.node).is_some()) => {
                 with(Answers::WithVersion)
@@ -202,7 +206,7 @@ impl ModelBuilder {
                 let timeout = procedure::timeout(root);
                 work = Some(StorageWork {
                     rule: storage::rule(&read.decl).unwrap_or_default().to_owned(),
-                    is_reliable: procedure::is_reliable(&program, id, &timeout),
+                    delivery: procedure::delivery(&program, id, &timeout),
                     repairs: storage::repairs(root),
                     timeout,
                     longest,

@@ -13,6 +13,7 @@ use super::file_format::FileFormat;
 use super::short::shape::{Arrival, Short};
 use super::storage::StorageFaults;
 use super::storage::kinds::Storage;
+use super::storage::procedure::Delivery;
 use super::storage::work::Stopping;
 use super::warning::Warning;
 
@@ -67,7 +68,7 @@ pub struct StorageWork {
     pub unlocks_early: bool,
     /// `None` if the model names no such setting.
     pub stopping: Option<Stopping>,
-    pub(crate) is_reliable: bool,
+    pub(crate) delivery: Delivery,
 }
 
 /// `None` if the model has its own code for the work.

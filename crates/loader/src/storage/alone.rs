@@ -12,12 +12,13 @@ use fencepost_language::library_work;
 use fencepost_language::program::{Instruction, ThreadId, service_codes};
 
 use super::kinds::needs_token;
-use super::procedure::{INTERNAL_NAMES, names};
+use super::procedure::{Delivery, INTERNAL_NAMES, LATE_MESSAGES, names};
 use super::unlock;
 use crate::Model;
 
 /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
-/// `is_late`, each message can take any time, so that a write can outlast its timeout.
+/// `is_late`, each message can take any time, so that a write can outlast its timeout. That
+/// covers lost messages too.
 #[must_use]
 pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
     let (storage, work, program) = (model.storage?, model.work.as_ref()?, &model.program);
@@ -51,18 +52,19 @@ pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
     let mut workers = threads
         .filter(|thread| !is_late_commit(thread) && program.lines_of(*thread).any(calls_store));
     let mut clients = BTreeSet::new();
+    let (covered, network) = if is_late {
+        let network = format!("[network]\ndelay = 'any'\nunder-way = {LATE_MESSAGES}");
+        (Delivery::Late, network)
+    } else {
+        (Delivery::Reliable, String::new())
+    };
     let applies = is_untouched
         && !is_shared
         && workers.all(|thread| clients.insert(program.client_of(thread)))
-        && work.is_reliable
+        && work.delivery <= covered
         && service.servers == 1
         && storage.rules()[1..].contains(&&*work.rule)
         && !needs_token(&work.rule);
-    let network = if is_late {
-        "[network]\ndelay = 'any'\nunder-way = 2"
-    } else {
-        ""
-    };
     applies.then(|| {
         format!(
             "format = 9

@@ -130,10 +130,23 @@ pub(crate) fn drop_unused_hook(code: &mut Code, source: &Source) {
     }
 }
 
-/// Whether every call is executed once, and answered in time. No job then needs an id.
-pub(crate) fn is_reliable(program: &Program, store: ServiceId, timeout: &str) -> bool {
-    let (adversary, server) = (&program.adversary, Machine::Server(store, 0));
-    let is_prompt = program.network.delay(store).is_none_or(|delay| {
+/// What can happen to the calls of the work, from the mildest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Delivery {
+    /// Each is executed once, and answered in time. No job then needs an id.
+    Reliable,
+    /// They can be lost, or late with at most [`LATE_MESSAGES`] in flight.
+    Late,
+    /// They can also be repeated or pile up, or the store can fail.
+    Worse,
+}
+
+/// The messages in flight to the store for each client, if they can take any time.
+pub(crate) const LATE_MESSAGES: u8 = 2;
+
+pub(crate) fn delivery(program: &Program, store: ServiceId, timeout: &str) -> Delivery {
+    let (adversary, delay) = (&program.adversary, program.network.delay(store));
+    let is_prompt = delay.is_none_or(|delay| {
         let (most, timeout) = match &program.timing {
             _ if delay.endless || !adversary.clocks.jumps.is_empty() => return false,
             Some(timing) => (timing.duration(delay.most), duration::parse(timeout).ok()),
@@ -147,9 +160,17 @@ pub(crate) fn is_reliable(program: &Program, store: ServiceId, timeout: &str) ->
         };
         timeout > Some(most.saturating_mul(factor))
     });
-    is_prompt
-        && adversary.losses.iter().all(|rule| rule.service != store)
-        && !program.can_be_cut_off(store)
-        && !adversary.can_be_down(server)
-        && !adversary.can_restart(server)
+    let in_flight = delay.and_then(|delay| delay.under_way);
+    let is_bounded = is_prompt || in_flight.is_some_and(|most| most <= LATE_MESSAGES);
+    let can_lose = adversary.losses.iter().any(|rule| rule.service == store);
+    if !is_bounded
+        || adversary.doubles(store) != Some(0)
+        || adversary.can_restart(Machine::Server(store, 0))
+    {
+        Delivery::Worse
+    } else if !is_prompt || can_lose || program.can_be_cut_off(store) {
+        Delivery::Late
+    } else {
+        Delivery::Reliable
+    }
 }

@@ -4,6 +4,7 @@ use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::{SpecError, duration};
 
+use super::procedure::LATE_MESSAGES;
 use super::table;
 use crate::overrides;
 use crate::settings::derived;
@@ -147,7 +148,10 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
         SingleFault::LateRequest => {
             vec![
                 set("network.store.delay", any),
-                set("network.store.under-way", Value::Whole(2)),
+                set(
+                    "network.store.under-way",
+                    Value::Whole(LATE_MESSAGES.into()),
+                ),
             ]
         }
         SingleFault::LostAnswer => vec![set("network.store.lost-answers", Value::Whole(1))],
