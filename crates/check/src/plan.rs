@@ -7,8 +7,8 @@ use fencepost_document::SpecError;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, VariantKind,
-    accepted_by, described, storage_of,
+    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, SingleFault,
+    VariantKind, accepted_by, described, storage_faults, storage_of,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -137,6 +137,10 @@ impl CheckPlan {
         if storage_of(&self.model).is_some() && !self.checks_expectations() && !self.asked_by_name {
             let all = std::mem::take(&mut self.properties).into_iter();
             (self.properties, states) = (all.filter(|id| !self.model.is_note(*id)).collect(), 0);
+            // A repeated write comes first there, but the row's cell names a lost update if it can.
+            if storage_faults(&self.model).only == Some(SingleFault::LateRequest) {
+                states = 2 * AFTER_FAILURE;
+            }
         }
         self.early_end = (!self.asked_by_name && !self.predates_format_8())
             .then_some(EarlyEnd { decisive, states });

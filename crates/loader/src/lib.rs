@@ -78,7 +78,9 @@ pub use short::Arrival;
 pub use storage::alone::work_alone;
 pub use storage::single_fault::SingleFault;
 pub use storage::work::Stopping;
-pub use storage::{HARMS, STORAGE, Storage, StorageFaults, storage_faults, storage_of};
+pub use storage::{
+    HARMS, SERVICE as STORE, STORAGE, Storage, StorageFaults, storage_faults, storage_of,
+};
 pub use tunable::Tunable;
 pub use variant::Variant;
 pub use variant_kind::VariantKind;

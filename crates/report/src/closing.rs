@@ -84,6 +84,7 @@ fn without_commands(
     storage::closing::rewrite(&mut block, check, medium != Medium::Text);
     if medium == Medium::Page {
         let rows = storage::table::cells(check).into_iter().skip(1);
+        block.scope.extend(storage::assumptions::text(check));
         block
             .scope
             .extend(rows.map(|[fault, own, _]| format!("{fault}: {own}.")));

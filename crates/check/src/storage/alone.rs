@@ -3,10 +3,13 @@
 use std::sync::Arc;
 
 use fencepost_language::library_work;
-use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override, Storage, storage_of, work_alone};
+use fencepost_loader::{
+    CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, storage_faults, storage_of,
+    work_alone,
+};
 use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::PropertyId;
 
 use super::answer::WithoutLock;
 use crate::clients::ClientScope;
@@ -16,7 +19,7 @@ use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 
 /// Those that a storage must prevent, as far as they apply.
 pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
-    let all = [Property::LostUpdate, Property::DuplicateEffect].map(PropertyId::from);
+    let all = HARMS.map(PropertyId::from);
     all.into_iter()
         .filter(|id| model.why_inapplicable(*id).is_none())
         .collect()
@@ -38,17 +41,19 @@ pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
     let program = &own.model.program;
     let store = library_work::storage(program)
         .filter(|_| !own.checks_expectations() && !own.asked_by_name)?;
-    let alone = plan(own, false)?.metered(&own.meter, Some(Purpose::WorkAlone));
-    let mut rest = own.clone();
-    rest.properties.retain(|id| !alone.properties.contains(id));
     // A request that its thread has abandoned acts like one more client.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
+    let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
+    // A row of the table is proved as its cell is, and has no progress to check.
+    let is_row = storage_faults(&own.model).only.is_some();
+    let late = || plan(own, true).filter(|_| is_row && !own.has_any_clients());
+    let alone = prompt.or_else(late)?;
+    let alone = alone.metered(&own.meter, Some(Purpose::WorkAlone));
+    let mut rest = own.clone();
+    rest.properties.retain(|id| !alone.properties.contains(id));
+    let shows_work = |id: &PropertyId| id.built_in().is_some() && own.requires(*id);
     let applies = rest.properties.len() < own.properties.len()
-        && rest
-            .properties
-            .iter()
-            .any(|id| id.built_in().is_some() && own.requires(*id))
-        && (alone.has_any_clients() || !needs_any);
+        && (is_row || rest.properties.iter().any(shows_work));
     applies.then(|| [alone, rest].map(Arc::new))
 }
 

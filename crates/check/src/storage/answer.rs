@@ -17,15 +17,18 @@ pub struct StorageAnswer {
     pub lock: Cell,
     /// If it does not, the options with which it does.
     pub repair: Vec<Override>,
+    /// The user's options that break the lock with the configured faults.
+    pub restored: Vec<Restored>,
     /// The timeout or the interruption that has ended the command's searches.
     pub cut_off: Option<Limit>,
 }
 
 #[derive(Debug)]
 pub struct StorageRow {
-    pub fault: SingleFault,
-    /// The check with only that fault, if the lock has it.
-    pub plan: Option<CheckPlan>,
+    /// `None` for the configured faults together.
+    pub fault: Option<SingleFault>,
+    /// The check with only that fault. If that model is absent or invalid, only its options are right.
+    pub plan: CheckPlan,
     pub as_it_is: Cell,
     pub with_rule: Option<Cell>,
 }
@@ -37,6 +40,16 @@ pub enum Cell {
     #[default]
     Undecided,
     NotModelled,
+    /// The model does not load with the fault, or fails in the search.
+    Error,
+}
+
+/// A parameter with the value that it has without the user's option.
+#[derive(Debug)]
+pub struct Restored {
+    pub option: Override,
+    /// The violated properties that hold with it.
+    pub ends: Vec<PropertyId>,
 }
 
 /// The clients that a proof on the work alone covers.

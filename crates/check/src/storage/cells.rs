@@ -2,12 +2,13 @@
 
 use fencepost_document::duration;
 use fencepost_language::library_work;
-use fencepost_loader::{FENCING, Override, SingleFault, work_of};
+use fencepost_loader::{FENCING, HARMS, Override, SingleFault, storage_faults, work_of};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::alone::{self, harms};
-use super::answer::Cell;
+use super::answer::{Cell, StorageRow};
+use super::restore;
 use crate::advice::Assessment;
 use crate::derived::{DerivedCheck, limits};
 use crate::plan::{CheckPlan, CheckPlanExt};
@@ -42,7 +43,7 @@ impl<'a> Cells<'a> {
     }
 
     /// `restrictions` apply to the fault itself, and so come after it.
-    pub(super) fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
+    fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
         let all = [settings, &[self.only()], restrictions].concat();
         self.base.with_settings(self.base.file()?, &all).ok()
     }
@@ -54,92 +55,142 @@ impl<'a> Cells<'a> {
             return false;
         };
         let alone = alone.metered(&self.base.meter, Some(Purpose::Fault(self.only())));
-        self.check(&alone, &[], Purpose::WorkAlone, 1) == Cell::Holds
+        check(
+            self.session,
+            &alone,
+            &harms(&alone.model),
+            Purpose::WorkAlone,
+            1,
+        ) == Cell::Holds
     }
 
     /// Whether the lock works, and else the first options with which it does.
     pub(super) fn lock_and_repair(&mut self) -> (Cell, Vec<Override>) {
-        let repairs = work_of(&self.base.model).map_or(&[][..], |work| &work.repairs);
+        let stated = work_of(&self.base.model).map_or(&[][..], |work| &work.repairs);
+        let originals = restore::originals(self.base).into_iter();
+        let mut repairs =
+            (stated.iter().cloned()).chain(originals.map(|known| vec![known.setting]));
         let mut lock = |settings: &[String]| {
             let unfenced = self.load(&[settings, &[format!("{FENCING}=off")]].concat(), &[]);
-            let own = [Property::BeliefOverlap, Property::StuckLock].map(PropertyId::from);
+            let properties = [HARMS, [Property::BeliefOverlap, Property::StuckLock]];
+            let properties = Vec::from_iter(properties.concat().into_iter().map(PropertyId::from));
             let purpose = Purpose::Fault(self.only());
-            unfenced.map_or(Cell::NotModelled, |plan| {
-                self.check(&plan, &own, purpose, 1)
+            unfenced.map_or(Cell::Error, |plan| {
+                check(self.session, &plan, &properties, purpose, 1)
             })
         };
         let own = lock(&[]);
         let is_broken = matches!(own, Cell::Violates(_));
-        let repair = repairs
-            .iter()
-            .find(|set| is_broken && lock(set) == Cell::Holds);
-        let options = repair.into_iter().flatten();
+        let repair = repairs.find(|set| is_broken && lock(set) == Cell::Holds);
+        let options = repair.iter().flatten();
         (own, options.flat_map(|set| Override::parse(set)).collect())
     }
 
-    pub(super) fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
-        let restrictions = [ONE_IN_FLIGHT.to_owned()];
+    /// If the settings are known to be safe, the row only needs its plan.
+    pub(super) fn row(
+        &mut self,
+        fault: SingleFault,
+        settings: &[String],
+        is_safe: bool,
+    ) -> StorageRow {
+        let mut plan = self.load(settings, &[]);
+        let is_absent =
+            fault == SingleFault::Restart && !storage_faults(&self.base.model).has_restart;
+        let as_it_is = match &mut plan {
+            _ if is_safe => Cell::Holds,
+            None if is_absent => Cell::NotModelled,
+            None => Cell::Error,
+            Some(plan) if fault == SingleFault::LateRequest => self.late_request(plan, settings),
+            Some(plan) => self.decide(plan, settings, &[], &harms(&plan.model)),
+        };
+        let unloaded = || {
+            let mut plan = self.base.clone();
+            plan.overrides.retain(|own| own.key() != SingleFault::KEY);
+            plan.overrides
+                .push(Override::new(SingleFault::KEY, self.fault));
+            plan
+        };
+        StorageRow {
+            fault: Some(fault),
+            plan: plan.unwrap_or_else(unloaded),
+            as_it_is,
+            with_rule: None,
+        }
+    }
+
+    /// The worst harm goes first, because a search for all would end at a repeated write.
+    fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
+        let (all, restrictions) = (harms(&plan.model), [ONE_IN_FLIGHT.to_owned()]);
+        let (worst, others) = all.split_at(all.len().min(1));
         if let Some(mut probe) = self.load(settings, &restrictions)
-            && let harm @ Cell::Violates(_) = self.decide(&mut probe, settings, &restrictions)
+            && let harm @ Cell::Violates(_) =
+                self.decide(&mut probe, settings, &restrictions, worst)
         {
             *plan = probe;
             return harm;
         }
-        self.decide(plan, settings, &[])
+        match self.decide(plan, settings, &[], worst) {
+            first @ (Cell::Holds | Cell::Undecided) if !others.is_empty() => {
+                match self.decide(plan, settings, &[], others) {
+                    Cell::Holds => first,
+                    second => second,
+                }
+            }
+            first => first,
+        }
     }
 
     /// If only the shortest delays show a harm, their plan replaces this one.
-    pub(super) fn decide(
+    fn decide(
         &mut self,
         plan: &mut CheckPlan,
         settings: &[String],
         restrictions: &[String],
+        harms: &[PropertyId],
     ) -> Cell {
         let (shortest, purpose) = (shortest_delays(plan), Purpose::Fault(self.only()));
         let attempts = if shortest.is_empty() { 1 } else { 2 };
-        let cell = self.check(plan, &[], purpose.clone(), attempts);
+        let cell = check(self.session, plan, harms, purpose.clone(), attempts);
         if cell == Cell::Undecided
             && attempts > 1
             && let Some(smaller) = self.load(settings, &[restrictions, &shortest].concat())
-            && let harm @ Cell::Violates(_) = self.check(&smaller, &[], purpose, attempts)
+            && let harm @ Cell::Violates(_) =
+                check(self.session, &smaller, harms, purpose, attempts)
         {
             *plan = smaller;
             return harm;
         }
         cell
     }
+}
 
-    /// Checks the harms, and `further` properties.
-    fn check(
-        &mut self,
-        plan: &CheckPlan,
-        further: &[PropertyId],
-        purpose: Purpose,
-        attempts: usize,
-    ) -> Cell {
-        let mut properties = [&harms(&plan.model), further].concat();
-        properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
-        let Ok(check) = self.session.check_derived(DerivedCheck {
-            decisive: properties.clone(),
-            purpose,
-            limit: &mut limits::of_cell(plan, attempts),
-            plan: CheckPlan {
-                properties,
-                ..plan.clone()
-            },
-        }) else {
-            return Cell::Undecided;
-        };
-        let has = |row, assessment| Assessment::of(row, false) == assessment;
-        match check.rows().find(|row| has(*row, Assessment::Violated)) {
-            Some(row) => Cell::Violates(row.id),
-            None if check.error.is_none()
-                && check.rows().all(|row| has(row, Assessment::Holds)) =>
-            {
-                Cell::Holds
-            }
-            None => Cell::Undecided,
-        }
+/// Checks the properties that apply, with one attempt's share of a cell's limit.
+pub(super) fn check(
+    session: &mut Session,
+    plan: &CheckPlan,
+    properties: &[PropertyId],
+    purpose: Purpose,
+    attempts: usize,
+) -> Cell {
+    let mut properties = properties.to_vec();
+    properties.retain(|id| plan.model.why_inapplicable(*id).is_none());
+    let Ok(check) = session.check_derived(DerivedCheck {
+        decisive: properties.clone(),
+        purpose,
+        limit: &mut limits::of_cell(plan, attempts),
+        plan: CheckPlan {
+            properties,
+            ..plan.clone()
+        },
+    }) else {
+        return Cell::Undecided;
+    };
+    let has = |row, assessment| Assessment::of(row, false) == assessment;
+    match check.rows().find(|row| has(*row, Assessment::Violated)) {
+        Some(row) => Cell::Violates(row.id),
+        None if check.error.is_some() => Cell::Error,
+        None if check.rows().all(|row| has(row, Assessment::Holds)) => Cell::Holds,
+        None => Cell::Undecided,
     }
 }
 

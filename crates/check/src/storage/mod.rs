@@ -3,4 +3,6 @@
 pub(crate) mod alone;
 pub(crate) mod answer;
 mod cells;
+mod configured;
+mod restore;
 pub(crate) mod table;

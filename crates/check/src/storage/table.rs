@@ -4,6 +4,7 @@ use fencepost_loader::{FENCING, SingleFault, storage_of, work_of};
 
 use super::answer::{Cell, StorageAnswer, StorageRow};
 use super::cells::Cells;
+use super::{configured, restore};
 use crate::advice::Advice;
 use crate::derived::Task;
 use crate::fix;
@@ -57,15 +58,25 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         Box::new(|session, base| {
             (answer.lock, answer.repair) = Cells::without_fault(session, base).lock_and_repair();
             advice = fix::of_configuration(check, &answer.repair, &base.meter, session);
+            answer.restored = restore::restored(check, &answer.repair, base, session);
             None
         }),
     ];
     tasks.extend(column(&[], is_safe));
     let mut rows = Vec::from_iter(session.side_by_side(base, tasks).into_iter().flatten());
 
-    let has_harm = (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
+    // What happens without a fault can happen with one.
+    if let Some(harm @ Cell::Violates(_)) = rows.first().map(|row| row.as_it_is) {
+        let undecided = rows
+            .iter_mut()
+            .filter(|row| row.as_it_is == Cell::Undecided);
+        undecided.for_each(|row| row.as_it_is = harm);
+    }
+    let mut together = configured::row(check, &rows);
+    let has_harm =
+        together.is_some() || (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
     answer.rule = rule.filter(|_| has_harm);
-    if answer.rule.is_some() {
+    if let Some(rule) = answer.rule {
         let tasks = column(&with_rule, false).filter(|_| !is_safe_with_rule);
         let mut fixed = session
             .side_by_side(base, tasks.collect())
@@ -78,17 +89,26 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
                 fixed.next().map(|fixed| fixed.as_it_is)
             };
         }
+        if let Some(row) = &mut together {
+            row.with_rule = Some(configured::with_rule(
+                base,
+                rule,
+                is_safe_with_rule,
+                session,
+            ));
+        }
     }
+    rows.extend(together);
     (answer.rows, answer.cut_off) = (rows, session.budget.end());
     (check.storage_answer, check.advice) = (Some(answer), advice);
 }
 
-/// A task for each row. If the settings are known to be safe, a row only needs its plan.
+/// A task for each row.
 fn column(
     settings: &[String],
     is_safe: bool,
 ) -> impl Iterator<Item = Task<'_, Option<StorageRow>>> {
-    SingleFault::ALL
+    SingleFault::ROWS
         .into_iter()
         .map(move |(word, fault)| -> Task<'_, _> {
             Box::new(move |session, base| {
@@ -97,21 +117,7 @@ fn column(
                     base,
                     fault: word,
                 };
-                let mut plan = cells.load(settings, &[]);
-                let as_it_is = match &mut plan {
-                    _ if is_safe => Cell::Holds,
-                    None => Cell::NotModelled,
-                    Some(plan) if fault == SingleFault::LateRequest => {
-                        cells.late_request(plan, settings)
-                    }
-                    Some(plan) => cells.decide(plan, settings, &[]),
-                };
-                Some(StorageRow {
-                    fault,
-                    plan,
-                    as_it_is,
-                    with_rule: None,
-                })
+                Some(cells.row(fault, settings, is_safe))
             })
         })
 }

@@ -57,7 +57,7 @@ pub(crate) const KEYS: [(&str, &str); 6] = [
 pub const HARMS: [Property; 2] = [Property::LostUpdate, Property::DuplicateEffect];
 
 /// The service of the component.
-pub(crate) const SERVICE: &str = "store";
+pub const SERVICE: &str = "store";
 
 /// The storage that has replaced the model's own.
 pub(crate) fn chosen(root: &Node) -> Option<Storage> {

@@ -4,7 +4,8 @@ use fencepost_check::prelude::*;
 use fencepost_check::{
     Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, WithoutLock,
 };
-use fencepost_loader::{Override, Storage, storage_of, work_of};
+use fencepost_document::wording::listed;
+use fencepost_loader::{HARMS, Override, Storage, storage_of, work_of};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -24,7 +25,16 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
         _ if check.fails_by_warnings() || check.empty_check().is_some() => return,
         _ => format!("{}. {answers}", verdict::deciding(check)),
     };
-    let fixes = Vec::from_iter(repair(check, answer).into_iter().chain(rule(check, answer)));
+    let restored = answer.restored.iter().map(|known| {
+        let ends = listed(known.ends.iter().map(|id| id.name()), "and");
+        for_the_lock(
+            check,
+            std::slice::from_ref(&known.option),
+            &format!("against {ends}"),
+        )
+    });
+    let repair = for_the_lock(check, &answer.repair, "without faults");
+    let fixes = Vec::from_iter(restored.chain([repair, rule(check, answer)]).flatten());
     if !fixes.is_empty() {
         block.fix = fixes;
     }
@@ -47,13 +57,7 @@ fn whatever_the_lock(proof: Option<WithoutLock>) -> &'static str {
 }
 
 fn data(check: &CheckResult) -> String {
-    let is_harm = |id| {
-        [
-            Property::LostUpdate.into(),
-            Property::DuplicateEffect.into(),
-        ]
-        .contains(&id)
-    };
+    let is_harm = |id| HARMS.map(PropertyId::from).contains(&id);
     if let Some((_, harm)) = harm::found(check).find(|(id, _)| is_harm(*id)) {
         return format!("The data is not safe: {harm} can happen.");
     }
@@ -66,11 +70,13 @@ fn data(check: &CheckResult) -> String {
             .rows()
             .any(|row| row.id == harm.into() && row.verdict.is_proof() && row.vacuity().is_none())
     });
-    match caution(check) {
-        _ if !is_proved => "Whether the data is safe is not decided.".to_owned(),
+    match table::first_harm(check) {
+        Some((_, harm)) if !is_proved => format!("The data is not safe: {harm}."),
+        None if !is_proved => "Whether the data is safe is not decided.".to_owned(),
         Some((_, harm)) => format!("The data is safe only with the configured faults: {harm}."),
         None => {
-            let doubt = table::doubt(check).map(|(_, fault)| format!(" Not decided: {fault}."));
+            let doubt =
+                table::doubt(check).map(|case| format!(" Not decided: what happens {case}."));
             let extent = whatever_the_lock(check.without_lock());
             format!("The data is safe {extent}.{}", doubt.unwrap_or_default())
         }
@@ -94,7 +100,9 @@ fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
         Cell::Violates(_) => "The lock lets two clients in without any fault.",
         _ if stalls => "The work can stop for ever.",
         Cell::Holds => "The lock works while there is no fault.",
-        Cell::Undecided | Cell::NotModelled => "Whether the lock works is not decided.",
+        Cell::Undecided | Cell::NotModelled | Cell::Error => {
+            "Whether the lock works is not decided."
+        }
     }
 }
 
@@ -109,12 +117,19 @@ fn instruction(check: &CheckResult, key: &str, value: &str) -> String {
     text.map_or_else(String::new, |text| format!(" {text}"))
 }
 
-fn repair(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
-    let settings = Vec::from_iter(answer.repair.iter().map(Override::argument));
+/// `None` without options.
+fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Option<String> {
+    let settings = Vec::from_iter(options.iter().map(Override::argument));
     let (key, value) = settings.first()?.split_once('=')?;
     let (options, how) = (settings.join(" --set "), instruction(check, key, value));
+    let unlocks_early = work_of(&check.plan().model).is_some_and(|work| work.unlocks_early);
+    let what = if unlocks_early && key == "unlock" {
+        "Commit before you unlock"
+    } else {
+        "For the lock"
+    };
     Some(format!(
-        "For the lock: `--set {options}` (checked without faults).{how}"
+        "{what}: `--set {options}` (checked {checked}).{how}"
     ))
 }
 
@@ -129,14 +144,8 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
                 .find(|change| change.key == "store.fencing")?;
             Some(change.value.as_ref()?.trim_matches('"'))
         }
-        None => answer.rule.filter(|_| {
-            let has_harm = caution(check).is_some() || harm::found(check).next().is_some();
-            has_harm
-                && answer
-                    .rows
-                    .iter()
-                    .all(|row| row.with_rule == Some(Cell::Holds))
-        }),
+        None => (answer.rule)
+            .filter(|_| (answer.rows.iter()).all(|row| row.with_rule == Some(Cell::Holds))),
     }
 }
 
@@ -186,7 +195,7 @@ pub(crate) fn notice(check: &CheckResult, invocation: &Invocation) -> Option<Not
     Some(Notice {
         title: "another fault harms the data",
         message: format!("The check passes, but {harm}. {fix}"),
-        command: table::command(check, row, invocation),
+        command: table::command(row, invocation),
     })
 }
 
@@ -199,9 +208,10 @@ pub(crate) struct Notice {
 fn storage_bounds(check: &CheckResult) -> String {
     let model = &check.plan().model;
     let work = work_of(model).map(|work| {
-        let retry = match storage_of(model) {
-            Some(Storage::Api) => "",
-            _ => "a retried job first looks for its own write; ",
+        let retry = if storage_of(model) == Some(Storage::Api) || work.rule == "off" {
+            ""
+        } else {
+            "a retried job first looks for its own write; "
         };
         format!("{retry}storage-timeout={}; ", work.timeout)
     });
@@ -224,18 +234,19 @@ fn scope(check: &CheckResult) -> String {
     parts.join("; ") + " (--verbose has all properties and assumptions)"
 }
 
-/// The command that shows a harm beyond the configured faults, and the recipe of the rule.
+/// The command that shows a harm beyond the configured faults, those of the open rows, and the recipe of the rule.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
     let answer = check
         .storage_answer()
         .filter(|_| check.conclusion() != Conclusion::Unknown)?;
-    let row = caution(check).or_else(|| table::doubt(check));
-    let harm = row.map(|(row, _)| table::command(check, row, invocation));
+    let harm = caution(check).map(|(row, _)| row);
+    let rows = harm.into_iter().chain(table::open_rows(check));
+    let rows = rows.map(|row| table::command(row, invocation));
     let own = work_of(&check.plan().model)
         .map(|work| &*work.rule)
         .filter(|rule| *rule != "off");
     let recipe = advised(check, answer)
         .or(own)
         .map(|rule| format!("{} explain {rule}", invocation.program));
-    Some(harm.into_iter().chain(recipe).collect())
+    Some(rows.chain(recipe).collect())
 }

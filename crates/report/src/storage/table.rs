@@ -4,11 +4,13 @@ use fencepost_check::prelude::*;
 use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_loader::{SingleFault, Storage, storage_of};
+use fencepost_loader::{SingleFault, Storage, storage_faults, storage_of};
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
+use super::assumptions;
 use crate::command::Invocation;
+use crate::options::wrapped;
 
 /// "a version column".
 pub(crate) fn rule_in_words(rule: &str) -> &'static str {
@@ -21,16 +23,28 @@ pub(crate) fn rule_in_words(rule: &str) -> &'static str {
     }
 }
 
-fn fault(check: &CheckResult, row: &StorageRow) -> String {
+fn label(row: &StorageRow) -> String {
     match row.fault {
-        SingleFault::None => "No fault",
-        SingleFault::Pause => return pause(row.plan.as_ref().unwrap_or(check.plan())),
-        SingleFault::Crash => "A crashed holder",
-        SingleFault::LostRenewals => "Lost renewals",
-        SingleFault::LateRequest => "A late request",
-        SingleFault::LostAnswer => "A lost answer",
+        None => "The configured faults",
+        Some(SingleFault::None) => "No fault",
+        Some(SingleFault::Pause) => return pause(&row.plan),
+        Some(SingleFault::Crash) => "The holder crashes",
+        Some(SingleFault::CutOff | SingleFault::LostRenewals) => "It is cut off from the lock",
+        Some(SingleFault::Restart) => "The lock service restarts",
+        Some(SingleFault::LateRequest) => "A write arrives late",
+        Some(SingleFault::LostAnswer) => "The answer to a write is lost",
     }
     .to_owned()
+}
+
+/// "if the holder crashes".
+fn condition(row: &StorageRow) -> String {
+    match row.fault {
+        None => "with the configured faults".to_owned(),
+        Some(SingleFault::None) => "without any fault".to_owned(),
+        Some(SingleFault::CutOff) => "if the holder is cut off from the lock".to_owned(),
+        Some(_) => format!("if {}", label(row).to_lowercase()),
+    }
 }
 
 fn pause(plan: &CheckPlan) -> String {
@@ -39,14 +53,12 @@ fn pause(plan: &CheckPlan) -> String {
     let longest = lengths
         .collect::<Option<Vec<_>>>()
         .and_then(|all| all.into_iter().max());
-    match (longest, &program.timing) {
-        (None, _) => "A pause of any length".to_owned(),
-        (Some(length), Some(timing)) => format!(
-            "A pause of up to {}",
-            duration::format(timing.duration(length))
-        ),
-        (Some(length), None) => format!("A pause of up to {}", counted(length, "tick")),
-    }
+    let longest = match (longest, &program.timing) {
+        (None, _) => return "The holder pauses".to_owned(),
+        (Some(length), Some(timing)) => duration::format(timing.duration(length)),
+        (Some(length), None) => counted(length, "tick"),
+    };
+    format!("The holder pauses for up to {longest}")
 }
 
 fn cell(check: &CheckResult, cell: Cell) -> &'static str {
@@ -54,6 +66,7 @@ fn cell(check: &CheckResult, cell: Cell) -> &'static str {
         Cell::Holds => "safe",
         Cell::Undecided => "undecided",
         Cell::NotModelled => "not modelled",
+        Cell::Error => "error",
         Cell::Violates(id) if id == Property::LostUpdate.into() => "loses an update",
         Cell::Violates(_) if storage_of(&check.plan().model) == Some(Storage::Api) => "pays twice",
         Cell::Violates(_) => "writes twice",
@@ -71,7 +84,7 @@ pub(crate) fn cells(check: &CheckResult) -> Vec<[String; 3]> {
     let rows = answer.rows.iter().map(|row| {
         let fixed = row.with_rule.map_or("", |fixed| cell(check, fixed));
         [
-            fault(check, row),
+            label(row),
             cell(check, row.as_it_is).to_owned(),
             fixed.to_owned(),
         ]
@@ -86,7 +99,7 @@ pub(crate) fn cells(check: &CheckResult) -> Vec<[String; 3]> {
     .collect()
 }
 
-/// With an empty line after it.
+/// With its assumptions before it, and an empty line after it.
 pub(crate) fn text(check: &CheckResult) -> String {
     let rows = cells(check);
     let Some(width) = rows.iter().map(|[fault, ..]| fault.len()).max() else {
@@ -98,43 +111,54 @@ pub(crate) fn text(check: &CheckResult) -> String {
             .to_owned()
             + "\n"
     };
-    String::from_iter(rows.iter().map(line)) + "\n"
+    let assumed = assumptions::text(check).map(|text| wrapped(&text, "", "") + "\n\n");
+    String::from_iter(assumed.into_iter().chain(rows.iter().map(line))) + "\n"
 }
 
 pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value> {
     let answer = check.storage_answer()?;
+    let has_restart = storage_faults(&check.plan().model).has_restart;
     let rows = answer.rows.iter().map(|row| {
+        let is_modelled = has_restart || row.fault != Some(SingleFault::Restart);
         json!({
-            "fault": fault(check, row),
+            "fault": label(row),
             "as_it_is": cell(check, row.as_it_is),
             "with_rule": row.with_rule.map(|fixed| cell(check, fixed)),
-            "command": row.plan.as_ref().map(|_| command(check, row, invocation)),
+            "command": is_modelled.then(|| command(row, invocation)),
         })
     });
-    Some(json!({ "rule": answer.rule, "rows": Value::from_iter(rows) }))
+    Some(
+        json!({ "assumptions": assumptions::text(check), "rule": answer.rule, "rows": Value::from_iter(rows) }),
+    )
 }
 
 /// The check with only that fault.
-pub(crate) fn command(check: &CheckResult, row: &StorageRow, invocation: &Invocation) -> String {
-    invocation.command("check", row.plan.as_ref().unwrap_or(check.plan()), &[])
+pub(crate) fn command(row: &StorageRow, invocation: &Invocation) -> String {
+    invocation.command("check", &row.plan, &[])
 }
 
-fn first_row(check: &CheckResult, is_wanted: impl Fn(Cell) -> bool) -> Option<&StorageRow> {
-    let answer = check
-        .storage_answer()
-        .filter(|_| check.conclusion() == Conclusion::Holds)?;
-    answer.rows.iter().find(|row| is_wanted(row.as_it_is))
+fn rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
+    (check.storage_answer().into_iter()).flat_map(|answer| &answer.rows)
 }
 
-/// For a pass, the first row with a harm, and "it pays twice with a crashed holder".
+/// The first row with a harm, and "it pays twice if the holder crashes".
+pub(crate) fn first_harm(check: &CheckResult) -> Option<(&StorageRow, String)> {
+    let row = rows(check).find(|row| matches!(row.as_it_is, Cell::Violates(_)))?;
+    let harm = cell(check, row.as_it_is);
+    Some((row, format!("it {harm} {}", condition(row))))
+}
+
+/// The same, only for a pass.
 pub(crate) fn caution(check: &CheckResult) -> Option<(&StorageRow, String)> {
-    let row = first_row(check, |cell| matches!(cell, Cell::Violates(_)))?;
-    let (harm, fault) = (cell(check, row.as_it_is), fault(check, row).to_lowercase());
-    Some((row, format!("it {harm} with {fault}")))
+    first_harm(check).filter(|_| check.conclusion() == Conclusion::Holds)
 }
 
-/// For a pass, the first row that is undecided, and "a late request".
-pub(crate) fn doubt(check: &CheckResult) -> Option<(&StorageRow, String)> {
-    let row = first_row(check, |cell| cell == Cell::Undecided)?;
-    Some((row, fault(check, row).to_lowercase()))
+/// The rows that only their own commands can answer.
+pub(crate) fn open_rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
+    rows(check).filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error))
+}
+
+/// "if a write arrives late", for the first of those.
+pub(crate) fn doubt(check: &CheckResult) -> Option<String> {
+    open_rows(check).next().map(condition)
 }
