@@ -60,6 +60,7 @@ mod short_form_faults;
 mod shrinking;
 mod stateright;
 mod storage;
+mod storage_rows;
 mod study_guide;
 mod sweep;
 #[cfg(target_os = "linux")]

@@ -247,6 +247,9 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
                     }
                 };
                 assert!(is_right, "{command}\n{report}{error}");
+                if *rule == "off" && passing.is_some() {
+                    super::storage_rows::assert_defaults(lock, storage, &output);
+                }
                 if code == 0 && report.contains("whatever the lock does") {
                     let harm = if storage == "api" {
                         "duplicate-effect"
@@ -296,11 +299,12 @@ fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
         &output,
         0,
         &[
-            "BUT it pays twice with a crashed holder",
+            "BUT it pays twice if the holder crashes",
             "--set 'only-fault=crash'",
+            "An idempotency key is assumed not to have expired.",
         ],
     );
-    assert!(stdout(&output).lines().count() <= 30);
+    assert!(stdout(&output).lines().count() <= 36);
     shows(
         &run(&format!("{command} --format github")),
         0,
@@ -311,7 +315,7 @@ fn a_pass_that_one_fault_breaks_says_so_and_its_command_shows_the_harm() {
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
-        &["carried out twice", "A pause of up to 2 s safe"],
+        &["carried out twice", "The holder pauses for up to 2 s safe"],
     );
     assert!(
         ["outside-call", "(line", "succeeds"]
@@ -333,7 +337,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         (
             "lease --storage s3 --set only-fault=lost-answer --fencing if-match",
             0,
-            "safe within the bounds",
+            "safe whatever the lock does",
         ),
         (
             "lease --clients 1 --set only-fault=late-request --property duplicate-effect",
@@ -343,7 +347,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         (
             "lease --set pause=0s",
             0,
-            "BUT it loses an update with a pause of any length",
+            "BUT it loses an update if the holder pauses",
         ),
         ("lease --set work=45s", 1, "For the lock: `--set ttl="),
         (
@@ -366,7 +370,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         (
             "postgres-locks --storage sql --set pooled=true --fencing cas",
             1,
-            "pg_advisory_xact_lock",
+            "`pg_advisory_xact_lock`. If the data is in the same database, read and write in that transaction",
         ),
         (
             "postgres-locks --variant select-for-update --set idle-timeout=4",

@@ -19,6 +19,9 @@ use fencepost_semantics::property::{Property, PropertyId};
 use crate::clients::ClientFamily;
 use crate::search::{Method, Query, QueryExt};
 
+/// After the proof of a row without the lock, a search of this size shows whether the work ever runs.
+const TO_SHOW_WORK: usize = 20_000;
+
 /// What to check in one variant with its overrides.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -115,9 +118,12 @@ impl CheckPlan {
                 .filter(|check| is_meant(check.id(&query.model.program)))
         };
         let end = self.early_end.as_ref();
+        let shows_only_work =
+            self.properties.is_empty() && storage_faults(&self.model).only.is_some();
         Demand {
             decisive: checks(&|id| end.is_some_and(|end| end.decisive.contains(&id))),
             states_after_failure: end.map_or(0, |end| end.states),
+            states_left: shows_only_work.then_some(TO_SHOW_WORK),
             optional: checks(&|id| !self.asked_by_name && !self.expected.contains(&id)),
             ..Demand::default()
         }

@@ -7,7 +7,6 @@ use fencepost_loader::{
     CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, storage_faults, storage_of,
     work_alone,
 };
-use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
@@ -58,7 +57,7 @@ pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
 }
 
 pub(crate) fn is_proof(alone: &CheckResult) -> bool {
-    alone.error.is_none() && alone.rows().all(|row| row.verdict == Verdict::Proved)
+    alone.error.is_none() && alone.rows().all(|row| row.verdict.is_proof())
 }
 
 /// Adds the proofs to the result of the other properties.

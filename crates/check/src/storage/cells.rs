@@ -21,6 +21,9 @@ const NO_DELAY: &str = "storage-delay=0";
 /// no write can then overtake the same client's last.
 const ONE_IN_FLIGHT: &str = "network.store.under-way=1";
 
+/// A brief try gets the states of one among so many attempts.
+const BRIEF_ATTEMPTS: usize = 8;
+
 /// The checks under one fault.
 pub(super) struct Cells<'a> {
     pub session: &'a mut Session,
@@ -101,7 +104,7 @@ impl<'a> Cells<'a> {
             None if is_absent => Cell::NotModelled,
             None => Cell::Error,
             Some(plan) if fault == SingleFault::LateRequest => self.late_request(plan, settings),
-            Some(plan) => self.decide(plan, settings, &[], &harms(&plan.model)),
+            Some(plan) => self.decide(plan, settings, &harms(&plan.model)),
         };
         let unloaded = || {
             let mut plan = self.base.clone();
@@ -120,18 +123,24 @@ impl<'a> Cells<'a> {
 
     /// The worst harm goes first, because a search for all would end at a repeated write.
     fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
-        let (all, restrictions) = (harms(&plan.model), [ONE_IN_FLIGHT.to_owned()]);
+        let (all, shortest) = (harms(&plan.model), shortest_delays(plan));
         let (worst, others) = all.split_at(all.len().min(1));
-        if let Some(mut probe) = self.load(settings, &restrictions)
-            && let harm @ Cell::Violates(_) =
-                self.decide(&mut probe, settings, &restrictions, worst)
-        {
-            *plan = probe;
-            return harm;
+        // The shorter command is worth a brief try, but the shortest delays need far fewer states.
+        let brief = (!shortest.is_empty()).then_some((&[][..], BRIEF_ATTEMPTS));
+        for (delays, attempts) in brief.into_iter().chain([(&shortest[..], 1)]) {
+            let purpose = Purpose::Fault(self.only());
+            if let Some(probe) =
+                self.load(settings, &[&[ONE_IN_FLIGHT.to_owned()], delays].concat())
+                && let harm @ Cell::Violates(_) =
+                    check(self.session, &probe, worst, purpose, attempts)
+            {
+                *plan = probe;
+                return harm;
+            }
         }
-        match self.decide(plan, settings, &[], worst) {
+        match self.decide(plan, settings, worst) {
             first @ (Cell::Holds | Cell::Undecided) if !others.is_empty() => {
-                match self.decide(plan, settings, &[], others) {
+                match self.decide(plan, settings, others) {
                     Cell::Holds => first,
                     second => second,
                 }
@@ -141,19 +150,13 @@ impl<'a> Cells<'a> {
     }
 
     /// If only the shortest delays show a harm, their plan replaces this one.
-    fn decide(
-        &mut self,
-        plan: &mut CheckPlan,
-        settings: &[String],
-        restrictions: &[String],
-        harms: &[PropertyId],
-    ) -> Cell {
+    fn decide(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
         let (shortest, purpose) = (shortest_delays(plan), Purpose::Fault(self.only()));
         let attempts = if shortest.is_empty() { 1 } else { 2 };
         let cell = check(self.session, plan, harms, purpose.clone(), attempts);
         if cell == Cell::Undecided
             && attempts > 1
-            && let Some(smaller) = self.load(settings, &[restrictions, &shortest].concat())
+            && let Some(smaller) = self.load(settings, &shortest)
             && let harm @ Cell::Violates(_) =
                 check(self.session, &smaller, harms, purpose, attempts)
         {

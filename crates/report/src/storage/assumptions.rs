@@ -19,7 +19,7 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
         "before"
     };
     let job = if storage_of(model) == Some(Storage::Api) {
-        format!("finds that it is open,{works} calls the service, and records that")
+        format!("that is not recorded as done{works} calls the service, and records that")
     } else {
         format!("reads,{works} and commits")
     };

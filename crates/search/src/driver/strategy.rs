@@ -72,7 +72,7 @@ impl Strategy {
             return board
                 .searches
                 .is_empty()
-                .then(|| bare(programs.narrowest, None));
+                .then(|| bare(programs.narrowest, self.demand.states_left));
         }
         let needs = all
             .iter()

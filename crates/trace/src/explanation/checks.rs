@@ -92,7 +92,12 @@ fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact>
 
 /// How the operation that a step executes decides, or that it has no test.
 fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
-    let text = match Test::of_request(context, position) {
+    // The library's other tests only keep track of jobs.
+    let store = fencepost_language::library_work::storage(context.program);
+    let is_of_library =
+        (context.executed(position).iter()).any(|known| Some(known.call.service) == store);
+    let test = Test::of_request(context, position);
+    let text = match test.filter(|test| test.can_refuse() || !is_of_library) {
         Some(test) => answer(context, test)?,
         None if context.operation(position)?.waits
             || !context.all_answer(position, Response::Yes) =>

@@ -1,0 +1,214 @@
+//! The table of `--storage`: its rows, their commands, and what it assumes.
+
+use std::process::Output;
+
+use serde_json::Value;
+
+use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
+
+const LABELS: [&str; 7] = [
+    "No fault",
+    "The holder pauses",
+    "The holder crashes",
+    "It is cut off from the lock",
+    "The lock service restarts",
+    "A write arrives late",
+    "The answer to a write is lost",
+];
+
+/// The first column for `sql` and `s3`, by the letters of [`column`].
+const DEFAULTS: [(&str, &str); 16] = [
+    ("chubby", ".L.L.L2"),
+    ("consul", ".L.L.L2"),
+    ("dynamodb-lock-client", ".L.L-L2"),
+    ("etcd-election", ".L.L-L2"),
+    ("etcd-mutex", ".L.L-L2"),
+    ("hazelcast-fenced-lock", ".L.LLL2"),
+    ("kubernetes-lease", ".L..-L2"),
+    ("lease", ".L..-L2"),
+    ("postgres-locks", "..L.LL2"),
+    ("redis-failover", ".L?.LL2"),
+    ("redis-raft", ".L...L2"),
+    ("redis-single", ".L..LL2"),
+    ("redisson", ".L.LLL2"),
+    ("redlock", ".L??LL2"),
+    ("shedlock", ".L..-L2"),
+    ("zookeeper", ".L.L-L2"),
+];
+
+/// A lease in ticks, with the library's work.
+const OWN_MODEL: &str = "format = 9\nname = 'm'\n[storage]\n\
+    [service.lock]\nuse = 'library/lock'\nttl = 9\n\
+    [service.store]\nuse = 'library/sql'\nfencing = 'off'\n\
+    [client.app]\ncopies = 1\ncode = '''\nloop\n  wait any\n  take: want\n  retry lock.acquire\n  \
+    hold\n  work-on-storage\n  free: drop\n  lock.release\n'''\n";
+
+/// A letter for each cell of "As it is".
+fn column(output: &Output) -> String {
+    let text = stdout(output);
+    let rows = text.lines().skip_while(|line| !line.contains("As it is"));
+    let rows = rows.skip(1).take_while(|line| !line.is_empty());
+    let labels = LABELS.into_iter().chain(["The configured faults"]);
+    let letter = |(row, label): (&str, &str)| {
+        assert!(row.starts_with(label), "{text}");
+        let mut cells = row.split("  ").filter(|cell| !cell.is_empty());
+        match cells.nth(1).unwrap().trim() {
+            "safe" => '.',
+            "loses an update" => 'L',
+            "writes twice" | "pays twice" => '2',
+            "undecided" => '?',
+            "not modelled" => '-',
+            "error" => 'E',
+            other => panic!("{other}"),
+        }
+    };
+    rows.zip(labels).map(letter).collect()
+}
+
+/// For a lock of the catalogue without a rule. An undecided row needs its command.
+pub(super) fn assert_defaults(lock: &str, storage: &str, output: &Output) {
+    let (found, text) = (column(output), stdout(output));
+    if storage != "api" {
+        assert!(DEFAULTS.contains(&(lock, &found)), "{text}");
+    }
+    let commands = text.matches("--set 'only-fault=").count();
+    assert_eq!(found.matches('?').count(), commands, "{text}");
+}
+
+#[test]
+fn a_lease_has_a_restart_only_if_it_forgets() {
+    let output = run("check lease --storage sql");
+    assert_defaults("lease", "sql", &output);
+    let assumed =
+        "A job reads, works for up to 5 s (`work`), and commits before it unlocks (`unlock`).";
+    shows(&output, 1, &[assumed]);
+    let refused = run("check lease --set only-fault=restart");
+    shows(&refused, 2, &["needs `forgetful=true`"]);
+    let forgetful = run("check lease --set forgetful=true");
+    assert_eq!(column(&forgetful), ".L..LL2");
+    assert!(!stdout(&forgetful).contains("warning"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_command_of_a_row_gives_its_answer() {
+    let report = stdout(&run("check postgres-locks --storage sql --format json"));
+    let (_, rest) = report.split_once("\"single_faults\":").unwrap();
+    let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();
+    let table = values.next().unwrap().unwrap();
+    for row in table["rows"].as_array().unwrap() {
+        let command = row["command"].as_str().unwrap().replace('\'', "");
+        let command = command.split_once(' ').unwrap().1;
+        let (code, answer) = match row["as_it_is"].as_str().unwrap() {
+            "safe" => (0, "PASSED"),
+            "loses an update" => (1, "lost updates can happen"),
+            _ => (1, "FAILED duplicate-effect"),
+        };
+        shows(&run(command), code, &[answer]);
+    }
+    // Progress stops under these faults, and Redlock is too large to search.
+    for row in [
+        "postgres-locks --set only-fault=crash",
+        "redlock --set only-fault=late-request",
+    ] {
+        let output = run(&format!("check {row} --storage sql --fencing cas"));
+        shows(&output, 0, &["The data is safe whatever the lock does"]);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn lost_renewals_can_still_be_checked_alone() {
+    let output = run("check redisson --storage sql --set only-fault=lost-renewals");
+    shows(&output, 1, &["lost requests (redis.renew)"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn faults_that_do_harm_only_together_get_a_row() {
+    let output = run("check kubernetes-lease --storage sql --set pause=2s --set stopping=2s");
+    assert_eq!(column(&output), "....-L2L");
+    shows(
+        &output,
+        1,
+        &[
+            "it can go on after losing its lock (`stopping=2s`)",
+            "The configured faults loses an update safe",
+            "`--set stopping=0` (checked against `lost-update`)",
+        ],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_token_keeps_out_a_late_write_of_any_recorded_job() {
+    let output = run("check kubernetes-lease --storage sql --fencing reads");
+    assert_eq!(column(&output), "....-..");
+    shows(
+        &output,
+        0,
+        &["it stops when its lock is in doubt (`stopping=0`)"],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_setting_that_breaks_the_lock_is_its_fix() {
+    let output = run(
+        "check redis-single --storage sql --set ttl=10s --set work=15s --set pause=0 \
+         --set compare=false --property foreign-release",
+    );
+    shows(
+        &output,
+        1,
+        &[
+            "`--set compare=true` (checked against `foreign-release`)",
+            "The data is not safe: it loses an update without any fault.",
+        ],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn unlocking_before_the_commit_needs_no_fault() {
+    let early = "check redisson --set unlock=before-commit --set pause=0 --storage";
+    let fix = "Commit before you unlock: `--set unlock=after-commit` (checked";
+    for (storage, harm) in [("sql", "loses an update"), ("api", "pays twice")] {
+        let row = format!("No fault {harm} safe");
+        shows(&run(&format!("{early} {storage}")), 1, &[&row, fix]);
+    }
+    // The whole model agrees with the proof without the lock.
+    let whole = run(&format!("{early} sql --fencing cas --property lost-update"));
+    shows(&whole, 0, &["safe within the bounds"]);
+}
+
+#[test]
+fn unlock_needs_one_of_its_values_and_the_work_of_the_library() {
+    let output = run("check lease --set unlock=early");
+    shows(&output, 2, &["after-commit", "before-commit"]);
+    let own = OWN_MODEL.replace("work-on-storage", "r: v = store.read\n  w: store.write(v)");
+    let output = check_text(&own, &["--set", "unlock=before-commit"]);
+    shows(&output, 2, &["does not call `work-on-storage`"]);
+}
+
+#[test]
+fn a_lost_answer_changes_no_signature() {
+    let calls = "work-on-storage\n  r: v = store.read\n  w: store.write(v)";
+    let text = OWN_MODEL.replace("work-on-storage", calls);
+    let directory = directory_with(&[("m.toml", &text)]);
+    for (rule, code) in [("off", 1), ("cas", 0)] {
+        let line = format!("check m.toml --fencing {rule} --set only-fault=lost-answer");
+        let output = run_in(&directory, &line);
+        shows(&output, code, &["A write takes no time (`storage-delay`)."]);
+        assert!(!column(&output).contains('E'));
+    }
+}
+
+#[test]
+fn a_row_that_does_not_load_says_so() {
+    let handler = "  lock.release\non restart\n  lock.release within 2\n'''";
+    let text = OWN_MODEL.replace("  lock.release\n'''", handler);
+    let row = ["It is cut off from the lock error", "'only-fault=cut-off'"];
+    shows(&check_text(&text, &[]), 0, &row);
+    shows(&check_text(&text, &["--set", "only-fault=cut-off"]), 2, &[]);
+}
