@@ -206,9 +206,9 @@ fn a_lost_answer_changes_no_signature() {
 
 #[test]
 fn a_row_that_does_not_load_says_so() {
-    let handler = "  lock.release\non restart\n  lock.release within 2\n'''";
-    let text = OWN_MODEL.replace("  lock.release\n'''", handler);
-    let row = ["It is cut off from the lock error", "'only-fault=cut-off'"];
+    let text = OWN_MODEL.replace("[storage]", "[storage]\nrestart = 'lock.evict'");
+    let row = ["The lock service restarts error", "'only-fault=restart'"];
     shows(&check_text(&text, &[]), 0, &row);
-    shows(&check_text(&text, &["--set", "only-fault=cut-off"]), 2, &[]);
+    let output = check_text(&text, &["--set", "only-fault=restart"]);
+    shows(&output, 2, &["evict"]);
 }

@@ -19,11 +19,17 @@ enum Agreement {
     Undecided,
 }
 
-fn compare(seed: u64, departure: Option<Departure>) -> Result<Agreement, String> {
+fn compare(
+    seed: u64,
+    departure: Option<Departure>,
+    settings: &[(&str, &str)],
+) -> Result<Agreement, String> {
     let text = random::text(seed, departure);
-    let failure = |reason: String| format!("{departure:?}: {reason}\n{text}");
+    let failure = |reason: String| format!("{departure:?} {settings:?}: {reason}\n{text}");
     let checker = || {
         let checker = Checker::from_toml("model.toml", &text)?;
+        let checker =
+            (settings.iter()).fold(checker, |checker, (key, value)| checker.set(key, value));
         Ok(checker.threads(1).max_states(MAX_STATES))
     };
     let run = |harms: &[Property]| {
@@ -69,11 +75,23 @@ fn compare(seed: u64, departure: Option<Departure>) -> Result<Agreement, String>
 #[test]
 #[ignore = "slow"]
 fn the_full_search_confirms_the_proof_without_the_lock() {
-    let results = each_seed(seeds(4, 120), |seed| compare(seed, None));
+    let results = each_seed(seeds(4, 120), |seed| compare(seed, None, &[]));
     let confirmed = results
         .iter()
         .filter(|result| **result == Agreement::SafeWhateverTheLockDoes);
     assert!(2 * confirmed.count() >= results.len(), "{results:?}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_proof_without_the_lock_covers_a_late_commit_and_the_rows() {
+    let early = [("unlock", "before-commit"), ("storage-timeout", "2")];
+    let crash = [("only-fault", "crash"), ("storage-delay", "1")];
+    for settings in [&early[..], &crash, &[("only-fault", "lost-answer")]] {
+        let results = each_seed(seeds(2, 30), |seed| compare(seed, None, settings));
+        let is_confirmed = results.contains(&Agreement::SafeWhateverTheLockDoes);
+        assert!(is_confirmed, "{settings:?}: {results:?}");
+    }
 }
 
 /// Each seed draws models until the departure has done its harm, or has been compared if none is known.
@@ -84,7 +102,7 @@ fn a_departure_from_the_work_alone_hides_no_violation() {
     for departure in Departure::ALL {
         each_seed(seeds(1, 8), |seed| {
             for draw in 0..DRAWS {
-                match compare(seed * DRAWS + draw, Some(departure))? {
+                match compare(seed * DRAWS + draw, Some(departure), &[])? {
                     Agreement::Violated => return Ok(()),
                     Agreement::Undecided => {}
                     _ if departure.can_harm() => {}
