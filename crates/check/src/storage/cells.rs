@@ -104,6 +104,7 @@ impl<'a> Cells<'a> {
             None if is_absent => Cell::NotModelled,
             None => Cell::Error,
             Some(plan) if fault == SingleFault::LateRequest => self.late_request(plan, settings),
+            Some(plan) if fault == SingleFault::CutOff => self.cut_off(plan, settings),
             Some(plan) => self.decide(plan, settings, &harms(&plan.model)),
         };
         let unloaded = || {
@@ -121,16 +122,35 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// The worst harm goes first, because a search for all would end at a repeated write.
+    /// Lost renewals are a part of this fault, and show most of its harms in far fewer states.
+    fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
+        let (renewals, all) = (
+            format!("{}=lost-renewals", SingleFault::KEY),
+            harms(&plan.model),
+        );
+        if let Some(probe) = self.load(settings, std::slice::from_ref(&renewals))
+            && let harm @ Cell::Violates(_) =
+                check(self.session, &probe, &all, Purpose::Fault(renewals), 2)
+        {
+            return harm;
+        }
+        self.decide(plan, settings, &all)
+    }
+
+    /// The worst harm goes first, because a search for all would end at a repeated write. Each probe has
+    /// only some of the executions, and the one with the plainest counterexample comes first.
     fn late_request(&mut self, plan: &mut CheckPlan, settings: &[String]) -> Cell {
         let (all, shortest) = (harms(&plan.model), shortest_delays(plan));
         let (worst, others) = all.split_at(all.len().min(1));
-        // The shorter command is worth a brief try, but the shortest delays need far fewer states.
-        let brief = (!shortest.is_empty()).then_some((&[][..], BRIEF_ATTEMPTS));
-        for (delays, attempts) in brief.into_iter().chain([(&shortest[..], 1)]) {
+        let one = vec![ONE_IN_FLIGHT.to_owned()];
+        let probes = [
+            (one.clone(), BRIEF_ATTEMPTS),
+            (Vec::from_iter(fixed_late_delay(plan)), BRIEF_ATTEMPTS),
+            ([one, shortest].concat(), 1),
+        ];
+        for (restrictions, attempts) in probes {
             let purpose = Purpose::Fault(self.only());
-            if let Some(probe) =
-                self.load(settings, &[&[ONE_IN_FLIGHT.to_owned()], delays].concat())
+            if let Some(probe) = self.load(settings, &restrictions)
                 && let harm @ Cell::Violates(_) =
                     check(self.session, &probe, worst, purpose, attempts)
             {
@@ -195,6 +215,16 @@ pub(super) fn check(
         None if check.rows().all(|row| has(row, Assessment::Holds)) => Cell::Holds,
         None => Cell::Undecided,
     }
+}
+
+/// The setting with which each message of the storage takes twice its timeout, and so outlasts most leases.
+fn fixed_late_delay(plan: &CheckPlan) -> Option<String> {
+    let timeout = &work_of(&plan.model)?.timeout;
+    let delay = match duration::parse(timeout) {
+        Ok(nanos) => duration::literal(nanos.saturating_mul(2)),
+        Err(_) => (2 * u32::from(timeout.parse::<u16>().ok()?)).to_string(),
+    };
+    Some(format!("network.store.delay={delay}"))
 }
 
 /// The settings that fix each of the lock's ranges of delays at its minimum, which only removes executions.
