@@ -89,20 +89,21 @@ impl<'a> Cells<'a> {
         (own, options.flat_map(|set| Override::parse(set)).collect())
     }
 
-    /// If the settings are known to be safe, the row only needs its plan.
+    /// If its cell is `known`, the row only needs its plan.
     pub(super) fn row(
         &mut self,
         fault: SingleFault,
         settings: &[String],
-        is_safe: bool,
+        known: Option<Cell>,
     ) -> StorageRow {
         let mut plan = self.load(settings, &[]);
         let is_absent =
             fault == SingleFault::Restart && !storage_faults(&self.base.model).has_restart;
         let as_it_is = match &mut plan {
-            _ if is_safe => Cell::Holds,
+            _ if known == Some(Cell::Holds) => Cell::Holds,
             None if is_absent => Cell::NotModelled,
             None => Cell::Error,
+            Some(_) if known.is_some() => known.unwrap_or_default(),
             Some(plan) if fault == SingleFault::LateRequest => self.late_request(plan, settings),
             Some(plan) if fault == SingleFault::CutOff => self.cut_off(plan, settings),
             Some(plan) => self.decide(plan, settings, &harms(&plan.model)),

@@ -46,6 +46,16 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let with_rule = Vec::from_iter(rule.map(|rule| format!("{FENCING}={rule}")));
     let is_safe = Cells::without_fault(session, base).needs_no_lock(&[]);
 
+    // An early unlock needs no fault, and multiplies the states of every other row.
+    let unlocks_early = work_of(&base.model).is_some_and(|work| work.unlocks_early);
+    let known = if is_safe {
+        Some(Cell::Holds)
+    } else {
+        let mut cells = Cells::without_fault(session, base);
+        let first = unlocks_early.then(|| cells.row(SingleFault::None, &[], None).as_it_is);
+        first.filter(|cell| matches!(cell, Cell::Violates(_)))
+    };
+
     // The proof of the rule and the fix go first, so that a timeout cannot lose them to a costly cell.
     let (mut answer, mut advice, mut is_safe_with_rule) =
         (StorageAnswer::default(), Advice::default(), false);
@@ -62,7 +72,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
             None
         }),
     ];
-    tasks.extend(column(&[], is_safe));
+    tasks.extend(column(&[], known));
     let mut rows = Vec::from_iter(session.side_by_side(base, tasks).into_iter().flatten());
 
     // What happens without a fault can happen with one.
@@ -77,7 +87,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         together.is_some() || (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
     answer.rule = rule.filter(|_| has_harm);
     if let Some(rule) = answer.rule {
-        let tasks = column(&with_rule, false).filter(|_| !is_safe_with_rule);
+        let tasks = column(&with_rule, None).filter(|_| !is_safe_with_rule);
         let mut fixed = session
             .side_by_side(base, tasks.collect())
             .into_iter()
@@ -106,7 +116,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
 /// A task for each row.
 fn column(
     settings: &[String],
-    is_safe: bool,
+    known: Option<Cell>,
 ) -> impl Iterator<Item = Task<'_, Option<StorageRow>>> {
     SingleFault::ROWS
         .into_iter()
@@ -117,7 +127,7 @@ fn column(
                     base,
                     fault: word,
                 };
-                Some(cells.row(fault, settings, is_safe))
+                Some(cells.row(fault, settings, known))
             })
         })
 }
