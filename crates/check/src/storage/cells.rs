@@ -8,7 +8,6 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
-use super::restore;
 use crate::advice::Assessment;
 use crate::derived::{DerivedCheck, limits};
 use crate::plan::{CheckPlan, CheckPlanExt};
@@ -67,12 +66,14 @@ impl<'a> Cells<'a> {
         ) == Cell::Holds
     }
 
-    /// Whether the lock works, and else the first options with which it does.
-    pub(super) fn lock_and_repair(&mut self) -> (Cell, Vec<Override>) {
+    /// Whether the lock works, and else the first options with which it does. The `originals`, which undo
+    /// the user's options, come after the model's own repairs.
+    pub(super) fn lock_and_repair(
+        &mut self,
+        originals: impl Iterator<Item = String>,
+    ) -> (Cell, Vec<Override>) {
         let stated = work_of(&self.base.model).map_or(&[][..], |work| &work.repairs);
-        let originals = restore::originals(self.base).into_iter();
-        let mut repairs =
-            (stated.iter().cloned()).chain(originals.map(|known| vec![known.setting]));
+        let mut repairs = (stated.iter().cloned()).chain(originals.map(|setting| vec![setting]));
         let mut lock = |settings: &[String]| {
             let unfenced = self.load(&[settings, &[format!("{FENCING}=off")]].concat(), &[]);
             let properties = [HARMS, [Property::BeliefOverlap, Property::StuckLock]];

@@ -66,7 +66,11 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
             None
         }),
         Box::new(|session, base| {
-            (answer.lock, answer.repair) = Cells::without_fault(session, base).lock_and_repair();
+            let originals = restore::originals(base)
+                .into_iter()
+                .map(|known| known.setting);
+            (answer.lock, answer.repair) =
+                Cells::without_fault(session, base).lock_and_repair(originals);
             advice = fix::of_configuration(check, &answer.repair, &base.meter, session);
             answer.restored = restore::restored(check, &answer.repair, base, session);
             None
