@@ -11,9 +11,9 @@ use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::short::shape::{Arrival, Short};
-use super::storage::StorageFaults;
 use super::storage::kinds::Storage;
 use super::storage::procedure::Delivery;
+use super::storage::single_fault::StorageFaults;
 use super::storage::work::Stopping;
 use super::warning::Warning;
 

@@ -12,7 +12,8 @@ use fencepost_language::library_work;
 use fencepost_language::program::{Instruction, ThreadId, service_codes};
 
 use super::kinds::needs_token;
-use super::procedure::{Delivery, INTERNAL_NAMES, LATE_MESSAGES, names};
+use super::procedure::{Delivery, INTERNAL_NAMES, names};
+use super::single_fault::LATE_MESSAGES;
 use super::unlock;
 use crate::Model;
 

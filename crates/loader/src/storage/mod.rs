@@ -23,6 +23,7 @@ use crate::model::Model;
 use crate::settings::derived;
 pub use kinds::Storage;
 pub(crate) use kinds::needs_token;
+pub use single_fault::StorageFaults;
 
 /// The key that `--storage` sets.
 pub const STORAGE: &str = "resource.storage";
@@ -69,15 +70,6 @@ pub(crate) fn chosen(root: &Node) -> Option<Storage> {
 #[must_use]
 pub fn storage_of(model: &Model) -> Option<Storage> {
     model.storage
-}
-
-/// What a model with a storage says about the rows of its table.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct StorageFaults {
-    /// The value of `only-fault`.
-    pub only: Option<single_fault::SingleFault>,
-    /// Whether the restart of the lock service is modelled.
-    pub has_restart: bool,
 }
 
 /// The default for a model without a storage.

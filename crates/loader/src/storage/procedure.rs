@@ -7,6 +7,7 @@ use fencepost_language::program::{Machine, Program, ServiceId};
 use fencepost_language::syntax::ast::{Code, Item};
 
 use super::kinds::Storage;
+use super::single_fault::LATE_MESSAGES;
 use crate::code::Source;
 use crate::origin::BUILT_IN;
 
@@ -140,9 +141,6 @@ pub(crate) enum Delivery {
     /// They can also be repeated or pile up, or the store can fail.
     Worse,
 }
-
-/// The messages in flight to the store for each client, if they can take any time.
-pub(crate) const LATE_MESSAGES: u8 = 2;
 
 pub(crate) fn delivery(program: &Program, store: ServiceId, timeout: &str) -> Delivery {
     let (adversary, delay) = (&program.adversary, program.network.delay(store));

@@ -4,10 +4,20 @@ use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Table, Value};
 use fencepost_document::{SpecError, duration};
 
-use super::procedure::LATE_MESSAGES;
 use super::table;
-use crate::overrides;
 use crate::settings::derived;
+
+/// The messages in flight to the store for each client, if they can take any time.
+pub(crate) const LATE_MESSAGES: u8 = 2;
+
+/// What a model with a storage says about the rows of its table.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct StorageFaults {
+    /// The value of `only-fault`.
+    pub only: Option<SingleFault>,
+    /// Whether the restart of the lock service is modelled.
+    pub has_restart: bool,
+}
 
 /// A row in the table of a check with a storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +112,7 @@ pub(crate) fn start_up_time(root: &Node) -> Option<i64> {
 /// the configured pauses for `pause`.
 pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry>, SpecError> {
     let (fault, field) = (SingleFault::of(entry)?, field(entry));
-    overrides::put(root, &["storage"], SingleFault::KEY, entry)?;
+    table::record(root, entry);
     let is_on = |node: &Node| {
         let count = node.get("count").unwrap_or(node);
         count.text() != Some("none") && count.whole() != Some(0)

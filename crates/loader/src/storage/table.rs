@@ -91,6 +91,13 @@ pub(crate) fn text<'a>(root: &'a Node, key: &str) -> Option<&'a str> {
     root.get("storage")?.get(key)?.text()
 }
 
+/// Keeps an option in the table, for the builder. A file cannot have such a key there.
+pub(crate) fn record(root: &mut Node, option: &Entry) {
+    if let Some(table) = root.get_mut("storage").and_then(Node::table_mut) {
+        table.put(option.clone());
+    }
+}
+
 /// The value of a parameter.
 pub(crate) fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Node> {
     let parameter = root.get("parameter")?.get(name)?;

@@ -5,7 +5,6 @@ use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node};
 
 use super::table;
-use crate::overrides;
 
 pub(crate) const KEY: &str = "unlock";
 const AFTER: &str = "after-commit";
@@ -25,7 +24,8 @@ pub(crate) fn apply(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
         node: &entry.node,
     };
     field.choice(&[(AFTER, ()), (BEFORE, ())])?;
-    overrides::put(root, &["storage"], KEY, entry)
+    table::record(root, entry);
+    Ok(())
 }
 
 /// Its value, if it is `before-commit`.
