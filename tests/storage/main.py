@@ -2,6 +2,7 @@
 
 Two jobs each debit one account. There is no lock, since a paused holder can act at any time: the test tries every order
 of the attempts' reads and writes, with every order of their tokens. Each debit must take effect exactly once.
+cases.py has the cases that need no such search.
 """
 
 import re
@@ -12,15 +13,16 @@ from contextlib import closing
 from dataclasses import dataclass, replace
 from itertools import islice, pairwise, permutations
 
+import cases
+import payments
 import servers
-from stores import MYSQL, OPENING_BALANCE, PAGE, POSTGRESQL, Object, Refused, Row, recipe
+from stores import LOST, MYSQL, OPENING_BALANCE, PAGE, POSTGRESQL, STUCK, TWICE, Object, Refused, Row, recipe
 
 # The attempts, each with its own connection. RETRY follows A, whose write has got no answer.
 A, B, RETRY = range(3)
 JOBS = {A: "a", B: "b", RETRY: "a"}
 # The balance tells how often each was applied.
 DEBITS = {"a": 10, "b": 1}
-LOST, TWICE, STUCK = "loses an update", "applies an update twice", "never finishes"
 
 # The rule, the text that a seeded fault removes from it, and the harm that must show.
 SQL_RULES = [("cas", None, None), ("issued", None, None), ("reads", None, None), ("on", None, LOST)]
@@ -138,14 +140,13 @@ def harm_of(store, schedule):
 
 
 def check_lone_holder(store):
-    """Neither a write of unchanged values nor a second write may be refused."""
+    """A write of unchanged values must not be refused."""
     store.reset()
     values = {"job": "a", "token": 1, "new": OPENING_BALANCE}
     list(store.read(A, values))
     list(store.write(A, values))
-    values.update(job="a/2", new=0)
-    list(store.write(A, values))
-    assert store.balance() == 0
+    list(store.read(A, values))
+    assert values["done"]
 
 
 def check(name, store, fault, expected):
@@ -165,33 +166,36 @@ def check(name, store, fault, expected):
     return has_passed
 
 
-def check_sql(server, dialect):
-    with server as connect:
-        with closing(connect()) as connection, connection.cursor() as cursor:
+def check_sql(start, dialect):
+    with start() as server:
+        with closing(server.connect()) as connection, connection.cursor() as cursor:
             cursor.execute("SELECT version()")
             print(cursor.fetchone()[0])
-        for isolation, cases in [
+        for isolation, rules in [
             ("READ COMMITTED", SQL_RULES + SQL_FAULTS),
             ("REPEATABLE READ", SQL_RULES),
             ("SERIALIZABLE", SQL_RULES),
         ]:
-            for rule, fault, expected in cases:
-                with closing(Row(connect, dialect, isolation, recipe(rule, fault))) as store:
+            for rule, fault, expected in rules:
+                with closing(Row(server.connect, dialect, isolation, recipe(rule, fault))) as store:
                     yield check(f"{dialect.name}, {isolation}, {rule}", store, fault, expected)
+        yield from cases.check_sql(server, dialect, [rule for rule, _, _ in SQL_RULES])
 
 
 def check_s3():
-    with servers.minio() as connect, closing(connect()) as client:
+    with servers.minio() as server, closing(server.connect()) as client:
         client.create_bucket(Bucket=Object.BUCKET)
         for exists, fault, expected in S3_CASES:
             store = Object(client, exists, recipe("if-match", fault))
             yield check(f"MinIO, {'existing' if exists else 'new'} object, if-match", store, fault, expected)
+        yield from cases.check_two_writes("MinIO, if-match", Object(client, True, recipe("if-match")))
 
 
 def main():
     known = {rule for rule, _, _ in SQL_RULES} | {"if-match", "idempotency-key"}
     assert set(re.findall(r"^### `(.*?)`", PAGE, re.M)) == known, "the page and the test have different rules"
-    results = [*check_sql(servers.postgresql(), POSTGRESQL), *check_sql(servers.mysql(), MYSQL), *check_s3()]
+    results = [*check_sql(servers.postgresql, POSTGRESQL), *check_sql(servers.mysql, MYSQL), *check_s3()]
+    results += payments.check()
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return 0 if all(results) else 1
 

@@ -1,4 +1,4 @@
-"""Starts scratch servers on loopback. Each context manager yields a function that connects to its server."""
+"""Starts scratch servers on loopback. Each context manager yields a `Server`."""
 
 import os
 import signal
@@ -6,12 +6,16 @@ import socket
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable
 from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import boto3
 import psycopg2
 import pymysql
+import redis
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
@@ -20,13 +24,21 @@ CREDENTIAL = "fencepost"
 NOBODY = 65534
 
 
+@dataclass
+class Server:
+    port: int
+    connect: Callable
+    # Ends the server without a clean shutdown, and starts it again on the same files.
+    restart: Callable[[], None]
+
+
 def free_port():
     with socket.create_server((HOST, 0)) as listener:
         return listener.getsockname()[1]
 
 
 @contextmanager
-def running(command, connect, *, prepare=None, stop=signal.SIGKILL, **variables):
+def running(command, port, connect, *, prepare=None, files=None, stop=signal.SIGKILL, **variables):
     """Runs `prepare` and then the server in a new directory, for which `{}` stands in both commands."""
     with tempfile.TemporaryDirectory() as directory, tempfile.TemporaryFile("w+") as log:
         environment = {"PATH": os.environ["PATH"], "HOME": directory, **variables}
@@ -34,6 +46,9 @@ def running(command, connect, *, prepare=None, stop=signal.SIGKILL, **variables)
         if os.geteuid() == 0:
             os.chown(directory, NOBODY, NOBODY)
             options |= {"user": NOBODY, "group": NOBODY}
+
+        for name, text in (files or {}).items():
+            Path(directory, name).write_text(text)
 
         def words(line):
             return [word.format(directory) for word in line.split()]
@@ -44,37 +59,82 @@ def running(command, connect, *, prepare=None, stop=signal.SIGKILL, **variables)
 
         if prepare and subprocess.run(words(prepare), timeout=300, **options).returncode:
             raise failure()
-        with subprocess.Popen(words(command), **options) as server:
-            try:
-                deadline = time.monotonic() + 120
-                while True:
-                    try:
-                        connect().close()
-                        break
-                    except (psycopg2.Error, pymysql.Error, BotoCoreError, ClientError) as error:
-                        if server.poll() is not None or time.monotonic() > deadline:
-                            raise failure() from error
-                        time.sleep(0.2)
-                yield connect
-            finally:
-                server.send_signal(stop)
+        process = subprocess.Popen(words(command), **options)
+
+        def wait_until_ready():
+            deadline = time.monotonic() + 120
+            while True:
+                try:
+                    return connect().close()
+                except (psycopg2.Error, pymysql.Error, redis.RedisError, BotoCoreError, ClientError) as error:
+                    if process.poll() is not None or time.monotonic() > deadline:
+                        raise failure() from error
+                    time.sleep(0.2)
+
+        def end():
+            process.send_signal(stop)
+            process.wait()
+
+        def restart():
+            nonlocal process
+            end()
+            process = subprocess.Popen(words(command), **options)
+            wait_until_ready()
+
+        try:
+            wait_until_ready()
+            yield Server(port, connect, restart)
+        finally:
+            end()
+
+
+def connect_to_postgresql(port, user="postgres", **options):
+    connection = psycopg2.connect(
+        host=HOST, port=port, user=user, dbname="postgres", sslmode="disable", gssencmode="disable", **options
+    )
+    connection.autocommit = True
+    return connection
 
 
 def postgresql():
     port = free_port()
     programs = max(Path("/usr/lib/postgresql").iterdir()) / "bin"
-
-    def connect():
-        connection = psycopg2.connect(host=HOST, port=port, user="postgres", dbname="postgres")
-        connection.autocommit = True
-        return connection
-
     return running(
-        f"{programs}/postgres -D data -h {HOST} -p {port} -k {{}} -F",
-        connect,
-        prepare=f"{programs}/initdb -D data -U postgres --auth trust --no-sync",
+        f"{programs}/postgres -D data -h {HOST} -p {port} -k {{}} -F -N 300",
+        port,
+        partial(connect_to_postgresql, port),
+        prepare=f"{programs}/initdb -D data -U postgres --auth trust --no-sync -E UTF8",
         stop=signal.SIGQUIT,
     )
+
+
+def pgbouncer(database, user, size):
+    """A pool of `size` connections, each of which is lent for one transaction at a time."""
+    port = free_port()
+    settings = f"""
+[databases]
+postgres = host={HOST} port={database.port} user={user}
+[pgbouncer]
+listen_addr = {HOST}
+listen_port = {port}
+unix_socket_dir =
+auth_type = any
+pool_mode = transaction
+default_pool_size = {size}
+"""
+    return running("pgbouncer settings", port, partial(connect_to_postgresql, port, user), files={"settings": settings})
+
+
+def redis_server():
+    """With the default persistence."""
+    port = free_port()
+
+    def connect():
+        client = redis.Redis(HOST, port, retry=None)
+        client.ping()
+        return client
+
+    return running(f"redis-server --bind {HOST} --port {port}", port, connect)
 
 
 def mysql():
@@ -89,6 +149,7 @@ def mysql():
 
     return running(
         f"{program} --bind-address={HOST} --port={port} --socket={{}}/socket --mysqlx=off",
+        port,
         connect,
         prepare=f"{program} --initialize-insecure",
     )
@@ -114,6 +175,7 @@ def minio():
 
     return running(
         f"minio server data --address {HOST}:{port} --certs-dir certs",
+        port,
         connect,
         MINIO_ROOT_USER=CREDENTIAL,
         MINIO_ROOT_PASSWORD=CREDENTIAL,

@@ -15,6 +15,7 @@ from botocore.exceptions import ClientError
 PAGE = (Path(__file__).parents[2] / "docs/reference/storage-rules.md").read_text()
 OPENING_BALANCE = 100
 PARAMETER = re.compile(r":([a-z]+)")
+LOST, TWICE, STUCK = "loses an update", "writes twice", "never finishes"
 
 
 class Refused(Exception):
@@ -22,8 +23,9 @@ class Refused(Exception):
 
 
 def recipe(heading, fault=None):
-    """The parts of the code block below a heading, by their comments. A fault is a pattern of text to remove."""
-    code = re.search(rf"^#+ `?{heading}\b.*?^```\w+\n(.*?)^```", PAGE, re.M | re.S)[1]
+    """The parts of the code below a heading, by their comments. A fault is a pattern of text to remove."""
+    section = re.search(rf"^#+ `?{heading}\b(.*?)^##", PAGE, re.M | re.S)[1]
+    code = "".join(re.findall(r"^```\w+\n(.*?)^```", section, re.M | re.S))
     if fault:
         code, count = re.subn(fault, "", code)
         assert count, f"{heading} has no {fault}"
@@ -54,8 +56,40 @@ MYSQL = Dialect(
 )
 
 
+def execute(cursor, dialect, code, values):
+    """Runs the statements, and yields each one afterwards."""
+    for statement, if_no_row in re.findall(r"\s*([^;]+);(?: +-- no row: (.*))?", code):
+        try:
+            cursor.execute(PARAMETER.sub(r"%(\1)s", statement), {"id": 1, **values})
+        except cursor.connection.Error as error:
+            if not dialect.is_refusal(error):
+                raise
+            cursor.execute("ROLLBACK")
+            raise Refused from error
+        if if_no_row and cursor.rowcount == 0:
+            cursor.execute(if_no_row)
+            raise Refused
+        if cursor.description:
+            values.update(zip((column[0] for column in cursor.description), cursor.fetchone(), strict=True))
+        yield statement
+
+
+def timeout_of(seconds):
+    """The parameters of a connection's second timeout."""
+    return {"seconds": seconds, "milliseconds": seconds * 1000}
+
+
+def report(name, found, expected):
+    """Prints and returns whether the harm that was found, if any, is the expected one."""
+    has_passed = found == expected
+    print(f"{'ok' if has_passed else 'FAILED':6} {name}: {found or 'safe'}", flush=True)
+    if not has_passed:
+        print(f"       expected: {expected or 'safe'}")
+    return has_passed
+
+
 class Row:
-    def __init__(self, connect, dialect, isolation, parts):
+    def __init__(self, connect, dialect, isolation, parts, timeout=60):
         self.dialect, self.parts = dialect, recipe("A row in SQL") | parts
         self.observer, *self.cursors = (connect().cursor() for _ in range(4))
         self.observer.execute("DROP TABLE IF EXISTS accounts, done_jobs")
@@ -64,7 +98,7 @@ class Row:
             list(self.run(self.observer, part, {}))
         for cursor in self.cursors:
             cursor.execute(f"{dialect.set_isolation} {isolation}")
-            list(self.run(cursor, f"{dialect.name}, each connection", {}))
+            list(self.run(cursor, f"{dialect.name}, each connection", timeout_of(timeout)))
 
     def close(self):
         for cursor in (self.observer, *self.cursors):
@@ -76,20 +110,7 @@ class Row:
         self.observer.execute("INSERT INTO accounts (id, balance) VALUES (1, %s)", [OPENING_BALANCE])
 
     def run(self, cursor, part, values):
-        for statement, if_no_row in re.findall(r"([^;]+);(?: +-- no row: (.*))?", self.parts[part]):
-            try:
-                cursor.execute(PARAMETER.sub(r"%(\1)s", statement), {"id": 1, **values})
-            except cursor.connection.Error as error:
-                if not self.dialect.is_refusal(error):
-                    raise
-                cursor.execute("ROLLBACK")
-                raise Refused from error
-            if if_no_row and cursor.rowcount == 0:
-                cursor.execute(if_no_row)
-                raise Refused
-            if cursor.description:
-                values.update(zip((column[0] for column in cursor.description), cursor.fetchone(), strict=True))
-            yield
+        return execute(cursor, self.dialect, self.parts[part], values)
 
     def read(self, connection, values):
         return self.run(self.cursors[connection], "Read", values)
