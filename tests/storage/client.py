@@ -1,0 +1,130 @@
+"""A process that carries out one job under a lock: it reads a balance, and writes it back less a debit.
+
+The process stops only where the test asks it to. It learns of a fault only from its drivers.
+"""
+
+import select
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+
+import psycopg2
+import redis
+from psycopg2.extensions import POLL_OK, POLL_READ, set_wait_callback
+from servers import HOST, connect_to_postgresql
+from stores import POSTGRESQL, Refused, execute, timeout_of
+
+# In seconds. The lease and the storage's timeout are the defaults of the models.
+LEASE, STORAGE_TIMEOUT, REDIS_TIMEOUT, RETRY_DELAY = 30, 60, 5, 0.25
+# Where a client can stop, in order.
+READY, READ, UPDATED, COMMITTED, FINISHED = "ready", "read", "updated", "committed", "finished"
+DEBITS = {"a": 10, "b": 1}
+ERRORS = (Refused, psycopg2.OperationalError, psycopg2.InterfaceError, redis.RedisError)
+
+
+class RedisLock:
+    """The lock of redis-py: SET NX PX, and a script that deletes only its own value."""
+
+    def __init__(self, port, key):
+        server = redis.Redis(HOST, port, socket_timeout=REDIS_TIMEOUT, retry=None)
+        server.ping()
+        lock = server.lock(str(key), timeout=LEASE, sleep=RETRY_DELAY)
+        self.acquire, self.release = lock.acquire, lock.release
+
+
+class PostgresLock:
+    """An advisory lock of a session, on a connection of its own."""
+
+    def __init__(self, port, key):
+        self.port, self.key, self.connection = port, key, connect_to_postgresql(port)
+
+    def acquire(self):
+        if self.connection.closed:
+            self.connection = connect_to_postgresql(self.port)
+        self.connection.cursor().execute("SELECT pg_advisory_lock(%s)", [self.key])
+
+    def release(self):
+        self.connection.cursor().execute("SELECT pg_advisory_unlock(%s)", [self.key])
+
+
+@dataclass
+class Job:
+    name: str
+    lock: type[RedisLock | PostgresLock]
+    lock_port: int
+    key: int
+    storage_port: int
+    # The statements, by their comments on the page of the recipes.
+    parts: dict[str, str]
+    unlocks_early: bool
+
+
+class Client:
+    def __init__(self, job, pipe):
+        self.job, self.pipe, self.stop = job, pipe, READY
+        self.lock, self.is_holding, self.storage = job.lock(job.lock_port, job.key), False, None
+        set_wait_callback(self.wait_for_answer)
+
+    def wait_for_answer(self, connection):
+        """Gives the storage's connection a timeout, which psycopg2 lacks."""
+        timeout = STORAGE_TIMEOUT if connection is self.storage else None
+        while (state := connection.poll()) != POLL_OK:
+            reading, writing = ([connection], []) if state == POLL_READ else ([], [connection])
+            if not any(select.select(reading, writing, [], timeout)):
+                raise psycopg2.OperationalError("timeout")
+
+    def reach(self, point):
+        if point in (self.stop, FINISHED):
+            self.pipe.send(point)
+            self.stop = self.pipe.recv()
+
+    def connect(self):
+        options = f"-c search_path=run{self.job.key} -c application_name={self.job.name}"
+        self.storage = connect_to_postgresql(self.job.storage_port, options=options)
+        # The server's timeout is too long to discard a late write, so only the rule can refuse it.
+        self.execute(self.job.parts.get("PostgreSQL, each connection", ""), timeout_of(2 * STORAGE_TIMEOUT))
+
+    def execute(self, code, values):
+        list(execute(self.storage.cursor(), POSTGRESQL, code, values))
+
+    def release(self):
+        if self.is_holding:
+            self.is_holding = False
+            with suppress(*ERRORS):
+                self.lock.release()
+
+    def attempt(self):
+        self.lock.acquire()
+        self.is_holding = True
+        if self.storage.closed:
+            self.connect()
+        values = {"job": self.job.name}
+        self.execute(self.job.parts["Read"], values)
+        if values.get("done"):
+            return
+        self.reach(READ)
+        update, commit, _ = self.job.parts["Write"].rpartition("COMMIT;")
+        self.execute(update, values | {"new": values["balance"] - DEBITS[self.job.name]})
+        if self.job.unlocks_early:
+            self.release()
+        self.reach(UPDATED)
+        self.execute(commit, values)
+        self.reach(COMMITTED)
+
+    def run(self):
+        self.connect()
+        self.reach(READY)
+        while True:
+            try:
+                self.attempt()
+                break
+            except ERRORS:
+                self.storage.close()
+            finally:
+                self.release()
+            time.sleep(RETRY_DELAY)
+        self.reach(FINISHED)
+
+
+def main(job, pipe):
+    Client(job, pipe).run()
