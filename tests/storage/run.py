@@ -16,7 +16,7 @@ from stores import LOST, OPENING_BALANCE, POSTGRESQL, STUCK, TWICE, execute
 PATIENCE = 120
 # Forked processes share their memory, and the fork server has none of the test's threads and sockets.
 processes = multiprocessing.get_context("forkserver")
-processes.set_forkserver_preload(["client"])
+processes.set_forkserver_preload(["boto3", "psycopg2", "pymysql", "redis"])
 
 # The trigger tells the test which writes have been committed. No client reads its table.
 TABLES = """

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 import servers
 from client import PostgresLock, RedisLock
 from run import Run
-from schedules import EARLY_UNLOCK, RESTART, ROWS
+from schedules import EARLY_UNLOCK, RESTART, ROWS, SHORT
 from stores import LOST, STUCK, TWICE, recipe, report
 
 LOCKS = {"redis-single": (RedisLock, servers.redis_server), "postgres-locks": (PostgresLock, servers.postgresql)}
@@ -47,6 +47,7 @@ def cells(fencepost, lock, unlocks_early):
     result = subprocess.run(command, capture_output=True, text=True)
     table = re.search(r"^ +As it is.*\n(.+\n)+", result.stdout, re.M)
     assert table, f"{command} has printed no table:\n{result.stdout}{result.stderr}"
+    assert f"works for up to {SHORT} s" in result.stdout, f"the table assumes other work:\n{result.stdout}"
     (_, *columns), *rows = (re.split(" {2,}", line) for line in table[0].splitlines())
     assert columns == list(COLUMNS), f"the table and the test have different columns:\n{table[0]}"
     texts = {label.removesuffix(BOUNDED_PAUSE): rest for label, *rest in rows}
