@@ -225,7 +225,8 @@ fn a_released_lease_keeps_its_exit_code_under_each_single_fault() {
         ("crash", 0),
         ("lost-renewals", 0),
         ("late-request", 1),
-        ("lost-answer", 0),
+        // Corrected: without a rule, the retry writes twice.
+        ("lost-answer", 1),
     ] {
         expect_exit_with_sql(code, "lease", &format!("--set only-fault={fault}"));
     }
