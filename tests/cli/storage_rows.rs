@@ -26,7 +26,7 @@ const DEFAULTS: [(&str, &str); 16] = [
     ("hazelcast-fenced-lock", ".L.LLL2"),
     ("kubernetes-lease", ".L..-L2"),
     ("lease", ".L..-L2"),
-    ("postgres-locks", "..L.LL2"),
+    ("postgres-locks", "..LLLL2"),
     ("redis-failover", ".L?.LL2"),
     ("redis-raft", ".L...L2"),
     ("redis-single", ".L..LL2"),

@@ -144,7 +144,9 @@ pub(crate) fn replace_faults(root: &mut Node, entry: &Entry) -> Result<Vec<Entry
                 ["loss", "lost-answers"]
                     .map(|kind| set(&format!("network.{}.{kind}", service.key), any.clone()))
             };
-            of_lock.flat_map(both).collect()
+            let reset = table::text(root, "cut-off")
+                .map(|key| set(&format!("adversary.{key}"), Value::Whole(1)));
+            of_lock.flat_map(both).chain(reset).collect()
         }
         SingleFault::Restart => {
             let key = restart(root).map_err(|lacking| field.error(&format!("needs {lacking}")))?;
