@@ -18,10 +18,15 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
     } else {
         "before"
     };
-    let job = if storage_of(model) == Some(Storage::Api) {
-        format!("that is not recorded as done{works} calls the service, and records that")
+    let (job, retry) = if storage_of(model) == Some(Storage::Api) {
+        let job =
+            format!("that is not recorded as done{works} calls the service, and records that");
+        (job, "an error or a crash")
     } else {
-        format!("reads,{works} and commits")
+        (
+            format!("reads,{works} and commits"),
+            "an error, but not after a crash",
+        )
     };
     let stopping = work.stopping.as_ref().map_or_else(String::new, |known| {
         let does = if known.stops {
@@ -38,7 +43,7 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
         " A write takes no time (`storage-delay`)."
     };
     Some(format!(
-        "A job {job} {order} it unlocks (`unlock`). After an error it tries again{stopping}.{instant}{}",
+        "A job {job} {order} it unlocks (`unlock`). It runs again after {retry}{stopping}.{instant}{}",
         key_expiry(work, answer)
     ))
 }
