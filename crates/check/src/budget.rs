@@ -93,9 +93,9 @@ impl Budget {
         self.limits.time.is_some()
     }
 
-    /// The timeout or the interruption, once it has happened.
+    /// The limit of the user's that has been reached, or the interruption.
     pub(crate) fn end(&self) -> Option<Limit> {
-        self.limits.is_over((self.now)())
+        (self.limits.is_over((self.now)())).or(self.limits.too_many(0))
     }
 
     pub(crate) fn limits_states(&self) -> bool {

@@ -19,7 +19,7 @@ pub struct StorageAnswer {
     pub repair: Vec<Override>,
     /// The user's options that break the lock with the configured faults.
     pub restored: Vec<Restored>,
-    /// The timeout or the interruption that has ended the command's searches.
+    /// The limit or the interruption that has ended the command's searches.
     pub cut_off: Option<Limit>,
 }
 

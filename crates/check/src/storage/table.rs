@@ -57,12 +57,17 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     };
 
     // The proof of the rule and the fix go first, so that a timeout cannot lose them to a costly cell.
-    let (mut answer, mut advice, mut is_safe_with_rule) =
-        (StorageAnswer::default(), Advice::default(), false);
+    // A limit on states is too easily used up by them, so the cells go first there.
+    let cells_first = session.budget.limits_states();
+    let expects_harm = own_rule == Some("off") || session.budget.limits_time();
+    let proves_first = rule.is_some() && !is_safe && expects_harm && !cells_first;
+    let (mut answer, mut advice) = (StorageAnswer::default(), Advice::default());
     let mut tasks: Vec<Task<'_, _>> = vec![
         Box::new(|session, base| {
-            let mut cells = Cells::without_fault(session, base);
-            is_safe_with_rule = rule.is_some() && !is_safe && cells.needs_no_lock(&with_rule);
+            if proves_first {
+                // The session remembers the result.
+                Cells::without_fault(session, base).needs_no_lock(&with_rule);
+            }
             None
         }),
         Box::new(|session, base| {
@@ -76,7 +81,8 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
             None
         }),
     ];
-    tasks.extend(column(&[], known));
+    let place = if cells_first { 0 } else { tasks.len() };
+    tasks.splice(place..place, column(&[], known));
     let mut rows = Vec::from_iter(session.side_by_side(base, tasks).into_iter().flatten());
 
     // What happens without a fault can happen with one.
@@ -91,6 +97,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         together.is_some() || (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
     answer.rule = rule.filter(|_| has_harm);
     if let Some(rule) = answer.rule {
+        let is_safe_with_rule = Cells::without_fault(session, base).needs_no_lock(&with_rule);
         let tasks = column(&with_rule, None).filter(|_| !is_safe_with_rule);
         let mut fixed = session
             .side_by_side(base, tasks.collect())
