@@ -98,7 +98,7 @@ fn the_command_of_a_row_gives_its_answer() {
     let table = values.next().unwrap().unwrap();
     for row in table["rows"].as_array().unwrap() {
         let command = row["command"].as_str().unwrap().replace('\'', "");
-        let command = command.split_once(' ').unwrap().1;
+        let (_, command) = command.split_once(' ').unwrap();
         let (code, answer) = match row["as_it_is"].as_str().unwrap() {
             "safe" => (0, "PASSED"),
             "loses an update" => (1, "lost updates can happen"),
@@ -211,4 +211,60 @@ fn a_row_that_does_not_load_says_so() {
     shows(&check_text(&text, &[]), 0, &row);
     let output = check_text(&text, &["--set", "only-fault=restart"]);
     shows(&output, 2, &["evict"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_process_that_comes_back_gets_its_whole_lease_for_the_work() {
+    // The read, the work and the write take 29.8 of the lease's 30 seconds.
+    let settings =
+        "--set pause=0 --set work=28900ms --set storage-delay=300ms --set only-fault=crash";
+    shows(
+        &run(&format!("check lease --storage sql {settings}")),
+        0,
+        &["PASSED"],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_early_unlock_that_needs_a_fault_to_do_harm_is_still_offered_back() {
+    let output =
+        run("check kubernetes-lease --storage s3 --set pause=0 --set unlock=before-commit");
+    shows(
+        &output,
+        1,
+        &["Commit before you unlock: `--set unlock=after-commit`"],
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_rule_is_not_the_fix_for_work_that_stops() {
+    let output = run("check postgres-locks --variant session-lock --storage sql");
+    let text = shows(&output, 1, &["FAILED work-done"]);
+    assert!(!text.contains("--fencing cas"), "{text}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_job_that_is_sent_under_two_keys_pays_twice_in_either_order() {
+    let (by_id, by_token) = ("store.call(job)", "store.call-with-key(job, token)");
+    let also_by_id = "store.call-with-key(job, job)";
+    for (first, second, code) in [
+        (by_token, by_id, 1),
+        (by_id, by_token, 1),
+        (by_token, also_by_id, 1),
+        (by_id, also_by_id, 0),
+    ] {
+        let model = OWN_MODEL
+            .replace("library/sql'\nfencing = 'off'", "library/api'\nfencing = 'idempotency-key'")
+            .replace("retry lock.acquire", "retry token = lock.acquire")
+            .replace("work-on-storage", &format!("a: job = store.read(token)\n  b: {first}\n  c: {second}\n  d: store.record(job)"));
+        shows(
+            &check_text(&model, &["--property", "duplicate-effect"]),
+            code,
+            &[],
+        );
+    }
 }

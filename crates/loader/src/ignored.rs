@@ -85,7 +85,7 @@ impl IgnoredOption {
             file.changed(variant, options).ok()?,
             file.changed(variant, &others).ok()?,
         );
-        // That flag has its effect in a row of the storage's table.
+        // The flag of `restart-if` has its effect in a row of the storage's table.
         if storage::chosen(&with).and(storage::table::text(&with, "restart-if"))
             == Some(option.key())
         {

@@ -97,7 +97,11 @@ impl<'a> Cells<'a> {
         settings: &[String],
         known: Option<Cell>,
     ) -> StorageRow {
-        let mut plan = self.load(settings, &[]);
+        // A harm that needs no fault is found far sooner with one late request.
+        let is_known_harm = matches!(known, Some(Cell::Violates(_)));
+        let one =
+            (is_known_harm && fault == SingleFault::LateRequest).then(|| ONE_IN_FLIGHT.to_owned());
+        let mut plan = self.load(settings, one.as_slice());
         let is_absent =
             fault == SingleFault::Restart && !storage_faults(&self.base.model).has_restart;
         let as_it_is = match &mut plan {

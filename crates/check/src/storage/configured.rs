@@ -32,7 +32,7 @@ pub(super) fn row(check: &CheckResult, rows: &[StorageRow]) -> Option<StorageRow
     })
 }
 
-/// That row's second cell. `needs_no_lock` says whether the rule is proved on the work alone with late messages.
+/// The second cell of the row for the configured faults. `needs_no_lock` says whether the rule is proved on the work alone with late messages.
 pub(super) fn with_rule(
     base: &CheckPlan,
     rule: &str,

@@ -1,6 +1,6 @@
 //! Finds the user's options that break the lock, so that the fix can take them back.
 
-use fencepost_loader::{Described, Override, described, is_configurable};
+use fencepost_loader::{Described, Override, described, is_configurable, work_of};
 use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -36,7 +36,13 @@ pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
             }
         })
     };
-    plan.described().into_iter().filter_map(original).collect()
+    let early = work_of(&plan.model).filter(|work| work.unlocks_early);
+    let unlock = early.map(|_| Original {
+        setting: "unlock=after-commit".to_owned(),
+        is_number: false,
+    });
+    let parameters = plan.described().into_iter().filter_map(original);
+    parameters.chain(unlock).collect()
 }
 
 /// The originals that end the check's failure, unless the lock has a `repair` for that. A flag or a choice

@@ -77,7 +77,9 @@ pub(crate) fn restart(root: &Node) -> Result<&str, String> {
         table::text(root, "restart-if").filter(is_off),
     ) {
         (None, _) => Err("a lock whose `[storage]` names a `restart`".to_owned()),
-        (_, Some(flag)) => Err(format!("`{flag}=true`, without which nothing is forgotten")),
+        (_, Some(flag)) => Err(format!(
+            "`{flag}=true` before it, without which nothing is forgotten"
+        )),
         (Some(key), None) => Ok(key),
     }
 }

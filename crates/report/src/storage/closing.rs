@@ -144,6 +144,10 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
                 .find(|change| change.key == "store.fencing")?;
             Some(change.value.as_ref()?.trim_matches('"'))
         }
+        // A rule does not mend a failure of progress.
+        None if check.conclusion() == Conclusion::Fails && harm::found(check).next().is_none() => {
+            None
+        }
         None => (answer.rule)
             .filter(|_| (answer.rows.iter()).all(|row| row.with_rule == Some(Cell::Holds))),
     }
