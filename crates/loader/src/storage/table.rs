@@ -23,7 +23,7 @@ pub(crate) const KEYS: &[Key] = &[
     key("renewal", r#""lock.renew""#)
         .about("The operation that renews the lock, for the fault `lost-renewals`.")
         .takes(words),
-    key("cut-off", r#""postgres.end-session""#)
+    key("cut-off", r#""lock.end-session""#)
         .about("The key of `[adversary]` with which a broken connection ends the lock.")
         .takes(words),
     key("restart", r#""lock.restart""#)
