@@ -61,13 +61,14 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let cells_first = session.budget.limits_states();
     let expects_harm = own_rule == Some("off") || session.budget.limits_time();
     let proves_first = rule.is_some() && !is_safe && expects_harm && !cells_first;
+    let prove_rule = |session: &mut Session, base: &CheckPlan| {
+        Cells::without_fault(session, base).needs_no_lock(&with_rule)
+    };
+    let mut first_proof = None;
     let (mut answer, mut advice) = (StorageAnswer::default(), Advice::default());
     let mut tasks: Vec<Task<'_, _>> = vec![
         Box::new(|session, base| {
-            if proves_first {
-                // The session remembers the result.
-                Cells::without_fault(session, base).needs_no_lock(&with_rule);
-            }
+            first_proof = proves_first.then(|| prove_rule(session, base));
             None
         }),
         Box::new(|session, base| {
@@ -97,7 +98,7 @@ pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
         together.is_some() || (rows.iter()).any(|row| matches!(row.as_it_is, Cell::Violates(_)));
     answer.rule = rule.filter(|_| has_harm);
     if let Some(rule) = answer.rule {
-        let is_safe_with_rule = Cells::without_fault(session, base).needs_no_lock(&with_rule);
+        let is_safe_with_rule = first_proof.unwrap_or_else(|| prove_rule(session, base));
         let tasks = column(&with_rule, None).filter(|_| !is_safe_with_rule);
         let mut fixed = session
             .side_by_side(base, tasks.collect())
