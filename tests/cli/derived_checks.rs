@@ -13,6 +13,7 @@ use fencepost_search::meter::Purpose;
 use fencepost_search::{Fast, Limits};
 use serde_json::Value;
 
+use super::timed_search::remove_times;
 use crate::process::{run, shows, stdout, unwrapped};
 
 fn with_sql(settings: &[&str]) -> Options {
@@ -130,16 +131,6 @@ fn a_row_reuses_the_check_of_the_same_model() {
 #[test]
 #[ignore = "slow"]
 fn reports_and_counted_work_do_not_depend_on_the_number_of_threads() {
-    fn remove_times(value: &mut Value) {
-        match value {
-            Value::Object(fields) => {
-                fields.remove("seconds");
-                fields.values_mut().for_each(remove_times);
-            }
-            Value::Array(items) => items.iter_mut().for_each(remove_times),
-            _ => {}
-        }
-    }
     for (options, table) in [
         ("lease --storage sql", "single_faults"),
         (

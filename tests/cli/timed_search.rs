@@ -46,7 +46,7 @@ fn the_cause_of_split_votes_is_the_refused_acquisition() {
     assert!(text.contains("repeats `set`"), "{text}");
 }
 
-fn remove_times(report: &mut Value) {
+pub(super) fn remove_times(report: &mut Value) {
     match report {
         Value::Object(fields) => {
             fields.remove("seconds");
