@@ -267,7 +267,7 @@ impl Actor for Node {
     }
 }
 
-/// What the messages mean. All five properties follow from this.
+/// What the messages mean for the lock and the data.
 fn event(seen: Observation<Node>, lease: Duration) -> Option<Event> {
     match seen {
         // The value has one letter for each write that it descends from, so that is its version.
@@ -288,6 +288,23 @@ fn event(seen: Observation<Node>, lease: Duration) -> Option<Event> {
             _ => None,
         },
         Received { src, dst, msg, .. } if *msg == Msg::Release => Some(Event::release(dst, src)),
+        _ => None,
+    }
+}
+
+/// A client is at work from its read until its release.
+fn work_event(seen: Observation<Node>) -> Option<Event> {
+    match seen {
+        Sent {
+            src,
+            msg: Msg::Read(_),
+            ..
+        } => Some(Event::start_work(src)),
+        Received {
+            dst,
+            msg: Msg::Written | Msg::Rejected,
+            ..
+        } => Some(Event::end_work(dst)),
         _ => None,
     }
 }
@@ -329,6 +346,7 @@ fn system(options: Options) -> System<Node> {
         .pauses(pausing, options.pauses, pause.unwrap_or(Limit::Unlimited))
         .delay(options.delay * TICK)
         .events(move |seen| event(seen, config.lease * TICK))
+        .events(work_event)
         .suggest_fix(unfenced, "Fence reads and writes: `--fencing reads`")
         .quorum(majority(servers.len()))
         .interchangeable(servers.clone().filter(|_| !options.lockstep))

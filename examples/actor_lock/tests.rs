@@ -29,17 +29,20 @@ fn check(flags: &str, skipped: &[&str]) -> Report {
         .unwrap()
 }
 
-/// Requires that all other properties are proved.
+/// Requires that all other properties are proved, except for the tolerated `belief-overlap`.
 #[track_caller]
 fn assert_violates(flags: &str, violated: &[&str]) {
     let report = check(flags, &[]);
-    let unproved = report.verdicts().filter(|it| it.1 != Verdict::Proved);
+    let unproved = report
+        .verdicts()
+        .filter(|&(name, verdict)| verdict != Verdict::Proved && name != "belief-overlap");
     assert_eq!(
         Vec::from_iter(unproved.map(|it| it.0)),
         violated,
         "{flags}\n{report}"
     );
     violated.iter().for_each(|it| report.assert_violated(it));
+    assert_eq!(report.exit_code(), u8::from(!violated.is_empty()));
 }
 
 fn assert_fencing(flags: &str) {
@@ -95,6 +98,7 @@ fn tokens_do_not_fence_after_a_split_vote() {
     let others = [
         "grant-overlap",
         "double-grant",
+        "belief-overlap",
         "stale-overwrite",
         "lost-update",
     ];
@@ -103,6 +107,19 @@ fn tokens_do_not_fence_after_a_split_vote() {
         "--fencing reads --servers 3 --attempts 1",
         &["token-order", "stale-overwrite", "lost-update"],
     );
+}
+
+#[test]
+fn two_clients_work_at_once_only_after_a_pause() {
+    let with = |pauses| {
+        check(
+            &format!("--fencing reads --attempts 1 --pauses {pauses}"),
+            &[],
+        )
+    };
+    with(0).assert_proved("belief-overlap");
+    with(1).assert_violated("belief-overlap");
+    with(1).assert_passed();
 }
 
 #[test]

@@ -71,9 +71,25 @@ pub(crate) enum Kind {
     Renew(Limit<Duration>),
     Release,
     Token(u64),
+    StartWork,
+    EndWork,
     Read(Option<u64>),
     Write(Option<Versions>),
     BlindWrite,
+}
+
+impl Kind {
+    pub(crate) fn is_lease(self) -> bool {
+        matches!(self, Kind::Grant(_) | Kind::Renew(_))
+    }
+
+    pub(crate) fn is_work(self) -> bool {
+        matches!(self, Kind::StartWork | Kind::EndWork)
+    }
+
+    pub(crate) fn is_write(self) -> bool {
+        matches!(self, Kind::Write(_) | Kind::BlindWrite)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,8 +124,25 @@ impl Event {
     }
 
     /// `client` takes `token` as the fencing token of the grant that it is under.
+    ///
+    /// The token must be higher than those of earlier grants. A client may keep its own, unless another client's grant
+    /// came between.
     pub fn token(client: Id, token: u64) -> Self {
         Self::new(client, client, Kind::Token(token))
+    }
+
+    /// `client` starts to act as the holder of the lock, unless it already does.
+    ///
+    /// It is at work until its [`end_work`](Self::end_work) or its crash, even while it is paused or has no lease.
+    /// Two clients at work violate `belief-overlap`.
+    pub fn start_work(client: Id) -> Self {
+        Self::new(client, client, Kind::StartWork)
+    }
+
+    /// `client` stops acting as the holder, if it does. At a [deadline](crate::System::deadlines), this takes effect
+    /// even during a pause.
+    pub fn end_work(client: Id) -> Self {
+        Self::new(client, client, Kind::EndWork)
     }
 
     /// `resource` sends its value to `client`. The read counts when it arrives, unless the client ignores it.

@@ -75,11 +75,16 @@
 //! | `grant-overlap` | Two clients' leases overlap on one server | `grant` |
 //! | `double-grant` | Two clients have a quorum at the same instant | `grant` |
 //! | `token-order` | A later grant's token is not higher than an earlier one's | `grant`, `token` |
+//! | `belief-overlap` | Two clients are at work at the same instant | `start_work`, `end_work` |
 //! | `stale-overwrite` | A write is accepted under an older grant than an earlier write | `grant`, and `write` or `blind_write` |
 //! | `lost-update` | A write replaces a value that its client has not seen | `read`, `write` |
 //!
+//! Without its events, `belief-overlap` is listed as not checked. If the data is checked, its violation is
+//! [tolerated](Report::exit_code).
+//!
 //! [`System::invariant`], [`System::never_longer_than`] and [`System::sometimes`] add your own.
 
+mod belief;
 mod command;
 mod error;
 mod event;

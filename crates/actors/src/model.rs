@@ -16,6 +16,7 @@ use crate::system::System;
 pub struct Action(pub(crate) Step);
 
 /// For stateright's other checkers. The model has one property, `safe`: nothing is violated, panics or cannot be judged.
+/// If the data is checked, that leaves out `belief-overlap`.
 ///
 /// Time passes tick by tick, so a drift must fit the tick. Only [`System::check`] uses zones and
 /// symmetry, judges `sometimes`, and tells a proof from a vacuous or unfinished search.
@@ -51,6 +52,7 @@ impl<A: Checkable> Model for System<A> {
             let mut evidence = system
                 .plan
                 .checked()
+                .filter(|property| !system.plan.may_tolerate(property.name()))
                 .map(|property| property.evidence(&system.plan.machine, &state.world));
             state.world.failure.is_none()
                 && system.plan.contains(&state.world).is_ok()

@@ -23,6 +23,8 @@ pub(crate) struct Plan {
     pub(crate) machine: Machine,
     pub(crate) properties: Vec<Property>,
     pub(crate) skipped: Vec<String>,
+    /// Whether the user has named the checked properties, with `--property`.
+    pub(crate) has_named_properties: bool,
     /// The user's advice, by the name of the violated property.
     pub(crate) repairs: BTreeMap<String, String>,
     pub(crate) tests_for_real_clock: bool,
@@ -163,6 +165,7 @@ impl Plan {
     /// Checks these properties, and skips the others.
     pub(crate) fn select(&mut self, names: &[String]) -> Result<(), Error> {
         self.require_known(names)?;
+        self.has_named_properties = true;
         let all = self.properties.iter().map(|it| it.name().to_owned());
         self.skipped = all.filter(|it| !names.contains(it)).collect();
         self.update_watchdogs();

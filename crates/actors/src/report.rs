@@ -22,7 +22,8 @@ pub enum Verdict {
     /// It holds in every execution of any length, within the bounds and assumptions that the report prints.
     /// For a `sometimes` condition, an execution reaches it.
     Proved,
-    /// There is a counterexample, or no execution reaches a `sometimes` condition.
+    /// There is a counterexample, or no execution reaches a `sometimes` condition. This fails a check, unless it is
+    /// [tolerated](Report::exit_code).
     Violated,
     /// Its events never occur, so it says nothing about the system. This fails a check.
     Vacuous,
@@ -57,13 +58,52 @@ pub struct Report {
 pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
+    /// Whether it is violated, but does not fail the check.
+    pub(crate) is_tolerated: bool,
     /// The verdict with its reason.
     pub(crate) summary: String,
     /// The counterexample, the example, or the execution that prevents a proof.
     pub(crate) execution: Option<Execution>,
 }
 
+/// The heading of an execution that fails the check.
+pub(crate) const COUNTEREXAMPLE: &str = "A counterexample to";
+
 impl Entry {
+    fn new(
+        plan: &Plan,
+        name: &str,
+        (verdict, reason, path): &Decision<'_>,
+        shows_harm: bool,
+    ) -> Self {
+        let violated = (*verdict == Verdict::Violated).then_some(name);
+        let is_tolerated = violated.is_some() && shows_harm && plan.may_tolerate(name);
+        let word = if is_tolerated {
+            "tolerated".to_owned()
+        } else {
+            verdict.to_string()
+        };
+        Entry {
+            name: name.to_owned(),
+            verdict: *verdict,
+            is_tolerated,
+            summary: format!("{word}: {}", printable(reason)),
+            execution: path.map(|path| Execution::new(plan, path, violated)),
+        }
+    }
+
+    pub(crate) fn passes(&self) -> bool {
+        self.verdict == Verdict::Proved || self.is_tolerated
+    }
+
+    fn heading(&self) -> &'static str {
+        match self.verdict {
+            _ if self.is_tolerated => "An execution with the tolerated",
+            Verdict::Violated => COUNTEREXAMPLE,
+            _ => "What prevents a proof of",
+        }
+    }
+
     fn timeline(&self) -> Option<&str> {
         Some(&self.execution.as_ref()?.timeline)
     }
@@ -89,11 +129,7 @@ impl Execution {
         }
     }
 
-    pub(crate) fn with_heading(&self, verdict: Verdict, names: &[&str]) -> String {
-        let heading = match verdict {
-            Verdict::Violated => "A counterexample to",
-            _ => "What prevents a proof of",
-        };
+    pub(crate) fn with_heading(&self, heading: &str, names: &[&str]) -> String {
         let (names, steps) = (printable(&names.join(", ")), count(self.steps, "step"));
         format!(
             "{heading} {names} ({steps}):\n{}{}\n",
@@ -136,23 +172,32 @@ impl Report {
             None => {}
         }
         for (index, property) in plan.checked().enumerate() {
-            decisions.push((property.name(), decide(plan, &findings, index, property)));
+            if !plan.is_unasked(property) {
+                decisions.push((property.name(), decide(plan, &findings, index, property)));
+            }
         }
-        let entries = decisions
-            .into_iter()
-            .map(|(name, (verdict, reason, path))| {
-                let violated = (verdict == Verdict::Violated).then_some(name);
-                let entry = Entry {
-                    name: name.to_owned(),
-                    verdict,
-                    summary: format!("{verdict}: {}", printable(&reason)),
-                    execution: path.map(|path| Execution::new(plan, path, violated)),
-                };
-                (entry, path.cloned())
-            });
+        if decisions.is_empty() {
+            return Err(Error(
+                "there is no property to check, since no step had an `Event::start_work`; `skip` \
+                 less, or add an `invariant`"
+                    .to_owned(),
+            ));
+        }
+        if plan.has_own_belief_overlap() && plan.machine.handlers.has_work_events() {
+            return Err(Error(
+                "the name \"belief-overlap\" is taken; rename the property".to_owned(),
+            ));
+        }
+        let shows_harm = plan.shows_harm(|harm| {
+            let (_, (verdict, ..)) = decisions.iter().find(|(name, _)| *name == harm.name())?;
+            Some(*verdict)
+        });
+        let entries = decisions.iter().map(|(name, decision @ (.., path))| {
+            (Entry::new(plan, name, decision, shows_harm), path.cloned())
+        });
         let (entries, paths): (Vec<_>, _) = entries.unzip();
         let mut warnings = warnings::early_sends(plan);
-        if entries.iter().all(|entry| entry.verdict == Verdict::Proved) {
+        if entries.iter().any(|entry| entry.verdict == Verdict::Proved) {
             warnings.extend(warnings::common_start(plan));
         }
         if findings.is_complete {
@@ -176,12 +221,14 @@ impl Report {
         Ok((report, paths))
     }
 
-    /// Leaves out the counterexamples that `on_violation` has been told.
-    pub(crate) fn without_counterexamples(mut self) -> Self {
+    /// Leaves out the counterexamples that were printed during the search.
+    pub(crate) fn without_counterexamples(mut self, plan: &Plan) -> Self {
         for entry in &mut self.entries {
-            entry
-                .execution
-                .take_if(|_| entry.verdict == Verdict::Violated && entry.name != PANIC);
+            entry.execution.take_if(|_| {
+                entry.verdict == Verdict::Violated
+                    && entry.name != PANIC
+                    && !plan.may_tolerate(&entry.name)
+            });
         }
         self
     }
@@ -202,6 +249,10 @@ impl Report {
     }
 
     /// 1 if a property is violated or vacuous, or else 3 if one is unknown, or else 0.
+    ///
+    /// A violation of `belief-overlap` is *tolerated*, and does not count, if another property would show its harm:
+    /// `lost-update`, or `stale-overwrite` with a resource that refuses some write. A fence is there to make it harmless.
+    /// To require it, use [`assert_proved`](Self::assert_proved), or `--property`.
     pub fn exit_code(&self) -> u8 {
         if self.has(Verdict::Violated) || self.has(Verdict::Vacuous) {
             1
@@ -212,7 +263,7 @@ impl Report {
         }
     }
 
-    /// Panics unless every checked property is proved.
+    /// Panics unless every checked property is proved, or its violation is [tolerated](Self::exit_code).
     #[track_caller]
     pub fn assert_passed(&self) {
         assert!(
@@ -244,8 +295,11 @@ impl Report {
         );
     }
 
+    /// A tolerated violation does not count.
     pub(crate) fn has(&self, verdict: Verdict) -> bool {
-        self.entries.iter().any(|it| it.verdict == verdict)
+        self.entries
+            .iter()
+            .any(|entry| entry.verdict == verdict && !entry.is_tolerated)
     }
 }
 
@@ -326,7 +380,8 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, entry) in self.entries.iter().enumerate() {
             let is_same = |other: &Entry| {
-                (other.verdict, other.timeline()) == (entry.verdict, entry.timeline())
+                other.verdict != Verdict::Proved
+                    && (other.heading(), other.timeline()) == (entry.heading(), entry.timeline())
             };
             if let Some(execution) = &entry.execution
                 && entry.verdict != Verdict::Proved
@@ -334,7 +389,7 @@ impl fmt::Display for Report {
             {
                 let same = self.entries.iter().filter(|other| is_same(other));
                 let names = Vec::from_iter(same.map(|other| other.name.as_str()));
-                f.write_str(&execution.with_heading(entry.verdict, &names))?;
+                f.write_str(&execution.with_heading(entry.heading(), &names))?;
             }
         }
         let status = match self.exit_code() {

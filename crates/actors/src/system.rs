@@ -66,6 +66,7 @@ impl<A: Checkable> System<A> {
             max_memory: Limit::AtMost(4096),
             properties: Vec::new(),
             skipped: Vec::new(),
+            has_named_properties: false,
             repairs: BTreeMap::new(),
             max_states: Limit::AtMost(2_000_000),
             max_in_flight: 16,
@@ -106,7 +107,8 @@ impl<A: Checkable> System<A> {
     /// Names the timers that stand for a comparison with the clock, such as `now() < valid_until`.
     ///
     /// A deadline fires on time even during a pause, so no later handler misses it. Only the
-    /// actor's state changes then: its messages, new timers, saves and events wait for the pause.
+    /// actor's state changes then: its messages, new timers, saves and events wait for the pause,
+    /// except those that start or end work.
     pub fn deadlines(
         mut self,
         is_deadline: impl Fn(&A::Timer) -> bool + Send + Sync + 'static,
@@ -215,7 +217,7 @@ impl<A: Checkable> System<A> {
 
 /// # Properties
 impl<A: Checkable> System<A> {
-    /// Maps messages and timeouts to [events](Event), and turns on the five [built-in properties](crate#properties).
+    /// Maps messages and timeouts to [events](Event), and turns on the [built-in properties](crate#properties).
     ///
     /// `mapping` returns an `Option` or a `Vec`. A further call adds its events to those of the first.
     pub fn events<I: IntoIterator<Item = Event>>(
@@ -232,6 +234,7 @@ impl<A: Checkable> System<A> {
             self.plan
                 .properties
                 .extend(BuiltIn::ALL.map(Property::BuiltIn));
+            self.prefer_own_belief_overlap();
         }
         self.with_new_handlers()
     }
@@ -274,11 +277,20 @@ impl<A: Checkable> System<A> {
     fn property(mut self, property: Property) -> Self {
         self.plan.machine.has_conditions = true;
         self.plan.properties.push(property);
+        self.prefer_own_belief_overlap();
         self.plan.update_watchdogs();
         self
     }
 
-    /// Sets what the report gives as the `Fix` for these properties, in place of the usual repair.
+    /// Programs could give this name to a property of their own before it was built in.
+    fn prefer_own_belief_overlap(&mut self) {
+        if self.plan.has_own_belief_overlap() {
+            let properties = &mut self.plan.properties;
+            properties.retain(|property| !property.is(BuiltIn::BeliefOverlap));
+        }
+    }
+
+    /// Sets what the report gives as the `Fix` for these properties, whatever the counterexample shows.
     pub fn suggest_fix<'a>(
         mut self,
         properties: impl IntoIterator<Item = &'a str>,

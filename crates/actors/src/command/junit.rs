@@ -53,9 +53,9 @@ fn cases(result: &Result<Report, Error>) -> Vec<Case<'_>> {
         Case {
             name: &entry.name,
             element: match entry.verdict {
-                Verdict::Proved => "system-out",
-                Verdict::Violated | Verdict::Vacuous => "failure",
+                _ if entry.passes() => "system-out",
                 Verdict::Unknown => "error",
+                _ => "failure",
             },
             message: &entry.summary,
             details: format!("{}\n{timeline}\n{}", entry.summary, report.assumptions),

@@ -24,7 +24,7 @@ use stateright::Model;
 use crate::error::Error;
 use crate::limit::Limit;
 use crate::plan::Plan;
-use crate::report::{Execution, Paths, Report, Verdict};
+use crate::report::{COUNTEREXAMPLE, Execution, Paths, Report, Verdict};
 use crate::semantics::reaction::Checkable;
 use crate::system::System;
 
@@ -105,13 +105,16 @@ impl SearchOptions {
             .megabytes
             .map_or(plan.max_memory, Limit::AtMost);
         let (report, paths) = Report::check(plan, |plan, names, path| {
-            // If printing fails, it fails again for the verdicts below.
-            _ = print(
-                &Execution::new(plan, path, names.first().copied())
-                    .with_heading(Verdict::Violated, names),
-            );
+            let mut names = names.to_vec();
+            names.retain(|name| !plan.may_tolerate(name));
+            if let Some(first) = names.first() {
+                // If printing fails, it fails again for the verdicts below.
+                _ = print(
+                    &Execution::new(plan, path, Some(first)).with_heading(COUNTEREXAMPLE, &names),
+                );
+            }
         })?;
-        print(&report.clone().without_counterexamples().to_string())?;
+        print(&report.clone().without_counterexamples(plan).to_string())?;
         Ok((report, paths))
     }
 }

@@ -22,6 +22,13 @@ pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
     if !plan.skipped.is_empty() {
         unchecked.push(plan.skipped.join(", "));
     }
+    let belief = BuiltIn::BeliefOverlap.name();
+    let is_unasked = plan.checked().any(|property| plan.is_unasked(property));
+    if is_unasked || !(settings.has_events || plan.has_own_belief_overlap()) {
+        unchecked.push(format!(
+            "{belief} (two clients at work at once): no step had an `Event::start_work`"
+        ));
+    }
     let boundaries = plan
         .machine
         .boundaries
@@ -156,10 +163,7 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
             settings.quorum
         ));
     }
-    if plan
-        .checked()
-        .any(|it| matches!(it, Property::BuiltIn(BuiltIn::LostUpdate)))
-    {
+    if plan.checks(BuiltIn::LostUpdate) {
         lines.push(
             "each resource keeps one value; a write builds on its version, or else its \
              client's last access"

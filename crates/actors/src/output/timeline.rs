@@ -1,5 +1,6 @@
 //! Replays an execution with absolute times.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use fencepost_escape::printable;
@@ -10,8 +11,10 @@ use crate::event::Event;
 use crate::plan::{Plan, Property};
 use crate::semantics::failure::Failure;
 use crate::semantics::ledger::Lease;
-use crate::semantics::property::Evidence;
+use crate::semantics::network::Context;
+use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::{Input, Move, Step};
+use crate::semantics::transition::handlers_of;
 use crate::semantics::world::World;
 
 pub(crate) struct Timeline<'a> {
@@ -19,8 +22,10 @@ pub(crate) struct Timeline<'a> {
     pub(crate) rows: Vec<Row>,
     /// Every move, including those of the rows that are folded.
     pub(super) history: Vec<Record>,
-    /// When a lease has expired, and whose.
-    pub(super) expiries: Vec<(Duration, usize)>,
+    /// Oldest first.
+    pub(super) tenures: Vec<Tenure>,
+    /// Whether some token has not risen with the grants, even if `token-order` is skipped.
+    pub(super) has_misordered_tokens: bool,
     pub(super) world: World,
     pub(super) now: Duration,
     /// The ticks that the last row stands for.
@@ -34,6 +39,24 @@ pub(super) struct Record {
     pub(super) events: Vec<Event>,
     /// Whether it receives a message that is older than the request for its sender's lease.
     pub(super) predates_lease: bool,
+    pub(super) changes_state: bool,
+    /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
+    pub(super) ignores_answer: bool,
+}
+
+/// A time in which a client has a quorum.
+pub(super) struct Tenure {
+    pub(super) client: usize,
+    /// The index of the record that begins it.
+    pub(super) start: usize,
+    pub(super) end: Option<End>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum End {
+    Expiry(Duration),
+    /// With the index of its record.
+    Release(usize),
 }
 
 pub(crate) struct Row {
@@ -53,7 +76,8 @@ impl<'a> Timeline<'a> {
             plan,
             rows: Vec::new(),
             history: Vec::new(),
-            expiries: Vec::new(),
+            tenures: Vec::new(),
+            has_misordered_tokens: false,
             world: plan.machine.before_start(),
             now: Duration::ZERO,
             idle_ticks: 0,
@@ -97,30 +121,66 @@ impl<'a> Timeline<'a> {
                     1 => self.add(format!("{name}'s lease expires")),
                     servers => self.add(format!("{name}'s lease expires on {servers} servers")),
                 };
-                self.expiries.push((self.now, leases[0].client));
             }
+            self.update_tenures(End::Expiry(self.now));
+        }
+    }
+
+    fn update_tenures(&mut self, end: End) {
+        let quorum = self.plan.machine.settings.quorum;
+        let mut holders = BTreeSet::from_iter(self.world.ledger.holders(quorum));
+        for tenure in &mut self.tenures {
+            if tenure.end.is_none() && !holders.remove(&tenure.client) {
+                tenure.end = Some(end);
+            }
+        }
+        self.tenures
+            .extend(holders.into_iter().map(|client| Tenure {
+                client,
+                start: self.history.len() - 1,
+                end: None,
+            }));
+    }
+
+    /// The move starts from the timeline's present state.
+    fn record(&self, made: &Move, events: &[Event]) -> Record {
+        let World {
+            network, actors, ..
+        } = &self.world;
+        let context = made.input.envelope().map_or_else(Context::default, |sent| {
+            network.messages[network.link(sent.src, made.actor)][sent.position].context
+        });
+        let state = actors[made.actor].state.as_ref();
+        let calls = handlers_of(&self.world, made.actor, &made.input).into_iter();
+        let reactions =
+            Vec::from_iter(calls.flat_map(|call| self.plan.machine.call(made.actor, call)));
+        Record {
+            time: self.now,
+            made: made.clone(),
+            events: events.to_vec(),
+            predates_lease: context.predates_lease,
+            changes_state: reactions
+                .iter()
+                .any(|reaction| state != Some(&reaction.state)),
+            ignores_answer: context.answer_is_outdated == Some(false)
+                && reactions.iter().any(|reaction| reaction.is_idle(state)),
         }
     }
 
     fn add_moves(&mut self, step: &Step) {
         let mut made: Vec<Made> = Vec::new();
-        self.world = self
+        let after = self
             .plan
             .machine
             .next_with(&self.world, step, &mut |next, events| {
                 made.push((next.clone(), events.to_vec()));
-                let network = &self.world.network;
-                let predates_lease = next.input.envelope().is_some_and(|sent| {
-                    let link = &network.messages[network.link(sent.src, next.actor)];
-                    link[sent.position].context.predates_lease
-                });
-                self.history.push(Record {
-                    time: self.now,
-                    made: next.clone(),
-                    events: events.to_vec(),
-                    predates_lease,
-                });
             });
+        for (next, events) in &made {
+            self.history.push(self.record(next, events));
+        }
+        self.world = after;
+        self.update_tenures(End::Release(self.history.len().saturating_sub(1)));
+        self.has_misordered_tokens |= self.last_step_violates(BuiltIn::TokenOrder);
         // A start is worth a row only if it is late, has events, crashes or fails.
         let failed = made.pop_if(|_| self.world.failure.is_some());
         made.retain(|(next, events)| {
@@ -142,6 +202,14 @@ impl<'a> Timeline<'a> {
         }
     }
 
+    /// Whether or not the property is checked.
+    pub(super) fn last_step_violates(&self, property: BuiltIn) -> bool {
+        self.world
+            .ledger
+            .evidence
+            .contains(&(property, Evidence::Violated))
+    }
+
     pub(super) fn is_violated(&self, property: &Property) -> bool {
         property.evidence(&self.plan.machine, &self.world) == Ok(Some(Evidence::Violated))
     }
@@ -156,6 +224,15 @@ impl<'a> Timeline<'a> {
         let mut violated = all.clone();
         violated.retain(|name| !self.violated.contains(name));
         self.violated = all;
+        if let Some(index) = violated
+            .iter()
+            .position(|name| self.plan.may_tolerate(name))
+        {
+            violated.remove(index);
+            let workers = Vec::from_iter(self.world.ledger.workers());
+            let names = self.plan.machine.settings.list(&workers);
+            self.add(format!("^ at work at once: {names}")).time.clear();
+        }
         let text = match &self.world.failure {
             Some(Failure::Panic(_)) => "^ panics".to_owned(),
             Some(_) => "^ error".to_owned(),

@@ -23,24 +23,36 @@ pub(crate) fn early_sends(plan: &Plan) -> Vec<String> {
 
 pub(crate) fn common_start(plan: &Plan) -> Vec<String> {
     let settings = &plan.machine.settings;
-    let sends_at_once = |actor: &usize| {
-        !settings.late_starters.contains(actor)
-            && !settings.lockstep.contains(actor)
-            && plan
-                .machine
-                .call(*actor, Call::Start { storage: None })
-                .is_ok_and(|start| !start.effects.commands.sends.is_empty())
+    let events = plan.machine.handlers.events();
+    let only_serves = |actor: usize| {
+        settings.interchangeable.contains(&actor)
+            || (events.iter().any(|event| event.actor == actor)
+                && events.iter().all(|event| event.client != actor))
     };
-    let senders = Vec::from_iter((0..settings.names.len()).filter(sends_at_once));
-    if senders.len() < 2 || settings.tick.is_none() {
+    let acts_at_start = |&actor: &usize| {
+        let start = plan.machine.call(actor, Call::Start { storage: None });
+        start.is_ok_and(|start| {
+            let commands = &start.effects.commands;
+            // A range from zero is how a program says that it does not know when the actor starts.
+            let mut ranges = commands.timers.values().flat_map(|(_, range)| range);
+            !commands.sends.is_empty()
+                || (ranges.any(|range| !range.start.is_zero()) && !only_serves(actor))
+        })
+    };
+    let starts_with_others = |actor: &usize| {
+        !settings.late_starters.contains(actor) && !settings.lockstep.contains(actor)
+    };
+    let actors = (0..settings.names.len()).filter(starts_with_others);
+    let actors = Vec::from_iter(actors.filter(acts_at_start));
+    if actors.len() < 2 || settings.tick.is_none() {
         return Vec::new();
     }
     vec![
         format!(
-            "{} send in `on_start`, all at the same instant",
-            settings.list(&senders)
+            "{} send or set a timer in `on_start`, all at the same instant",
+            settings.list(&actors)
         ),
-        format!("that can hide a race; add `late_starts({senders:?})`"),
+        format!("that can hide a race; add `late_starts({actors:?})`"),
     ]
 }
 

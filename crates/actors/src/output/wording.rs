@@ -30,6 +30,15 @@ pub(super) fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
+/// A label, and from column `indent` a text that is wrapped to 100 columns.
+pub(crate) fn field(label: &str, indent: usize, text: &str) -> String {
+    let lines = wrap(&printable(text), 100 - indent);
+    format!(
+        "{label:indent$}{}\n",
+        lines.join(&format!("\n{:indent$}", ""))
+    )
+}
+
 pub(crate) fn step(settings: &Settings, step: &Step) -> String {
     if let Step::Wait(ticks) = step {
         return format!("time passes: {:?}", settings.duration(*ticks));
@@ -91,6 +100,8 @@ pub(super) fn sentence(names: &[&str], (made, events): &Made) -> String {
             Kind::Renew(_) => format!(", renews {client}'s lease"),
             Kind::Release => format!(", releases {client}"),
             Kind::Token(token) => format!(", takes token {token}"),
+            Kind::StartWork => ", starts work".to_owned(),
+            Kind::EndWork => ", ends work".to_owned(),
             Kind::Read(Some(version)) => format!(", sends version {version}"),
             Kind::Write(Some(versions)) => {
                 format!(", accepts the write from version {}", versions.basis)

@@ -16,7 +16,7 @@ pub(crate) enum Fact {
         property: usize,
         evidence: Evidence,
     },
-    /// A client has a server's lease, or else a quorum. Mutual exclusion is not vacuous if two
+    /// A client has a server's lease, or else a quorum or work. Mutual exclusion is not vacuous if two
     /// clients can get the same, even in different executions.
     Holder {
         property: usize,
@@ -61,6 +61,9 @@ impl Fact {
                 Property::BuiltIn(BuiltIn::DoubleGrant) => {
                     let clients = world.ledger.holders(settings.quorum);
                     facts.extend(clients.map(|client| holder(None, client)));
+                }
+                Property::BuiltIn(BuiltIn::BeliefOverlap) => {
+                    facts.extend(world.ledger.workers().map(|client| holder(None, client)));
                 }
                 _ => {}
             }
@@ -153,10 +156,19 @@ impl Confirmed {
         }
     }
 
+    /// Whether a violation is sure to fail the check. One that may be tolerated is not.
+    pub(super) fn has_violation(&self, plan: &Plan) -> bool {
+        plan.checked().enumerate().any(|(index, property)| {
+            self.worst(index) == Some(Evidence::Violated) && !plan.may_tolerate(property.name())
+        })
+    }
+
     /// Whether no further state could change a verdict.
     pub(super) fn is_final(&self, plan: &Plan) -> bool {
         let is_decided = |(index, property): (usize, &Property)| match property {
             Property::Sometimes(_) => self.worst(index).is_some(),
+            // A check that has failed does not go on to look for work events.
+            _ if plan.is_unasked(property) => self.has_violation(plan),
             _ => self.worst(index) == Some(Evidence::Violated),
         };
         self.failure.is_some() || plan.checked().enumerate().all(is_decided)

@@ -1,6 +1,6 @@
 //! Caches the reactions of the actors, and checks that they are deterministic and symmetric.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 use std::{iter, thread};
@@ -11,7 +11,7 @@ use super::failure::{Failure, asymmetric, catch_panic, invalid};
 use super::reaction::{Call, Checkable, Mapping, Reaction, react};
 use super::settings::Settings;
 use super::value::Interner;
-use crate::event::Kind;
+use crate::event::{Event, Kind};
 
 /// Long enough for a clock that counts whole seconds to advance.
 const CLOCK_TEST_GAP: Duration = Duration::from_millis(1020);
@@ -28,6 +28,7 @@ struct Cache {
     values: Interner,
     reactions: HashMap<(usize, Call), Result<Arc<Reaction>, Failure>, FixedState>,
     last_new_call: Option<Instant>,
+    has_work_events: bool,
 }
 
 impl Handlers {
@@ -51,6 +52,7 @@ impl Handlers {
             values,
             reactions,
             last_new_call,
+            has_work_events,
         } = &mut *self.cache();
         let result = reactions
             .entry((actor, call))
@@ -63,6 +65,7 @@ impl Handlers {
                     self.require_symmetry(settings, actor, call, &reaction, values)?;
                 }
                 *last_new_call = Some(Instant::now());
+                *has_work_events |= reaction.has_event(Kind::is_work);
                 Ok(Arc::new(reaction))
             });
         result.clone()
@@ -74,6 +77,7 @@ impl Handlers {
             values,
             reactions,
             last_new_call,
+            ..
         } = &mut *self.cache();
         if let Some(last) = last_new_call {
             thread::sleep(CLOCK_TEST_GAP.saturating_sub(last.elapsed()));
@@ -98,6 +102,34 @@ impl Handlers {
                 .is_ok_and(|reaction| !reaction.before_saves.is_empty())
         });
         early.map(|((actor, _), _)| *actor).collect()
+    }
+
+    /// Whether any call so far starts or ends work.
+    pub(crate) fn has_work_events(&self) -> bool {
+        self.cache().has_work_events
+    }
+
+    /// The events of all calls so far, in no order.
+    pub(crate) fn events(&self) -> Vec<Event> {
+        let cache = self.cache();
+        let reactions = cache.reactions.values().flatten();
+        Vec::from_iter(reactions.flat_map(|reaction| reaction.effects.events.iter().copied()))
+    }
+
+    /// Whether a resource has accepted a message as a write in one call, and not in another.
+    pub(crate) fn refuses_a_write(&self) -> bool {
+        let cache = self.cache();
+        let (mut accepted, mut others) = (HashSet::new(), HashSet::new());
+        for ((actor, call), result) in &cache.reactions {
+            if let (Call::Message { src, msg, .. }, Ok(reaction)) = (call, result) {
+                if reaction.has_event(Kind::is_write) {
+                    accepted.insert((actor, src, msg));
+                } else {
+                    others.insert((actor, src, msg));
+                }
+            }
+        }
+        !accepted.is_disjoint(&others)
     }
 
     /// Whether every call so far allows the interchangeable servers of these settings.

@@ -57,12 +57,13 @@ pub(super) fn can_pause_first(machine: &Machine, world: &World, moves: &[Move]) 
     let is_timeless = |reaction: &Arc<Reaction>| {
         let Effects { commands, events } = &reaction.effects;
         let mut ranges = commands.timers.values().flat_map(|(_, range)| range);
-        // Tokens are judged in the order of their grants, whenever they are taken.
-        let is_token = |event: &Event| matches!(event.kind, Kind::Token(_));
+        // Tokens are judged in the order of their grants, whenever they are taken. Work that ends
+        // after the pause overlaps all that it would have overlapped otherwise.
+        let can_be_late = |event: &Event| matches!(event.kind, Kind::Token(_) | Kind::EndWork);
         let is_unchanged = world.actors[actor].state.as_ref() == Some(&reaction.state);
         ranges.all(|range| *range == model_timeout())
             && commands.save.is_none()
-            && events.iter().all(is_token)
+            && events.iter().all(can_be_late)
             && (is_unchanged || !machine.has_conditions)
     };
     !matches!(input, Input::Start | Input::Restart | Input::Resume)

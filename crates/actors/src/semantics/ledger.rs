@@ -7,7 +7,7 @@ use super::countdown::Countdown;
 use super::network::{Context, Message, Network};
 use super::property::{BuiltIn, Evidence};
 use super::value::Value;
-use crate::event::{Kind, Versions};
+use crate::event::{Event, Kind, Versions};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Ledger {
@@ -17,10 +17,12 @@ pub(crate) struct Ledger {
     grants: Vec<Grant>,
     /// One for each actor, or none if the system has no events.
     clients: Vec<Client>,
-    highest_token: Option<u64>,
-    written: Resources,
-    /// Those that have not saved anything since their last write.
-    unsaved: Resources,
+    /// As it limits a further grant to the client of the last one.
+    highest_token: Option<Floor>,
+    at_work: ActorSet,
+    written: ActorSet,
+    /// The resources that have not saved anything since their last write.
+    unsaved: ActorSet,
     /// Of the resources whose version is known, in their order.
     versions: Vec<Version>,
     /// From the last step only.
@@ -37,10 +39,11 @@ pub(crate) struct Lease {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Grant {
+    client: usize,
     /// `None` once the client has shown its token.
     token_range: Option<TokenRange>,
-    /// Those that have accepted a write under a later grant.
-    overtaken_at: Resources,
+    /// The resources that have accepted a write under a later grant.
+    overtaken_at: ActorSet,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -54,8 +57,22 @@ struct Version {
 /// The highest token of the earlier grants, and the lowest of the later ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct TokenRange {
-    above: Option<u64>,
+    above: Option<Floor>,
     below: Option<u64>,
+}
+
+/// The token of an earlier grant. Of two floors, the greater allows fewer tokens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Floor {
+    token: u64,
+    /// Whether the lock has changed hands since, so that an equal token is too low.
+    is_strict: bool,
+}
+
+impl Floor {
+    fn allows(self, token: u64) -> bool {
+        token > self.token || (token == self.token && !self.is_strict)
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -64,20 +81,20 @@ struct Client {
     newest_grant: Option<usize>,
     /// The newest grant that it has heard of.
     under: Option<usize>,
-    /// Those whose value its next write would not descend from.
-    outdated_at: Resources,
+    /// The resources whose value its next write would not descend from.
+    outdated_at: ActorSet,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Resources(u64);
+struct ActorSet(u64);
 
-impl Resources {
-    fn contains(self, resource: usize) -> bool {
-        self.0 & (1 << resource) != 0
+impl ActorSet {
+    fn contains(self, actor: usize) -> bool {
+        self.0 & (1 << actor) != 0
     }
 
-    fn set(&mut self, resource: usize, is_member: bool) {
-        self.0 = (self.0 & !(1 << resource)) | (u64::from(is_member) << resource);
+    fn set(&mut self, actor: usize, is_member: bool) {
+        self.0 = (self.0 & !(1 << actor)) | (u64::from(is_member) << actor);
     }
 }
 
@@ -97,6 +114,23 @@ impl Ledger {
     pub(crate) fn holders(&self, quorum: usize) -> impl Iterator<Item = usize> {
         let quorums = self.leases_by_client().filter(move |it| it.len() >= quorum);
         quorums.map(|it| it[0].client)
+    }
+
+    /// The clients that are at work.
+    pub(crate) fn workers(&self) -> impl Iterator<Item = usize> {
+        (0..self.clients.len()).filter(|client| self.at_work.contains(*client))
+    }
+
+    pub(crate) fn set_work(&mut self, event: &Event) {
+        self.at_work
+            .set(event.client, event.kind == Kind::StartWork);
+    }
+
+    /// Follows a whole step, since work that starts and ends within one overlaps nothing.
+    pub(crate) fn judge_work(&mut self, before: &Ledger) {
+        if self.at_work != before.at_work && self.workers().count() > 1 {
+            self.judge(BuiltIn::BeliefOverlap, true);
+        }
     }
 
     pub(crate) fn grant(&mut self, lease: Lease, is_renewal: bool, quorum: usize) {
@@ -120,17 +154,19 @@ impl Ledger {
         };
         let record = &mut self.clients[client];
         record.has_had_lease = true;
-        let has_last_grant = record
-            .newest_grant
-            .is_some_and(|it| it + 1 == self.grants.len());
+        let has_last_grant = self.grants.last().is_some_and(|last| last.client == client);
         if reaches_quorum && !(is_renewal && has_last_grant) {
             record.newest_grant = Some(self.grants.len());
+            if let Some(highest) = &mut self.highest_token {
+                highest.is_strict |= !has_last_grant;
+            }
             self.grants.push(Grant {
+                client,
                 token_range: Some(TokenRange {
                     above: self.highest_token,
                     below: None,
                 }),
-                overtaken_at: Resources::default(),
+                overtaken_at: ActorSet::default(),
             });
         }
         if client == server {
@@ -190,7 +226,10 @@ impl Ledger {
     pub(crate) fn token(&mut self, client: usize, token: u64) {
         let Some(own) = self.clients[client].under else {
             // The highest token is another client's, and equal tokens are wrong in either order.
-            if self.clients[client].has_had_lease && self.highest_token == Some(token) {
+            let is_highest = self
+                .highest_token
+                .is_some_and(|highest| highest.token == token);
+            if self.clients[client].has_had_lease && is_highest {
                 return self.judge(BuiltIn::TokenOrder, true);
             }
             return self.doubt(
@@ -198,13 +237,17 @@ impl Ledger {
                 "a client takes a token before it has heard of any grant",
             );
         };
-        self.highest_token = self.highest_token.max(Some(token));
-        for later in self.grants[own + 1..]
-            .iter_mut()
-            .flat_map(|it| &mut it.token_range)
-        {
-            later.above = later.above.max(Some(token));
+        let mut floor = Floor {
+            token,
+            is_strict: false,
+        };
+        for later in &mut self.grants[own + 1..] {
+            floor.is_strict |= later.client != client;
+            if let Some(range) = &mut later.token_range {
+                range.above = range.above.max(Some(floor));
+            }
         }
+        self.highest_token = self.highest_token.max(Some(floor));
         let Some(TokenRange { above, below }) = self.grants[own].token_range.take() else {
             return;
         };
@@ -214,9 +257,9 @@ impl Ledger {
         {
             earlier.below = Some(earlier.below.map_or(token, |it| it.min(token)));
         }
-        if above.or(below).is_some() {
-            let is_outside =
-                above.is_some_and(|it| token <= it) || below.is_some_and(|it| token >= it);
+        if above.is_some() || below.is_some() {
+            let is_outside = above.is_some_and(|floor| !floor.allows(token))
+                || below.is_some_and(|later| token >= later);
             self.judge(BuiltIn::TokenOrder, is_outside);
         }
     }
@@ -227,8 +270,8 @@ impl Ledger {
         let (resource, context) = (request.dst, request.context);
         let is_overwrite = self.written.contains(resource);
         if let Some(own) = context.under {
-            let missing_token = self.grants[own].token_range;
-            if missing_token.is_some_and(|it| it.above.is_some()) {
+            let floor = self.grants[own].token_range.and_then(|range| range.above);
+            if floor.is_some_and(|floor| floor.is_strict) {
                 self.doubt(
                     BuiltIn::TokenOrder,
                     "a client writes under a grant without a token; map the token of each write",
@@ -389,6 +432,7 @@ impl Ledger {
     }
 
     pub(crate) fn crash(&mut self, network: &mut Network, actor: usize) {
+        self.at_work.set(actor, false);
         for lease in &mut self.leases {
             lease.predates_crash |= lease.server == actor;
         }

@@ -5,6 +5,7 @@ pub(crate) enum BuiltIn {
     GrantOverlap,
     DoubleGrant,
     TokenOrder,
+    BeliefOverlap,
     StaleOverwrite,
     LostUpdate,
 }
@@ -20,19 +21,22 @@ pub(crate) enum Evidence {
 }
 
 impl BuiltIn {
-    pub(crate) const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::GrantOverlap,
         Self::DoubleGrant,
         Self::TokenOrder,
+        Self::BeliefOverlap,
         Self::StaleOverwrite,
         Self::LostUpdate,
     ];
+    pub(crate) const HARMS: [Self; 2] = [Self::StaleOverwrite, Self::LostUpdate];
 
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::GrantOverlap => "grant-overlap",
             Self::DoubleGrant => "double-grant",
             Self::TokenOrder => "token-order",
+            Self::BeliefOverlap => "belief-overlap",
             Self::StaleOverwrite => "stale-overwrite",
             Self::LostUpdate => "lost-update",
         }
@@ -43,6 +47,7 @@ impl BuiltIn {
             Self::GrantOverlap => "two clients' leases overlap on one server",
             Self::DoubleGrant => "two clients have a quorum at the same instant",
             Self::TokenOrder => "a later grant's token is not higher than an earlier one's",
+            Self::BeliefOverlap => "two clients are at work at the same instant",
             Self::StaleOverwrite => {
                 "a write is accepted under an older grant than an earlier write"
             }
@@ -55,6 +60,9 @@ impl BuiltIn {
             Self::GrantOverlap => "no server has an `Event::grant` for two clients",
             Self::DoubleGrant => "fewer than two clients ever have a quorum",
             Self::TokenOrder => "no execution has an `Event::token` for two grants",
+            Self::BeliefOverlap => {
+                "fewer than two clients have an `Event::start_work` that outlasts its step"
+            }
             Self::StaleOverwrite => "no write follows another",
             Self::LostUpdate => "no `Event::write` follows another write",
         }

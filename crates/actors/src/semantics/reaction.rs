@@ -83,6 +83,13 @@ pub(crate) struct Reaction {
 }
 
 impl Reaction {
+    pub(crate) fn has_event(&self, is_wanted: fn(Kind) -> bool) -> bool {
+        self.effects
+            .events
+            .iter()
+            .any(|event| is_wanted(event.kind))
+    }
+
     /// Whether an actor in this state does nothing at all.
     pub(crate) fn is_idle(&self, before: Option<&Value>) -> bool {
         let Effects { commands, events } = &self.effects;

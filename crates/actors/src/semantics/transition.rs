@@ -79,8 +79,8 @@ impl Machine {
         self.next_with(world, step, &mut |_, _| {})
     }
 
-    pub(crate) fn next_with(&self, world: &World, step: &Step, listener: Listener<'_>) -> World {
-        let mut world = world.clone();
+    pub(crate) fn next_with(&self, before: &World, step: &Step, listener: Listener<'_>) -> World {
+        let mut world = before.clone();
         world.ledger.evidence.clear();
         if let Step::Wait(ticks) = step {
             world.wait(*ticks);
@@ -92,6 +92,7 @@ impl Machine {
                 result
             });
             world.failure = result.and_then(|()| self.set_watchdogs(&mut world)).err();
+            world.ledger.judge_work(&before.ledger);
             world.ledger.forget_unused_grants(&mut world.network);
         }
         world
@@ -151,7 +152,7 @@ impl Machine {
         }
         for (handler, call) in calls.into_iter().enumerate() {
             if world.is_paused(actor) {
-                return self.defer(world, actor, call);
+                return self.defer(world, actor, call, events);
             }
             let reaction = self.call(actor, call)?;
             let crash = next.crash.filter(|crash| crash.handler == handler);
@@ -167,6 +168,9 @@ impl Machine {
                 world.ledger.receive(&mut world.network, index);
             }
             for event in &effects.events {
+                if next.input == Input::Resume && event.kind.is_work() {
+                    continue; // `defer` has recorded it.
+                }
                 self.require_actors(actor, event)?;
                 self.record(world, event, received, &effects.commands)?;
                 events.push(*event);
@@ -215,12 +219,25 @@ impl Machine {
         Ok(None)
     }
 
-    /// A deadline changes the state of a paused actor at once, but nothing leaves that actor yet.
-    fn defer(&self, world: &mut World, actor: usize, call: Call) -> Result<(), Failure> {
+    /// A deadline changes the state and the work of a paused actor at once, but nothing leaves that actor yet.
+    fn defer(
+        &self,
+        world: &mut World,
+        actor: usize,
+        call: Call,
+        events: &mut Vec<Event>,
+    ) -> Result<(), Failure> {
         let reaction = self.call(actor, call.clone())?;
         world.actors[actor].state = Some(reaction.state.clone());
         for (timer, _) in reaction.effects.commands.timers.values() {
             world.cancel_timer(actor, timer);
+        }
+        for event in &reaction.effects.events {
+            if event.kind.is_work() {
+                self.require_actors(actor, event)?;
+                world.ledger.set_work(event);
+                events.push(*event);
+            }
         }
         world.deferred.push((actor, call));
         world.deferred.sort_by_key(|(owner, _)| *owner);
@@ -300,6 +317,7 @@ impl Machine {
                 );
             }
             Kind::Token(token) => ledger.token(client, token),
+            Kind::StartWork | Kind::EndWork => ledger.set_work(event),
             Kind::Read(version) if commands.sends_to(client) => ledger.read(actor, version),
             Kind::Read(_) => {
                 return invalid(format!(

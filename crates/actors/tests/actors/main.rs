@@ -4,6 +4,7 @@
 
 mod actor_model;
 mod command;
+mod designs;
 mod faults;
 mod properties;
 mod protocols;

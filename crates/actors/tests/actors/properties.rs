@@ -309,11 +309,42 @@ fn a_lease_survives_a_fast_timer_and_a_crash() {
         handover(&[]).skip(["token-order"]).crashes([S1], 1),
         &overlaps,
     );
+}
+
+#[test]
+fn a_client_keeps_its_token_only_until_another_grant() {
+    assert_violates(handover(&[(8, S1, B, Grant(1, 2))]), &[]);
+    assert_violates(handover(&[(8, S1, B, Grant(1, 1))]), &["token-order"]);
     // The restarted server grants again, with the same token, while its first lease runs.
-    assert_violates(
-        script(&[(1, S1, A, Grant(9, 1))]).crashes([S1], 1),
-        &["token-order"],
-    );
+    assert_violates(script(&[(1, S1, A, Grant(9, 1))]).crashes([S1], 1), &[]);
+    // B's grant counts although it has no token.
+    let lines = [
+        (1, S1, A, Grant(1, 1)),
+        (3, S1, B, Lock),
+        (4, S1, B, Unlock),
+        (5, S1, A, Grant(1, 1)),
+    ];
+    assert_violates(script(&lines), &["token-order"]);
+    assert_violates(script(&lines).delay(Unlimited), &["token-order"]);
+}
+
+#[test]
+fn an_overlap_on_one_server_gets_no_advice_on_the_quorum() {
+    let votes = [
+        (1, S1, A, Lock),
+        (2, S2, A, Lock),
+        (3, S2, B, Lock),
+        (4, S3, B, Lock),
+    ];
+    let report = script(&votes)
+        .quorum(2)
+        .skip(["grant-overlap"])
+        .check()
+        .unwrap();
+    assert_contains(&report, "actor 4 grants actor 1 a lease");
+    assert!(!report.to_string().contains("majority"), "{report}");
+    let apart = script(&[(1, S1, A, Lock), (2, S3, B, Lock)]);
+    assert_contains(apart.check().unwrap(), "Require a majority");
 }
 
 #[test]

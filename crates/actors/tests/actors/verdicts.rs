@@ -61,7 +61,6 @@ fn pauses_can_follow_the_test_of_a_deadline() {
     check(2, 2).assert_violated("good");
     for part in [
         "Cause   actor 1 pauses between a handler and its messages from 2s to 6s.",
-        "(unchecked).",
         "time  actor 0  ",
     ] {
         assert_contains(check(1, 4), part);
@@ -98,7 +97,7 @@ fn a_common_start_warns_and_can_be_lifted() {
     let together = || system([closes_after(1), asker(), asker()]);
     let report = together().check().unwrap();
     report.assert_passed();
-    assert_contains(report, "add `late_starts([1, 2])`");
+    assert_contains(report, "add `late_starts([0, 1, 2])`");
     together()
         .late_starts([1, 2])
         .check()

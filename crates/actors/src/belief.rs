@@ -1,0 +1,53 @@
+//! When `belief-overlap` is checked, and when its violation is tolerated. The rules are those of models.
+
+use crate::plan::{Plan, Property};
+use crate::report::Verdict;
+use crate::semantics::property::BuiltIn;
+
+impl Plan {
+    pub(crate) fn checks(&self, property: BuiltIn) -> bool {
+        self.checked().any(|checked| checked.is(property))
+    }
+
+    /// Whether a property of the user's has the name of the built-in one, and so replaces it.
+    pub(crate) fn has_own_belief_overlap(&self) -> bool {
+        let mut own = self
+            .properties
+            .iter()
+            .filter(|property| !property.is_built_in());
+        own.any(|property| property.name() == BuiltIn::BeliefOverlap.name())
+    }
+
+    /// Whether the property is `belief-overlap`, and nothing asks for it: neither the user nor any step so far.
+    pub(crate) fn is_unasked(&self, property: &Property) -> bool {
+        property.is(BuiltIn::BeliefOverlap)
+            && !self.has_named_properties
+            && !self.machine.handlers.has_work_events()
+    }
+
+    /// Whether the check can still pass after a violation of the property with this name.
+    pub(crate) fn may_tolerate(&self, name: &str) -> bool {
+        name == BuiltIn::BeliefOverlap.name()
+            && !self.has_named_properties
+            && self.checks(BuiltIn::BeliefOverlap)
+            && BuiltIn::HARMS.into_iter().any(|harm| self.checks(harm))
+    }
+
+    /// Whether another property would show the harm of an overlap. A proof of `stale-overwrite` alone
+    /// shows nothing if no write is ever refused, because both holders' writes may just arrive in order.
+    pub(crate) fn shows_harm(&self, verdict: impl Fn(BuiltIn) -> Option<Verdict>) -> bool {
+        BuiltIn::HARMS.into_iter().any(|harm| match verdict(harm) {
+            None | Some(Verdict::Vacuous) => false,
+            Some(Verdict::Proved) if harm == BuiltIn::StaleOverwrite => {
+                self.machine.handlers.refuses_a_write()
+            }
+            Some(_) => true,
+        })
+    }
+}
+
+impl Property {
+    pub(crate) fn is(&self, property: BuiltIn) -> bool {
+        matches!(self, Property::BuiltIn(own) if *own == property)
+    }
+}

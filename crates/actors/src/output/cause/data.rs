@@ -1,0 +1,131 @@
+//! Explains a stale write and a lost update.
+
+use super::{Explanation, Occurrence, Story};
+use crate::event::Kind;
+use crate::semantics::property::BuiltIn;
+
+impl Story<'_> {
+    pub(super) fn write(&self, property: BuiltIn) -> Option<Explanation> {
+        let mut writes = self.events().filter(|seen| seen.event.kind.is_write());
+        let write = writes.next()?;
+        let replaced = writes.find(|seen| seen.event.actor == write.event.actor)?;
+        let [resource, writer, rival] =
+            [write.event.actor, write.event.client, replaced.event.client]
+                .map(|actor| &self.names[actor]);
+        let is_stale = self.timeline.last_step_violates(BuiltIn::StaleOverwrite);
+        let read = self.events().find(|Occurrence { event, .. }| {
+            matches!(event.kind, Kind::Read(_))
+                && (event.actor, event.client) == (write.event.actor, write.event.client)
+        });
+        let outdated_read = read.filter(|read| read.index < replaced.index);
+
+        let mut explanation =
+            if let Some(ignored) = self.ignored_answer(&replaced, &write).filter(|_| !is_stale) {
+                ignored
+            } else if self.timeline.has_misordered_tokens {
+                self.token().unwrap_or_default()
+            } else if is_stale {
+                self.stale_write(&replaced, &write)
+            } else {
+                outdated_read
+                    .and_then(|read| self.unprotected_read(&read, &replaced, &write))
+                    .unwrap_or_default()
+            };
+        let (then, now) = (self.at(replaced.time), self.at(write.time));
+        explanation.causes.push(match outdated_read {
+            _ if property == BuiltIn::StaleOverwrite => {
+                format!("{resource} accepts {writer}'s write{now}, after a write under a newer grant")
+            }
+            Some(read) => format!(
+                "{resource} sends {writer} its value{}, and {rival}'s write replaces that value{then}. \
+                 {resource} still accepts {writer}'s write{now}",
+                self.at(read.time)
+            ),
+            None => format!("{resource} accepts {writer}'s write{now}, which does not build on {rival}'s write{then}"),
+        });
+        Some(explanation)
+    }
+
+    fn ignored_answer(&self, replaced: &Occurrence, write: &Occurrence) -> Option<Explanation> {
+        let answer = self.timeline.history[replaced.index..]
+            .iter()
+            .rfind(|record| {
+                let src = record.made.input.envelope().map(|sent| sent.src);
+                record.ignores_answer
+                    && (src, record.made.actor) == (Some(write.event.actor), write.event.client)
+            })?;
+        let is_by_versions = matches!(write.event.kind, Kind::Write(Some(_)));
+        (!is_by_versions).then(|| Explanation {
+            causes: vec![format!(
+                "{}, but that step changes nothing, so it does not count as a read",
+                self.step(answer)
+            )],
+            repair: Some(format!(
+                "If {} does use this answer, map its writes to `versioned_write`",
+                self.names[write.event.client]
+            )),
+        })
+    }
+
+    /// The tokens rise, if there are any, so the resource has no fence or has forgotten it.
+    fn stale_write(&self, replaced: &Occurrence, write: &Occurrence) -> Explanation {
+        let resource = &self.names[write.event.actor];
+        let fence = "refuse reads and writes with a token below the highest that it has seen";
+        let repair = if self.restarts_after(write.event.actor, replaced.index) {
+            format!(
+                "Let {resource} refuse an earlier holder after a restart too: save the highest token with the value"
+            )
+        } else if self
+            .events()
+            .any(|seen| matches!(seen.event.kind, Kind::Token(_)))
+        {
+            format!("Let {resource} {fence}")
+        } else {
+            format!("Send a token that rises with the grants, and let {resource} {fence}")
+        };
+        let tenure = self.tenure(write.event.client, replaced.index);
+        Explanation {
+            causes: Vec::from_iter(tenure.and_then(|tenure| self.loss(tenure))),
+            repair: Some(repair),
+        }
+    }
+
+    /// Why the writer's lock has not kept another write from following its read.
+    fn unprotected_read(
+        &self,
+        read: &Occurrence,
+        replaced: &Occurrence,
+        write: &Occurrence,
+    ) -> Option<Explanation> {
+        let [resource, writer] =
+            [write.event.actor, write.event.client].map(|actor| &self.names[actor]);
+        let own = self.tenure(write.event.client, write.index)?;
+        if read.index < own.start {
+            return Some(Explanation {
+                causes: vec![format!("{writer} gets the lock only after its read")],
+                repair: Some(format!("Let {writer} read after it has taken the lock")),
+            });
+        }
+        let earlier = self
+            .tenure(replaced.event.client, replaced.index)
+            .filter(|other| other.start < own.start)?;
+        let repair = if self.restarts_after(write.event.actor, read.index) {
+            None
+        } else if self
+            .events()
+            .any(|seen| matches!(seen.event.kind, Kind::Token(_)))
+        {
+            Some(format!(
+                "Let each read raise the token that {resource} requires of a write"
+            ))
+        } else {
+            Some(format!(
+                "Let {resource} refuse a write if a later holder has read or written"
+            ))
+        };
+        Some(Explanation {
+            causes: Vec::from_iter(self.loss(earlier)),
+            repair,
+        })
+    }
+}
