@@ -292,7 +292,7 @@ fn event(seen: Observation<Node>, lease: Duration) -> Option<Event> {
     }
 }
 
-/// A client is at work from its read until its release.
+/// A client is at work from its read until the answer to its write.
 fn work_event(seen: Observation<Node>) -> Option<Event> {
     match seen {
         Sent {

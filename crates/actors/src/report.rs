@@ -5,14 +5,14 @@ use std::fmt;
 use fencepost_escape::printable;
 
 use crate::error::Error;
-use crate::output::timeline::Timeline;
+use crate::output::timeline::{Detail, Timeline};
 use crate::output::wording::count;
 use crate::output::{assumptions, cause, warnings};
 use crate::plan::{PANIC, Plan, Property};
 use crate::search::findings::Findings;
 use crate::search::pass::{OnViolation, search};
 use crate::semantics::failure::Failure;
-use crate::semantics::property::Evidence;
+use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::Path;
 
 /// The result for one property.
@@ -58,6 +58,8 @@ pub struct Report {
 pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
+    /// `None` for a property of the user's, and for a panic.
+    pub(crate) built_in: Option<BuiltIn>,
     /// Whether it is violated, but does not fail the check.
     pub(crate) is_tolerated: bool,
     /// The verdict with its reason.
@@ -86,9 +88,12 @@ impl Entry {
         Entry {
             name: name.to_owned(),
             verdict: *verdict,
+            built_in: BuiltIn::ALL
+                .into_iter()
+                .find(|property| property.name() == name && plan.checks(*property)),
             is_tolerated,
             summary: format!("{word}: {}", printable(reason)),
-            execution: path.map(|path| Execution::new(plan, path, violated)),
+            execution: path.map(|path| Execution::new(plan, path, violated, Detail::Steps)),
         }
     }
 
@@ -96,32 +101,30 @@ impl Entry {
         self.verdict == Verdict::Proved || self.is_tolerated
     }
 
-    fn heading(&self) -> &'static str {
+    pub(crate) fn heading(&self) -> &'static str {
         match self.verdict {
             _ if self.is_tolerated => "An execution with the tolerated",
             Verdict::Violated => COUNTEREXAMPLE,
             _ => "What prevents a proof of",
         }
     }
-
-    fn timeline(&self) -> Option<&str> {
-        Some(&self.execution.as_ref()?.timeline)
-    }
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Execution {
     steps: usize,
+    detail: Detail,
     pub(crate) timeline: String,
     /// The cause and the fix, if it is a counterexample.
     explanation: String,
 }
 
 impl Execution {
-    pub(crate) fn new(plan: &Plan, path: &Path, violated: Option<&str>) -> Self {
-        let timeline = Timeline::replay(plan, path);
+    pub(crate) fn new(plan: &Plan, path: &Path, violated: Option<&str>, detail: Detail) -> Self {
+        let timeline = Timeline::with_detail(plan, path, detail);
         Execution {
             steps: path.len() - 1,
+            detail,
             timeline: timeline.to_string(),
             explanation: violated
                 .and_then(|name| cause::explain(&timeline, name))
@@ -131,8 +134,12 @@ impl Execution {
 
     pub(crate) fn with_heading(&self, heading: &str, names: &[&str]) -> String {
         let (names, steps) = (printable(&names.join(", ")), count(self.steps, "step"));
+        let hint = match self.detail {
+            Detail::Steps => "",
+            Detail::Events => "; --verbose shows them all",
+        };
         format!(
-            "{heading} {names} ({steps}):\n{}{}\n",
+            "{heading} {names} ({steps}{hint}):\n{}{}\n",
             self.timeline, self.explanation
         )
     }
@@ -219,18 +226,6 @@ impl Report {
                 .map_err(Error)?;
         }
         Ok((report, paths))
-    }
-
-    /// Leaves out the counterexamples that were printed during the search.
-    pub(crate) fn without_counterexamples(mut self, plan: &Plan) -> Self {
-        for entry in &mut self.entries {
-            entry.execution.take_if(|_| {
-                entry.verdict == Verdict::Violated
-                    && entry.name != PANIC
-                    && !plan.may_tolerate(&entry.name)
-            });
-        }
-        self
     }
 
     /// The verdict on a property, or `None` if it was not checked.
@@ -373,46 +368,5 @@ fn obstacle<'a>(
         ))
     } else {
         None
-    }
-}
-
-impl fmt::Display for Report {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, entry) in self.entries.iter().enumerate() {
-            let is_same = |other: &Entry| {
-                other.verdict != Verdict::Proved
-                    && (other.heading(), other.timeline()) == (entry.heading(), entry.timeline())
-            };
-            if let Some(execution) = &entry.execution
-                && entry.verdict != Verdict::Proved
-                && !self.entries[..index].iter().any(is_same)
-            {
-                let same = self.entries.iter().filter(|other| is_same(other));
-                let names = Vec::from_iter(same.map(|other| other.name.as_str()));
-                f.write_str(&execution.with_heading(entry.heading(), &names))?;
-            }
-        }
-        let status = match self.exit_code() {
-            0 => "Passed",
-            1 => "FAILED",
-            _ => "UNKNOWN",
-        };
-        writeln!(f, "{status} after {}", count(self.states, "state"))?;
-        let width = self
-            .entries
-            .iter()
-            .map(|it| it.name.chars().count())
-            .max()
-            .unwrap_or(0);
-        for entry in &self.entries {
-            writeln!(f, "  {:width$}  {}", printable(&entry.name), entry.summary)?;
-        }
-        if self.has(Verdict::Vacuous) {
-            writeln!(
-                f,
-                "Correct the events or the condition of a vacuous property, or `skip` it."
-            )?;
-        }
-        write!(f, "\n{}", self.assumptions)
     }
 }

@@ -9,6 +9,8 @@ mod explorer;
 mod junit;
 mod memory;
 mod next;
+mod printing;
+mod verbose;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -21,10 +23,12 @@ use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand}
 use fencepost_escape::printable;
 use stateright::Model;
 
+use self::printing::print;
 use crate::error::Error;
 use crate::limit::Limit;
+use crate::output::report::LABEL;
 use crate::plan::Plan;
-use crate::report::{COUNTEREXAMPLE, Execution, Paths, Report, Verdict};
+use crate::report::{Paths, Report, Verdict};
 use crate::semantics::reaction::Checkable;
 use crate::system::System;
 
@@ -55,7 +59,7 @@ pub struct Command<O: Args>(Verb<O>);
 /// Checks a system of actors
 #[derive(Debug, Parser)]
 enum Verb<O: Args> {
-    /// Check the properties. Exits with 1 if one is violated or vacuous, or else 3 if one is unknown
+    /// Check the properties. Exits with 1 if one is vacuous, or violated and not tolerated, or else 3 if one is unknown
     Check {
         #[command(flatten)]
         options: O,
@@ -80,7 +84,7 @@ enum Verb<O: Args> {
 #[derive(Args, Debug)]
 #[group(skip)]
 struct SearchOptions {
-    /// Check only this property. Can be repeated
+    /// Check only this property, and tolerate no violation of it. Can be repeated
     #[arg(long, value_name = "NAME")]
     property: Vec<String>,
     /// Stop after this many states
@@ -91,6 +95,8 @@ struct SearchOptions {
     timeout: Option<Duration>,
     #[command(flatten)]
     max_memory: memory::MaxMemory,
+    #[command(flatten)]
+    verbose: verbose::Verbose,
 }
 
 impl SearchOptions {
@@ -104,18 +110,7 @@ impl SearchOptions {
             .max_memory
             .megabytes
             .map_or(plan.max_memory, Limit::AtMost);
-        let (report, paths) = Report::check(plan, |plan, names, path| {
-            let mut names = names.to_vec();
-            names.retain(|name| !plan.may_tolerate(name));
-            if let Some(first) = names.first() {
-                // If printing fails, it fails again for the verdicts below.
-                _ = print(
-                    &Execution::new(plan, path, Some(first)).with_heading(COUNTEREXAMPLE, &names),
-                );
-            }
-        })?;
-        print(&report.clone().without_counterexamples(plan).to_string())?;
-        Ok((report, paths))
+        printing::check(plan, self.verbose.is_on)
     }
 }
 
@@ -161,13 +156,15 @@ fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Resu
             .map_err(|error| Error(format!("cannot write {file:?}: {error}")))?;
     }
     let report = result?;
-    if report.has(Verdict::Violated) {
+    let suggest = |label, verb, options: &[&str]| {
         let words = env::args_os().map(|word| word.to_string_lossy().into_owned());
-        print(&format!(
-            "{:13}{}\n",
-            "Explore",
-            printable(&next::explore(words))
-        ))?;
+        let line = printable(&next::command(words, verb, options));
+        print(&format!("{label:LABEL$}{line}\n"))
+    };
+    if report.has(Verdict::Violated) {
+        suggest("Explore", "explore", &[])?;
+    } else if let Some(tolerated) = report.entries.iter().find(|entry| entry.is_tolerated) {
+        suggest("Next", "check", &["--property", &tolerated.name])?;
     }
     Ok(report.exit_code())
 }
@@ -202,15 +199,6 @@ fn explore<A: Checkable>(
     print(&text)?;
     viewer.checker().serve(address);
     Ok(0)
-}
-
-fn print(text: &str) -> Result<(), Error> {
-    match io::stdout().write_all(text.as_bytes()) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
-            Err(Error(format!("cannot print the report: {error}")))
-        }
-        _ => Ok(()),
-    }
 }
 
 // clap derives these only for an enum, whose variants and fields would be public.

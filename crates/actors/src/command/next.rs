@@ -1,10 +1,14 @@
-//! The command that opens a failed check in the Explorer.
+//! The command to run after a check.
 
-/// Turns the words of a `check`, with its program, into a line for the shell.
-pub(super) fn explore(mut words: impl Iterator<Item = String>) -> String {
+/// Turns the words of a `check`, with its program, into a line for the shell that has this subcommand and these further options.
+pub(super) fn command(
+    mut words: impl Iterator<Item = String>,
+    verb: &str,
+    options: &[&str],
+) -> String {
     let mut line = Vec::from_iter(words.next());
     line.extend(words.by_ref().take_while(|word| word != "check"));
-    line.push("explore".to_owned());
+    line.push(verb.to_owned());
     while let Some(word) = words.next() {
         if word == "--junit" {
             words.next();
@@ -12,6 +16,7 @@ pub(super) fn explore(mut words: impl Iterator<Item = String>) -> String {
             line.push(word);
         }
     }
+    line.extend(options.iter().copied().map(str::to_owned));
     Vec::from_iter(line.into_iter().map(quoted)).join(" ")
 }
 
@@ -30,7 +35,7 @@ fn quoted(word: String) -> String {
 fn the_options_stay_except_for_junit() {
     let words = "./lock check --junit a --property <up> --junit=b".split(' ');
     assert_eq!(
-        explore(words.map(str::to_owned)),
+        command(words.map(str::to_owned), "explore", &[]),
         "./lock explore --property '<up>'"
     );
 }

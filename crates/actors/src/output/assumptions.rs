@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fencepost_escape::printable;
 
+use super::report::LABEL;
 use super::wording::count;
 use crate::limit::Limit::{AtMost, Unlimited};
 use crate::plan::{Plan, Property};
@@ -46,7 +47,7 @@ pub(crate) fn describe(plan: &Plan, warnings: Vec<String>) -> String {
     let mut text = String::new();
     for (mut heading, lines) in sections {
         for line in lines {
-            text += &format!("{heading:13}{}\n", printable(&line));
+            text += &format!("{heading:LABEL$}{}\n", printable(&line));
             heading = "";
         }
     }

@@ -1,4 +1,4 @@
-//! Prints a timeline with a column for each actor. Servers in lockstep share one.
+//! Prints a timeline with a column for each actor. A group of servers can share one.
 
 use std::{fmt, iter};
 
@@ -6,7 +6,6 @@ use fencepost_escape::printable;
 
 use super::timeline::{Row, Timeline};
 use super::wording::{actor_state, wrap};
-use crate::semantics::settings::Settings;
 
 /// Cells wrap until the table is this wide, or they are `NARROWEST`.
 const WIDTH: usize = 100;
@@ -22,7 +21,10 @@ struct Line<'a> {
 impl fmt::Display for Timeline<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let settings = &self.plan.machine.settings;
-        write_table(f, &lines(settings, &self.rows))?;
+        write_table(
+            f,
+            &lines(&settings.names, self.grouped_servers(), &self.rows),
+        )?;
         if self
             .plan
             .checked()
@@ -43,19 +45,16 @@ impl fmt::Display for Timeline<'_> {
 }
 
 /// The headings, and a line for each row.
-fn lines<'a>(settings: &'a Settings, rows: &'a [Row]) -> Vec<Line<'a>> {
-    let Settings {
-        names, lockstep, ..
-    } = settings;
+fn lines<'a>(names: &'a [String], grouped: &[usize], rows: &'a [Row]) -> Vec<Line<'a>> {
     let column = |actor| {
-        if lockstep.contains(&actor) {
-            lockstep[0]
+        if grouped.contains(&actor) {
+            grouped[0]
         } else {
             actor
         }
     };
     let heading = |actor: usize| {
-        if lockstep.contains(&actor) {
+        if grouped.contains(&actor) {
             "servers"
         } else {
             &names[actor]
@@ -82,6 +81,8 @@ fn lines<'a>(settings: &'a Settings, rows: &'a [Row]) -> Vec<Line<'a>> {
                     row.text
                         .strip_prefix(heading(actor))
                         .map_or(&*row.text, str::trim_start)
+                } else if grouped.contains(&actor) {
+                    ""
                 } else if process.pause.is_some() {
                     "zzz"
                 } else if process.state.is_none() && row.world.failure.is_none() {

@@ -5,6 +5,8 @@ pub(crate) mod cause;
 mod columns;
 pub(crate) mod drawing;
 mod repeats;
+pub(crate) mod report;
+mod result;
 pub(crate) mod timeline;
 pub(crate) mod warnings;
 pub(crate) mod wording;

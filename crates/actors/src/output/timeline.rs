@@ -17,8 +17,17 @@ use crate::semantics::step::{Input, Move, Step};
 use crate::semantics::transition::handlers_of;
 use crate::semantics::world::World;
 
+/// What gets a row.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Detail {
+    Steps,
+    /// Only events and faults. Interchangeable servers share a column, and equal events a row.
+    Events,
+}
+
 pub(crate) struct Timeline<'a> {
     pub(crate) plan: &'a Plan,
+    detail: Detail,
     pub(crate) rows: Vec<Row>,
     /// Every move, including those of the rows that are folded.
     pub(super) history: Vec<Record>,
@@ -42,6 +51,23 @@ pub(super) struct Record {
     pub(super) changes_state: bool,
     /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
     pub(super) ignores_answer: bool,
+}
+
+impl Record {
+    /// Whether it is a fault or the end of one, or receives a message out of order or in vain.
+    fn is_unusual(&self) -> bool {
+        let Move {
+            input,
+            fault,
+            crash,
+            ..
+        } = &self.made;
+        fault.is_some()
+            || crash.is_some()
+            || matches!(input, Input::Resume | Input::Restart | Input::Lose(_))
+            || input.envelope().is_some_and(|sent| sent.position > 0)
+            || self.ignores_answer
+    }
 }
 
 /// A time in which a client has a quorum.
@@ -72,8 +98,13 @@ pub(crate) struct Row {
 
 impl<'a> Timeline<'a> {
     pub(crate) fn replay(plan: &'a Plan, path: &[Step]) -> Self {
+        Self::with_detail(plan, path, Detail::Steps)
+    }
+
+    pub(crate) fn with_detail(plan: &'a Plan, path: &[Step], detail: Detail) -> Self {
         let mut timeline = Timeline {
             plan,
+            detail,
             rows: Vec::new(),
             history: Vec::new(),
             tenures: Vec::new(),
@@ -97,12 +128,14 @@ impl<'a> Timeline<'a> {
     /// One row for the wait, and one for each expiry in it.
     fn add_wait(&mut self, mut ticks: u32) {
         let settings = &self.plan.machine.settings;
-        let joined = self.idle_ticks.checked_add(ticks).unwrap_or(ticks);
-        self.rows.pop_if(|_| joined > ticks);
-        self.add(wording::step(settings, &Step::Wait(joined)))
-            .time
-            .clear();
-        self.idle_ticks = joined;
+        if self.detail == Detail::Steps {
+            let joined = self.idle_ticks.checked_add(ticks).unwrap_or(ticks);
+            self.rows.pop_if(|_| joined > ticks);
+            self.add(wording::step(settings, &Step::Wait(joined)))
+                .time
+                .clear();
+            self.idle_ticks = joined;
+        }
         while ticks > 0 {
             let before = self.world.ledger.clone();
             let left = |lease: &Lease| lease.ticks_left.ticks();
@@ -181,6 +214,12 @@ impl<'a> Timeline<'a> {
         self.world = after;
         self.update_tenures(End::Release(self.history.len().saturating_sub(1)));
         self.has_misordered_tokens |= self.last_step_violates(BuiltIn::TokenOrder);
+        if self.detail == Detail::Events {
+            for index in self.history.len() - made.len()..self.history.len() {
+                self.add_events(index);
+            }
+            return;
+        }
         // A start is worth a row only if it is late, has events, crashes or fails.
         let failed = made.pop_if(|_| self.world.failure.is_some());
         made.retain(|(next, events)| {
@@ -200,6 +239,62 @@ impl<'a> Timeline<'a> {
         for (text, moves) in sentences.into_iter().zip(made.chunks(moves_per_row)) {
             self.add(text).moves = moves.iter().map(|(next, _)| next.clone()).collect();
         }
+    }
+
+    /// The servers that share one column.
+    pub(super) fn grouped_servers(&self) -> &'a [usize] {
+        let settings = &self.plan.machine.settings;
+        if self.detail == Detail::Events
+            && settings.lockstep.is_empty()
+            && settings.interchangeable.len() > 1
+        {
+            &settings.interchangeable
+        } else {
+            &settings.lockstep
+        }
+    }
+
+    /// The row of a record, if it has an event or a fault.
+    fn add_events(&mut self, index: usize) {
+        let names = Vec::from_iter(self.plan.machine.settings.names.iter().map(String::as_str));
+        let record = &self.history[index];
+        let made = record.made.clone();
+        if record.is_unusual() {
+            let text = wording::sentence(&names, &(made.clone(), record.events.clone()));
+            self.add(text).moves = vec![made];
+            return;
+        }
+        let phrases = record
+            .events
+            .iter()
+            .map(|event| wording::event_phrase(names[event.client], event));
+        let phrase = printable(&Vec::from_iter(phrases).join(", "));
+        if phrase.is_empty() {
+            return;
+        }
+        let is_server = |made: &Move| self.grouped_servers().contains(&made.actor);
+        let text = |moves: &[Move]| match moves {
+            [only] => format!("{} {phrase}", names[only.actor]),
+            _ => format!("{phrase} (x{})", moves.len()),
+        };
+        let joins_last = self.rows.last().is_some_and(|last| {
+            is_server(&made)
+                && last.moves.first().is_some_and(is_server)
+                && last.moves.iter().all(|earlier| earlier.actor != made.actor)
+                && (&last.time, &last.text) == (&self.time_of_row(), &text(&last.moves))
+        });
+        let mut moves = self
+            .rows
+            .pop_if(|_| joins_last)
+            .map_or(Vec::new(), |last| last.moves);
+        moves.push(made);
+        let row = self.add(text(&moves));
+        row.moves = moves;
+    }
+
+    fn time_of_row(&self) -> String {
+        let tick = self.plan.machine.settings.tick;
+        tick.map_or("-".to_owned(), |_| time(self.now))
     }
 
     /// Whether or not the property is checked.
@@ -275,18 +370,16 @@ impl<'a> Timeline<'a> {
 
     fn add(&mut self, text: String) -> &mut Row {
         self.idle_ticks = 0;
-        let has_clock = self.plan.machine.settings.tick.is_some();
         self.rows.push(Row {
-            time: if has_clock {
-                time(self.now)
-            } else {
-                "-".to_owned()
-            },
+            time: self.time_of_row(),
             text: printable(&text),
             is_violation: false,
             moves: Vec::new(),
             world: self.world.clone(),
-            leases: self.leases(),
+            leases: match self.detail {
+                Detail::Steps => self.leases(),
+                Detail::Events => String::new(),
+            },
         });
         self.rows.last_mut().expect("a row was added")
     }

@@ -93,27 +93,30 @@ pub(super) fn sentence(names: &[&str], (made, events): &Made) -> String {
     };
     let mut text = format!("{} {action}", names[made.actor]);
     for event in events {
-        let client = names[event.client];
-        text += &match event.kind {
-            Kind::Grant(AtMost(lease)) => format!(", grants {client} {lease:?}"),
-            Kind::Grant(Unlimited) => format!(", grants {client} the lock"),
-            Kind::Renew(_) => format!(", renews {client}'s lease"),
-            Kind::Release => format!(", releases {client}"),
-            Kind::Token(token) => format!(", takes token {token}"),
-            Kind::StartWork => ", starts work".to_owned(),
-            Kind::EndWork => ", ends work".to_owned(),
-            Kind::Read(Some(version)) => format!(", sends version {version}"),
-            Kind::Write(Some(versions)) => {
-                format!(", accepts the write from version {}", versions.basis)
-            }
-            Kind::Read(None) => ", sends its value".to_owned(),
-            Kind::Write(None) | Kind::BlindWrite => ", accepts the write".to_owned(),
-        };
+        text += &format!(", {}", event_phrase(names[event.client], event));
+        if let Kind::Write(Some(versions)) = event.kind {
+            text += &format!(" from version {}", versions.basis);
+        }
     }
     if made.crash.is_some() {
         text += ", sends, and crashes before it saves";
     }
     printable(&text)
+}
+
+pub(super) fn event_phrase(client: &str, event: &Event) -> String {
+    match event.kind {
+        Kind::Grant(AtMost(lease)) => format!("grants {client} {lease:?}"),
+        Kind::Grant(Unlimited) => format!("grants {client} the lock"),
+        Kind::Renew(_) => format!("renews {client}'s lease"),
+        Kind::Release => format!("releases {client}"),
+        Kind::Token(token) => format!("takes token {token}"),
+        Kind::StartWork => "starts work".to_owned(),
+        Kind::EndWork => "ends work".to_owned(),
+        Kind::Read(Some(version)) => format!("sends {client} version {version}"),
+        Kind::Read(None) => format!("sends {client} its value"),
+        Kind::Write(_) | Kind::BlindWrite => format!("accepts {client}'s write"),
+    }
 }
 
 pub(crate) fn actor_state(name: &str, process: &Process) -> String {

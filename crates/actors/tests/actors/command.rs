@@ -6,16 +6,21 @@ use std::process::{self, ExitCode, Stdio};
 use std::{env, fs, thread};
 
 use clap::Parser;
-use fencepost_actors::Command;
+use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
 
+use crate::designs::beliefs::writing;
 use crate::toy::{SECOND, assert_contains, idle, system};
 
-/// A copy of the current test, which runs the command when it gets here.
 fn program(arguments: &[&str]) -> process::Command {
+    let system = system([idle()])
+        .crashes([0], 1)
+        .invariant("<up>", |state| state.actor(0).is_some());
+    program_of(system, arguments)
+}
+
+/// A copy of the current test, which runs the command when it gets here.
+fn program_of(system: System<impl Checkable>, arguments: &[&str]) -> process::Command {
     if let Ok(arguments) = env::var("TOY_ARGUMENTS") {
-        let system = system([idle()])
-            .crashes([0], 1)
-            .invariant("<up>", |state| state.actor(0).is_some());
         let code = Command::parse_from(arguments.lines()).run(|()| system);
         process::exit(
             (0..4)
@@ -32,6 +37,72 @@ fn program(arguments: &[&str]) -> process::Command {
 
 fn run(arguments: &[&str]) -> Option<i32> {
     program(arguments).output().unwrap().status.code()
+}
+
+/// What a check prints, if a paused client can outlast its lease.
+fn report(has_fence: bool, options: &[&str], code: i32) -> String {
+    let system = writing(1000, true, has_fence).pauses([1], 1, Unlimited);
+    let output = program_of(system, &[&["check"], options].concat())
+        .output()
+        .unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    text
+}
+
+#[test]
+fn a_pass_names_what_it_tolerates_and_shows_it_on_request() {
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/actors-tolerated.xml");
+    let brief = report(true, &["--junit", file], 0);
+    for part in [
+        "  --verbose shows 2 more: 1 proved, 1 tolerated\n",
+        "PASSED       The lock works. No stale write replaces a newer one. Tolerated",
+        "pauses: at most 1",
+        "Not checked ",
+        " --property belief-overlap\n",
+    ] {
+        assert_contains(&brief, part);
+    }
+    for part in ["Cause", "time  ", "double-grant", "Explore"] {
+        assert!(!brief.contains(part), "{brief}");
+    }
+    assert_contains(fs::read_to_string(file).unwrap(), r#"failures="0""#);
+
+    let verbose = report(true, &["--verbose"], 0);
+    for part in ["with the tolerated belief-overlap", "Cause", "double-grant"] {
+        assert_contains(&verbose, part);
+    }
+    let named = report(true, &["--property=belief-overlap"], 1);
+    assert_contains(named, "^ violates belief-overlap");
+}
+
+#[test]
+fn a_stale_write_is_told_by_its_events() {
+    let brief = report(false, &[], 1);
+    assert_contains(&brief, "accepts A's write");
+    assert_contains(&brief, "FAILED       The lock works. The data is not safe");
+    assert!(!brief.contains("Acquire"), "{brief}");
+    assert_contains(report(false, &["--verbose"], 1), "Acquire");
+}
+
+#[test]
+fn a_program_keeps_its_own_option_for_verbosity() {
+    #[derive(clap::Args, Debug)]
+    struct Own {
+        #[arg(long)]
+        verbose: String,
+    }
+    #[derive(Parser)]
+    struct Global {
+        #[command(subcommand)]
+        _command: Command<()>,
+        #[arg(long, global = true, action = clap::ArgAction::Count)]
+        verbose: u8,
+    }
+    let command = Command::<Own>::try_parse_from(["toy", "check", "--verbose=very"]).unwrap();
+    assert_contains(format!("{command:?}"), "very");
+    let global = Global::try_parse_from(["toy", "check", "--verbose", "--verbose"]).unwrap();
+    assert_eq!(global.verbose, 2);
 }
 
 #[test]

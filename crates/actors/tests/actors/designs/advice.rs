@@ -72,7 +72,7 @@ fn fenced(flaw: Flaw) -> System<Node<State, Msg, Timer>> {
                 o.send(src, Msg::Granted(state.token));
             }
             Receive(_, Msg::Granted(token)) if flaw == Flaw::ReadsFirst => {
-                o.send(store, Msg::Write(token, state.value + 1))
+                o.send(store, Msg::Write(token, state.value + 1));
             }
             Receive(_, Msg::Granted(token)) => {
                 state.token = token;
@@ -182,7 +182,7 @@ fn starvation_gets_no_advice_to_expire_and_retry() {
                 Receive(src, Msg::Acquire)
                     if takes_turns && state.holder.is_some_and(|holder| holder != src) =>
                 {
-                    state.next = Some(src)
+                    state.next = Some(src);
                 }
                 Receive(_, Msg::Granted(token)) => state.token = token,
                 _ => {}
@@ -260,7 +260,7 @@ fn the_cause_names_an_answer_that_did_not_count_as_a_read() {
                 }
                 Receive(src, Msg::Read(_)) => o.send(src, Msg::Value(state.value)),
                 Receive(_, Msg::Value(value)) => {
-                    (state.value, state.token) = (value, notes_answer.into())
+                    (state.value, state.token) = (value, notes_answer.into());
                 }
                 Receive(_, Msg::Write(_, value)) => state.value = value,
                 _ => {}

@@ -11,7 +11,7 @@ use crate::toy::assert_contains;
 const BELIEF: &str = "belief-overlap";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Msg {
+pub(crate) enum Msg {
     Acquire(u8),
     Granted(u8),
     Release(u8),
@@ -19,7 +19,7 @@ enum Msg {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Timer {
+pub(crate) enum Timer {
     Ask,
     GiveUp,
     Done,
@@ -28,7 +28,7 @@ enum Timer {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct State {
+pub(crate) struct State {
     holder: Option<(Id, u8)>,
     attempt: u8,
     waits: bool,
@@ -208,7 +208,7 @@ fn copies_of_an_earlier_attempt_let_two_clients_work() {
                     o.send(src, Msg::Granted(attempt));
                 }
                 Receive(src, Msg::Release(attempt)) if state.holder == Some((src, attempt)) => {
-                    state.holder = None
+                    state.holder = None;
                 }
                 Receive(_, Msg::Granted(attempt)) if state.accepts(attempt, compares_attempt) => {
                     state.waits = false;
@@ -308,7 +308,7 @@ fn a_deadline_ends_the_work_of_a_paused_client() {
 }
 
 /// A lease lasts 10 s. A client works for `work` milliseconds, and writes its token at the start or at the end.
-fn writing(work: u64, writes_last: bool, has_fence: bool) -> Design {
+pub(crate) fn writing(work: u64, writes_last: bool, has_fence: bool) -> Design {
     let actors = nodes(
         &["Lock", "A", "B", "Store"],
         move |name, input, state: &mut State, o| match input {

@@ -1,7 +1,7 @@
 //! Small locks as users write them, each with its fault and its repair.
 
 mod advice;
-mod beliefs;
+pub(crate) mod beliefs;
 mod starts_and_tokens;
 
 use std::{borrow::Cow, fmt::Debug, hash::Hash, ops::Range, sync::Arc, time::Duration};
@@ -24,7 +24,7 @@ fn after(millis: u64) -> Range<Duration> {
     ms(millis)..ms(millis)
 }
 
-trait Part: Clone + Debug + Eq + Hash + Send + Sync + 'static {}
+pub(crate) trait Part: Clone + Debug + Eq + Hash + Send + Sync + 'static {}
 
 impl<T: Clone + Debug + Eq + Hash + Send + Sync + 'static> Part for T {}
 
@@ -38,7 +38,7 @@ enum Input<M, T> {
 type Handler<S, M, T> = dyn Fn(&str, Input<M, T>, &mut S, &mut Out<Node<S, M, T>>) + Send + Sync;
 
 /// All actors of a design share one handler, which is told their name.
-struct Node<S: Part + Default, M: Part, T: Part> {
+pub(crate) struct Node<S: Part + Default, M: Part, T: Part> {
     name: &'static str,
     handler: Arc<Handler<S, M, T>>,
 }
