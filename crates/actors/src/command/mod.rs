@@ -26,7 +26,7 @@ use stateright::Model;
 use self::printing::print;
 use crate::error::Error;
 use crate::limit::Limit;
-use crate::output::report::LABEL;
+use crate::output::wording::LABEL;
 use crate::plan::Plan;
 use crate::report::{Paths, Report, Verdict};
 use crate::semantics::reaction::Checkable;

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use fencepost_escape::printable;
 
-use super::report::LABEL;
-use super::wording::count;
+use super::wording::{LABEL, count};
 use crate::limit::Limit::{AtMost, Unlimited};
 use crate::plan::{Plan, Property};
 use crate::semantics::property::BuiltIn;

@@ -4,6 +4,7 @@ pub(crate) mod assumptions;
 pub(crate) mod cause;
 mod columns;
 pub(crate) mod drawing;
+mod history;
 mod repeats;
 pub(crate) mod report;
 mod result;

@@ -5,12 +5,9 @@ use std::fmt;
 use fencepost_escape::printable;
 
 use super::result;
-use super::wording::{count, field};
+use super::wording::{LABEL, count, field};
 use crate::report::{Entry, Report, Verdict};
 use crate::semantics::property::BuiltIn;
-
-/// The width of the labels in the closing block.
-pub(crate) const LABEL: usize = 13;
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

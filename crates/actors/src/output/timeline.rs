@@ -5,16 +5,14 @@ use std::time::Duration;
 
 use fencepost_escape::printable;
 
+use super::history::{End, Record, Tenure};
 use super::repeats::{self, Repeat};
 use super::wording::{self, Made, count, sentences};
-use crate::event::Event;
 use crate::plan::{Plan, Property};
 use crate::semantics::failure::Failure;
 use crate::semantics::ledger::Lease;
-use crate::semantics::network::Context;
 use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::{Input, Move, Step};
-use crate::semantics::transition::handlers_of;
 use crate::semantics::world::World;
 
 /// What gets a row.
@@ -40,49 +38,6 @@ pub(crate) struct Timeline<'a> {
     /// The ticks that the last row stands for.
     idle_ticks: u32,
     violated: Vec<&'a str>,
-}
-
-pub(super) struct Record {
-    pub(super) time: Duration,
-    pub(super) made: Move,
-    pub(super) events: Vec<Event>,
-    /// Whether it receives a message that is older than the request for its sender's lease.
-    pub(super) predates_lease: bool,
-    pub(super) changes_state: bool,
-    /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
-    pub(super) ignores_answer: bool,
-}
-
-impl Record {
-    /// Whether it is a fault or the end of one, or receives a message out of order or in vain.
-    fn is_unusual(&self) -> bool {
-        let Move {
-            input,
-            fault,
-            crash,
-            ..
-        } = &self.made;
-        fault.is_some()
-            || crash.is_some()
-            || matches!(input, Input::Resume | Input::Restart | Input::Lose(_))
-            || input.envelope().is_some_and(|sent| sent.position > 0)
-            || self.ignores_answer
-    }
-}
-
-/// A time in which a client has a quorum.
-pub(super) struct Tenure {
-    pub(super) client: usize,
-    /// The index of the record that begins it.
-    pub(super) start: usize,
-    pub(super) end: Option<End>,
-}
-
-#[derive(Clone, Copy)]
-pub(super) enum End {
-    Expiry(Duration),
-    /// With the index of its record.
-    Release(usize),
 }
 
 pub(crate) struct Row {
@@ -175,31 +130,6 @@ impl<'a> Timeline<'a> {
             }));
     }
 
-    /// The move starts from the timeline's present state.
-    fn record(&self, made: &Move, events: &[Event]) -> Record {
-        let World {
-            network, actors, ..
-        } = &self.world;
-        let context = made.input.envelope().map_or_else(Context::default, |sent| {
-            network.messages[network.link(sent.src, made.actor)][sent.position].context
-        });
-        let state = actors[made.actor].state.as_ref();
-        let calls = handlers_of(&self.world, made.actor, &made.input).into_iter();
-        let reactions =
-            Vec::from_iter(calls.flat_map(|call| self.plan.machine.call(made.actor, call)));
-        Record {
-            time: self.now,
-            made: made.clone(),
-            events: events.to_vec(),
-            predates_lease: context.predates_lease,
-            changes_state: reactions
-                .iter()
-                .any(|reaction| state != Some(&reaction.state)),
-            ignores_answer: context.answer_is_outdated == Some(false)
-                && reactions.iter().any(|reaction| reaction.is_idle(state)),
-        }
-    }
-
     fn add_moves(&mut self, step: &Step) {
         let mut made: Vec<Made> = Vec::new();
         let after = self
@@ -209,7 +139,8 @@ impl<'a> Timeline<'a> {
                 made.push((next.clone(), events.to_vec()));
             });
         for (next, events) in &made {
-            self.history.push(self.record(next, events));
+            let record = Record::new(&self.plan.machine, &self.world, self.now, next, events);
+            self.history.push(record);
         }
         self.world = after;
         self.update_tenures(End::Release(self.history.len().saturating_sub(1)));

@@ -9,6 +9,9 @@ use crate::semantics::settings::Settings;
 use crate::semantics::step::{Input, Move, Step};
 use crate::semantics::world::{Process, World};
 
+/// The width of the labels in the closing block.
+pub(crate) const LABEL: usize = 13;
+
 /// A move with its events.
 pub(crate) type Made = (Move, Vec<Event>);
 

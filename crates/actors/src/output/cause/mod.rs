@@ -6,7 +6,8 @@ mod lock;
 
 use std::time::Duration;
 
-use super::timeline::{End, Record, Tenure, Timeline, time};
+use super::history::{End, Record, Tenure};
+use super::timeline::{Timeline, time};
 use super::wording::{count, field, sentence};
 use crate::event::Event;
 use crate::plan::Property;
