@@ -37,9 +37,9 @@ fn a_call_that_blocks_the_watchdog_is_named() {
         "blocked-watchdog",
         "lost-update",
         "60 | renew: if not lock.renew within 60s",
-        "A's `renew` is lost at 10.101 s. A's watchdog waits at `if not lock.renew within 60s` (line 60) from 10.1 \
-         s on. A's lease expires at 30.04 s. A's `update` is executed without a check. B reads at 30.041 s, misses \
-         A's write at 35.1 s, and overwrites it.",
+        "A's `renew` is lost at 10.02 s. A's watchdog waits at `if not lock.renew within 60s` (line 60) from 10.012 \
+         s on. A's lease expires at 30.01 s. A's `update` is executed without a check. A reads at 22 ms, misses \
+         B's write at 40.1 s, and overwrites it.",
     );
 }
 
@@ -85,8 +85,8 @@ fn a_thread_that_stops_the_heartbeat_is_named() {
         "heartbeat-stopped-early",
         "lost-update",
         "52 | stop heart",
-        "A's main stops `heart` at 0 s (line 52). A's job waits at `wait 1s..25s` (line 64) from 0 s to 11 s. A's \
-         lease expires at 10 s. A's `put` is executed without a check. B reads at 10 s, misses A's write at 11 s, \
+        "A's main stops `heart` at 6 ms (line 52). A's job waits at `wait 1s..25s` (line 64) from 5 ms to 11.03 s. A's \
+         lease expires at 10 s. A's `put` is executed without a check. A reads at 5 ms, misses B's write at 11.02 s, \
          and overwrites it.",
     );
 }

@@ -471,5 +471,5 @@ fn a_name_that_is_set_heads_the_report() {
 #[test]
 fn the_cause_says_that_a_crashed_holder_came_back() {
     let output = crate::process::run("check tests/cli/models/durable-leader-flag.toml");
-    crate::process::shows(&output, 1, &["A crashes at 0 s. A comes back at 0 s."]);
+    crate::process::shows(&output, 1, &["A crashes at 10 ms. A comes back at 20 ms."]);
 }

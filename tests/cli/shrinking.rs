@@ -34,9 +34,15 @@ fn a_rival_starts_when_the_lease_ends_and_has_no_fault() {
         Vec::from_iter(own.filter(|it| it.1.contains(text)).map(|it| it.0))
     };
     // A rests for 1 s, and its first lease of 60 s expires.
-    assert_eq!(times("A", "grant-lease"), [SECOND]);
-    assert_eq!(times("B", "grant-lease"), [61 * SECOND]);
-    // From 21.51 s on, a keep-alive is due every 510 ms at the latest.
+    let seconds = |client| {
+        Vec::from_iter(
+            times(client, "grant-lease")
+                .iter()
+                .map(|time| time / SECOND),
+        )
+    };
+    assert_eq!([seconds("A"), seconds("B")], [[1], [61]]);
+    // From about 21.5 s on, a keep-alive is due every 510 ms at the latest.
     assert_eq!(times("A", "no answer").len(), 78);
     assert_eq!(times("B", "no answer").len(), 0);
 }

@@ -32,8 +32,8 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
             " zones,",
             "message delay of 1 ms to 50 ms",
             "with the fewest faults",
-            "[1 ms, 30.001 s)",
-            "expires at 30.001 s.",
+            "[10 ms, 30.01 s)",
+            "expires at 30.01 s.",
         ],
     );
     assert_eq!(

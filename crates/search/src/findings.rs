@@ -17,6 +17,14 @@ use crate::counterexample::Counterexample;
 use crate::hints::{LongestPause, Sketch};
 use crate::limits::Limit;
 
+/// A timed counterexample before and after it has got the order and times that are shown.
+#[derive(Clone, Debug)]
+pub struct Rearranged {
+    pub(crate) property: CheckId,
+    pub(crate) found: Counterexample,
+    pub(crate) shown: Counterexample,
+}
+
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Findings {
@@ -30,6 +38,9 @@ pub struct Findings {
     /// The first of them, in the result of the driver.
     #[serde(skip)]
     pub sketch: Option<Arc<Sketch>>,
+    /// See [`Findings::as_found`].
+    #[serde(skip)]
+    pub rearranged: Vec<Rearranged>,
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
     #[serde(skip)]
     pub longest_pause: Option<LongestPause>,
@@ -225,6 +236,16 @@ impl Findings {
         }
     }
 
+    /// A timed counterexample in the order and at the times in which the search has found it. The Explorer's links
+    /// of releases up to 0.10 refer to its delays.
+    #[must_use]
+    pub fn as_found(&self, property: CheckId) -> Option<&Counterexample> {
+        let shown = self.violations.get(&property)?;
+        let mut all = self.rearranged.iter();
+        let known = all.find(|pair| pair.property == property && pair.shown == *shown)?;
+        Some(&known.found)
+    }
+
     /// Adds the findings of another search of the same program. Of two counterexamples, the earlier one stays.
     pub fn merge(&mut self, other: Findings) {
         let Findings {
@@ -232,6 +253,7 @@ impl Findings {
             violations,
             sketches,
             sketch: _,
+            rearranged,
             longest_pause,
             needs_fewer_reductions,
             separates_wakeups,
@@ -252,6 +274,7 @@ impl Findings {
             self.violations.entry(property).or_insert(counterexample);
         }
         self.sketches.extend(sketches);
+        self.rearranged.extend(rearranged);
         self.longest_pause = self.longest_pause.or(longest_pause);
         self.needs_fewer_reductions |= needs_fewer_reductions;
         self.separates_wakeups |= separates_wakeups;
@@ -306,6 +329,7 @@ impl Findings {
     pub(crate) fn without_verdicts(&self) -> Findings {
         Findings {
             sketches: self.sketches.clone(),
+            rearranged: self.rearranged.clone(),
             longest_pause: self.longest_pause,
             needs_fewer_reductions: self.needs_fewer_reductions,
             separates_wakeups: self.separates_wakeups,

@@ -369,9 +369,9 @@ fn the_timer_that_outlasts_a_lease_has_a_labelled_bar() {
             "s",
             "[time]\nstep = \"1s\"",
             [
-                "[2 s, 8 s)",
-                "8 s, due at t=10 s",
-                "2 s left, due at t=10 s",
+                "[3 s, 9 s)",
+                "8 s, due at t=11 s",
+                "2 s left, due at t=11 s",
             ],
         ),
     ] {
@@ -422,11 +422,11 @@ fn a_session_is_compared_with_the_timer_of_its_server() {
         Property::StaleOverwrite,
     );
     let labels = [
-        "A's timer session: 61 s, due at t=62 s",
-        "etcd's timer lease[A]: 60 s, due at t=61 s",
+        "A's timer session: 61 s, due at t=62.016 s",
+        "etcd's timer lease[A]: 60 s, due at t=61.016 s",
     ];
     assert_has_row(&picture, &labels);
-    assert_has_row(&picture, &["revoked", "A's timer session: 1 s left"]);
+    assert_has_row(&picture, &["revoked", "A's timer session: 996 ms left"]);
     assert_eq!(bars(&picture, "A", "timer").len(), 1);
 }
 

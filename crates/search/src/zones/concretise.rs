@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::TimeEvent;
 
 use super::automaton::{Automaton, INITIAL};
 use super::busy_waits::BusyWait;
@@ -12,7 +11,7 @@ use super::edge::{EdgeId, LocationId};
 use super::shrink;
 use super::times::Constraints;
 use super::unroll::Accelerated;
-use super::witness::{Witness, clock_choices, solve, with_clocks};
+use super::witness::{Solve, Witness, clock_choices, solve, with_clocks};
 use crate::Counterexample;
 use crate::hints::{Clocks, Loops, Origin};
 
@@ -63,10 +62,8 @@ pub(super) fn lasso(
     let rounds = cycle.repeat(ROUNDS);
     let build = |automaton: &mut Automaton, stem: &[EdgeId], clocks: &Clocks| {
         if cycle.is_empty() {
-            let mut witness = with_clocks(automaton, stem, clocks, loops, is_goal)?;
-            witness.loop_from = Some(witness.choices.len());
-            witness.push(automaton, &TimeEvent::Delay(step).into())?;
-            return Some(witness);
+            return with_clocks(automaton, stem, clocks, loops, is_goal)?
+                .waiting_for_ever(automaton, step);
         }
         let accelerated = Accelerated {
             path: &[stem, &rounds].concat(),
@@ -81,7 +78,7 @@ pub(super) fn lasso(
             accepts(automaton, cycle).then(|| {
                 [step, 1]
                     .into_iter()
-                    .find_map(|shortest| periodic(automaton, stem, cycle, clocks, shortest))
+                    .find_map(|shortest| periodic(automaton, stem, cycle, clocks, shortest, solve))
             })?
         })
     };
@@ -97,12 +94,13 @@ pub(super) fn lasso(
 }
 
 /// Looks for times at which an exact cycle repeats with a fixed period of at least `shortest`.
-fn periodic(
+pub(super) fn periodic(
     automaton: &mut Automaton,
     stem: &[EdgeId],
     cycle: &[EdgeId],
     clocks: &Clocks,
     shortest: Nanos,
+    solve: Solve,
 ) -> Option<Witness> {
     let (path, length) = ([stem, &cycle.repeat(3)].concat(), cycle.len());
     let repeated = stem.len() + 1..=path.len() - length;
@@ -126,7 +124,7 @@ fn periodic(
                 constraints.at_least(it, it + length, *period);
                 constraints.at_least(it + length, it, -period);
             }
-            let times = solve(automaton, &constraints)?;
+            let times = solve(automaton, &path, &constraints)?;
             let mut witness = Witness::new(automaton, clocks);
             witness.extend(automaton, stem, &times)?;
             for start in (stem.len()..path.len()).step_by(length) {

@@ -26,10 +26,10 @@ use super::safety::Goal;
 use super::scout::Scout;
 use super::strategy::Strategy;
 use super::witness::Witness;
-use super::{Answer, rates, shrink};
+use super::{Answer, presentation, rates, shrink};
 use crate::counterexample::Counterexample;
 use crate::failure::{Cause, Failure};
-use crate::findings::{Findings, Undecided};
+use crate::findings::{Findings, Rearranged, Undecided};
 use crate::hints::{Loops, STATES_PER_ZONE, Sketch};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
@@ -441,10 +441,10 @@ impl<'a> Round<'a> {
 
     fn record_path(&mut self, property: CheckId, found: Witness, is_cheapest: bool) {
         let faults = found.faults;
-        let mut witness = shrink::improve(&self.automaton.product, found, &|automaton, at| {
-            let violated = automaton.violated(at);
-            violated.checks().contains(property)
-        });
+        let is_goal =
+            |automaton: &Automaton, at| automaton.violated(at).checks().contains(property);
+        let mut witness = shrink::improve(&self.automaton.product, found, &is_goal);
+        let shown = presentation::finite(&self.automaton.product, &witness, &is_goal);
         let is_cheapest = is_cheapest && witness.faults <= faults;
         let sketch = Sketch::of(
             &mut witness,
@@ -453,10 +453,28 @@ impl<'a> Round<'a> {
             self.is_large(),
         );
         self.findings.sketches.extend(sketch.map(Arc::new));
-        self.record(property, witness.into(), is_cheapest);
+        self.record(property, witness.into(), shown, is_cheapest);
     }
 
-    fn record(&mut self, property: CheckId, counterexample: Counterexample, is_cheapest: bool) {
+    fn record_lasso(&mut self, property: CheckId, found: Counterexample, is_cheapest: bool) {
+        let shown = presentation::lasso(&self.automaton.product, &found);
+        self.record(property, found, shown, is_cheapest);
+    }
+
+    fn record(
+        &mut self,
+        property: CheckId,
+        found: Counterexample,
+        shown: Option<Counterexample>,
+        is_cheapest: bool,
+    ) {
+        let counterexample = shown.unwrap_or_else(|| found.clone());
+        let shown = counterexample.clone();
+        self.findings.rearranged.push(Rearranged {
+            property,
+            found,
+            shown,
+        });
         if let Some(observer) = &self.strategy.observer {
             (observer.notify)(
                 &self.automaton.product.world.program,

@@ -157,8 +157,29 @@ impl Constraints {
         Some(self.solve_from(times, 1)?[later])
     }
 
-    /// The earliest solution with no time before these. This is Bellman-Ford, with passes in alternating directions.
-    pub(super) fn solve_from(&self, mut times: Vec<Nanos>, gap: Nanos) -> Option<Vec<Nanos>> {
+    /// The earliest solution with no time before these.
+    pub(super) fn solve_from(&self, times: Vec<Nanos>, gap: Nanos) -> Option<Vec<Nanos>> {
+        self.solve_up_to(times, gap, (0, 0))
+    }
+
+    /// As [`Constraints::solve_from`], if the event `fixed` keeps its time.
+    pub(super) fn solve_keeping(
+        &self,
+        times: Vec<Nanos>,
+        gap: Nanos,
+        fixed: usize,
+    ) -> Option<Vec<Nanos>> {
+        let limit = (fixed, times[fixed]);
+        self.solve_up_to(times, gap, limit)
+    }
+
+    /// Bellman-Ford, with passes in alternating directions. It fails once an event is later than its limit.
+    fn solve_up_to(
+        &self,
+        mut times: Vec<Nanos>,
+        gap: Nanos,
+        (event, limit): (usize, Nanos),
+    ) -> Option<Vec<Nanos>> {
         for _ in 0..MAX_PASSES {
             crate::cancel::checkpoint();
             let mut is_stable = true;
@@ -168,7 +189,7 @@ impl Constraints {
                 is_stable &= times[it.later] >= min;
                 times[it.later] = times[it.later].max(min);
             }
-            if is_stable || times[0] > 0 {
+            if is_stable || times[0] > 0 || times[event] > limit {
                 return is_stable.then_some(times);
             }
         }

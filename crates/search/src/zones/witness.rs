@@ -35,20 +35,28 @@ impl Origin {
     pub(super) fn path(&self, automaton: &mut Automaton) -> Option<Vec<EdgeId>> {
         let (mut at, mut path) = (INITIAL, Vec::new());
         for event in &self.events {
-            let listed = [event, &event.without_choices()];
-            let action = automaton
-                .actions(at)
-                .iter()
-                .position(|it| listed.contains(&&it.event))?;
-            let edge = automaton
-                .take(at, action)
-                .find(|it| automaton.edges[*it].event == *event)?;
+            let edge = edge_of(automaton, at, event)?;
             path.push(edge);
             at = automaton.edges[edge].to;
         }
         Some(path)
     }
 }
+
+/// The edge of an event in an automaton without reductions.
+pub(super) fn edge_of(automaton: &mut Automaton, at: LocationId, event: &Event) -> Option<EdgeId> {
+    let listed = [event, &event.without_choices()];
+    let action = automaton
+        .actions(at)
+        .iter()
+        .position(|action| listed.contains(&&action.event))?;
+    automaton
+        .take(at, action)
+        .find(|edge| automaton.edges[*edge].event == *event)
+}
+
+/// Chooses the times of an exact path.
+pub(super) type Solve = fn(&Automaton, &[EdgeId], &Constraints) -> Option<Vec<Nanos>>;
 
 /// A concrete execution.
 pub(super) struct Witness {
@@ -105,6 +113,17 @@ impl Witness {
             Err(error) => (self.error, self.end.is_mistake) = (Some(error), true),
         }
         Some(())
+    }
+
+    /// The lasso in which only time passes from here on.
+    pub(super) fn waiting_for_ever(
+        mut self,
+        automaton: &Automaton,
+        step: Nanos,
+    ) -> Option<Witness> {
+        self.loop_from = Some(self.choices.len());
+        self.push(automaton, &TimeEvent::Delay(step).into())?;
+        Some(self)
     }
 
     /// Executes the first and the last rounds, and one event for all others.
@@ -206,6 +225,18 @@ pub(super) fn with_clocks(
     loops: Loops,
     is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
 ) -> Option<Witness> {
+    with_times(automaton, path, clocks, loops, is_goal, solve)
+}
+
+/// As [`with_clocks`], at the times that `solve` chooses.
+pub(super) fn with_times(
+    automaton: &mut Automaton,
+    path: &[EdgeId],
+    clocks: &Clocks,
+    loops: Loops,
+    is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
+    solve: Solve,
+) -> Option<Witness> {
     let accelerated = Accelerated {
         path,
         loops,
@@ -215,12 +246,16 @@ pub(super) fn with_clocks(
     let (exact, _) = accelerated.unroll(automaton, clocks)?;
     let constraints = Constraints::of(automaton, &exact, clocks, Loops::None);
     let mut witness = Witness::new(automaton, clocks);
-    witness.extend(automaton, &exact, &solve(automaton, &constraints)?)?;
+    witness.extend(automaton, &exact, &solve(automaton, &exact, &constraints)?)?;
     witness.origin = Some(Origin::new(automaton, path, clocks, loops));
     Some(witness)
 }
 
-pub(super) fn solve(automaton: &Automaton, constraints: &Constraints) -> Option<Vec<Nanos>> {
+pub(super) fn solve(
+    automaton: &Automaton,
+    _: &[EdgeId],
+    constraints: &Constraints,
+) -> Option<Vec<Nanos>> {
     match automaton.options.is_shrinking {
         true => rounding::round_times(constraints),
         false => constraints.solve(),

@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 use fencepost_language::program::{ClassId, Pc, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Symmetry, Timer};
-use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::interpreter::{Event, Observation, Product, ProductState};
 use fencepost_semantics::property::PropertySet;
 use foldhash::fast::FixedState;
 
@@ -278,6 +278,16 @@ impl Automaton {
             Event::Deliver { letter, .. } => Some(self.program().sender(letter)),
             _ => self.timers(from)[guard?].site.thread(),
         }
+    }
+
+    /// What the event of an edge does.
+    pub(super) fn observations(&self, edge: EdgeId) -> Vec<Observation> {
+        let (edge, mut seen) = (&self.edges[edge], Vec::new());
+        if edge.event.as_repetition().is_none() {
+            // A model error ends the list.
+            let _ = (self.product).step_for_people(&self.state(edge.from), &edge.event, &mut seen);
+        }
+        seen
     }
 
     /// The location of a state, which may resemble a known one.

@@ -15,7 +15,9 @@ impl Round<'_> {
         for property in self.asked.iter().filter(|it| it.is_liveness()) {
             let answer = liveness::decide(&mut self.automaton, property, &self.reach, &self.facts);
             match self.lifted(property, answer) {
-                Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
+                Answer::Found(lasso, is_cheapest) => {
+                    self.record_lasso(property, lasso, is_cheapest);
+                }
                 Answer::Undecided if self.automaton.is_reduced() => return false,
                 Answer::Undecided => {
                     let cause = self.unconfirmed(Undecided::Unconfirmed);
@@ -70,7 +72,7 @@ impl Round<'_> {
             let answer = liveness::probe(automaton, property, reach, facts, usize::MAX);
             match self.lifted(property, answer) {
                 Answer::Found(lasso, _) => {
-                    self.record(property, lasso, false);
+                    self.record_lasso(property, lasso, false);
                     if self.strategy.needs_one {
                         break;
                     }

@@ -5,6 +5,7 @@
 
 mod candidate;
 mod edits;
+mod order;
 mod replay;
 mod script;
 
@@ -58,28 +59,41 @@ pub(super) fn better(product: &Product, found: Witness, shrunk: Option<Witness>)
     shrunk.unwrap_or(found)
 }
 
-/// A small execution that reaches the goal of an accelerated path. It has its own automaton, so that it adds nothing to
-/// the coverage and the cutoffs of a search.
+/// A small execution that reaches the goal of an accelerated path.
 pub(super) fn finite(product: &Product, origin: &Origin, is_goal: IsGoal<'_>) -> Option<Witness> {
-    let own = Product::new(&product.world.program, product.asked);
-    let mut automaton = Automaton::new(own, &Interchangeable::default());
     let loops = origin.loops;
     let build = |automaton: &mut Automaton, path: &[EdgeId], clocks: &Clocks| {
         witness::with_clocks(automaton, path, clocks, loops, is_goal)
     };
+    in_own_automaton(product, |automaton| {
+        let path = origin.path(automaton)?;
+        smallest(automaton, &path, &origin.clocks, loops, is_goal, &build)
+    })
+}
+
+/// The execution of a path in the clearest order that `build` accepts, which may be its own.
+pub(super) fn reordered(
+    automaton: &mut Automaton,
+    origin: &Origin,
+    is_goal: IsGoal<'_>,
+    build: Build<'_>,
+) -> Option<Witness> {
+    (origin.events.len() <= MAX_EDGES).then_some(())?;
+    let path = origin.path(automaton)?;
+    let found = Candidate::new(automaton, &path, origin.clocks.clone(), origin.loops)?;
+    order::former_holder_last(automaton, &found, origin.loops, is_goal, build)
+        .or_else(|| execution(automaton, &found, build))
+}
+
+/// Builds an execution in a new automaton, so that it adds nothing to the coverage and the cutoffs of a search.
+pub(super) fn in_own_automaton(
+    product: &Product,
+    build: impl FnOnce(&mut Automaton) -> Option<Witness>,
+) -> Option<Witness> {
+    let own = Product::new(&product.world.program, product.asked);
+    let mut automaton = Automaton::new(own, &Interchangeable::default());
     // At a limit the caller keeps the execution that it has.
-    let witness = catch(|| {
-        let path = origin.path(&mut automaton)?;
-        smallest(
-            &mut automaton,
-            &path,
-            &origin.clocks,
-            loops,
-            is_goal,
-            &build,
-        )
-    });
-    let witness = witness.ok()??;
+    let witness = catch(|| build(&mut automaton)).ok()??;
     // After any other cutoff, a monitor may be wrong without the driver's knowledge.
     let is_harmless = |it| {
         matches!(it, Cutoff::InFlightBound | Cutoff::CounterBound) || product.cutoffs.contains(it)

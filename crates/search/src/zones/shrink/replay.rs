@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
-use fencepost_semantics::interpreter::{EventKind, runs_action};
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::{Event, EventKind, runs_action};
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
 use crate::hints::Loops;
@@ -26,11 +27,24 @@ const OTHER_THREAD: usize = 4;
 /// An inserted event replaces an equal one among this many next entries.
 const LOOKAHEAD: usize = 8;
 
+/// At most this many rules and timers are taken promptly after one entry. They can start each other for ever.
+const MAX_PROMPT: usize = 32;
+
 pub(super) struct Replay<'a> {
     automaton: &'a mut Automaton,
     abstraction: Abstraction,
     /// The zones that it has computed.
     pub(super) zones: usize,
+    pub(super) prompt: Option<Prompt>,
+}
+
+/// Lets each rule run as soon as it can, and timers end after one entry.
+#[derive(Clone, Copy)]
+pub(super) struct Prompt {
+    /// The edge of that entry. Unless it is a pause, the timers of threads go on.
+    pub(super) after: Option<EdgeId>,
+    /// Longer timers go on too.
+    pub(super) longest: Nanos,
 }
 
 /// Some edges, and the zone after them.
@@ -43,6 +57,7 @@ impl<'a> Replay<'a> {
             automaton,
             abstraction: Abstraction::with_rates(loops, Rates::Fixed(script.clocks.rates.clone())),
             zones: 0,
+            prompt: None,
         }
     }
 
@@ -55,7 +70,15 @@ impl<'a> Replay<'a> {
     ) -> Option<Vec<EdgeId>> {
         let (mut at, mut zone) = (INITIAL, self.abstraction.initial(self.automaton, 0));
         let (mut path, mut entries) = (Vec::new(), VecDeque::from_iter(entries));
+        let (mut prompt, mut previous) = (0, None);
         while !is_goal(self.automaton, at) {
+            if prompt < MAX_PROMPT
+                && let Some((edge, next)) = self.take_prompt(at, &zone, previous)
+            {
+                (at, zone, prompt) = (self.automaton.edges[edge].to, next, prompt + 1);
+                path.push(edge);
+                continue;
+            }
             let entry = entries.pop_front()?;
             let is_step = matches!(entry.action, ActionKey::Step(..));
             let is_fault = self.automaton.edges[entry.edge].faults > 0;
@@ -78,9 +101,41 @@ impl<'a> Replay<'a> {
                 self.remove_equal(&mut entries, *edge, entry.thread);
             }
             (at, zone) = (self.automaton.edges[*last].to, next);
+            (prompt, previous) = (0, Some(entry.edge));
             path.extend(edges);
         }
         Some(path)
+    }
+
+    /// Takes a rule or else the end of a timer, as [`Prompt`] says.
+    fn take_prompt(
+        &mut self,
+        at: LocationId,
+        zone: &Zone,
+        previous: Option<EdgeId>,
+    ) -> Option<(EdgeId, Zone)> {
+        let (automaton, Prompt { after, longest }) = (&*self.automaton, self.prompt?);
+        let after = after.filter(|_| previous == after);
+        let is_pause =
+            after.is_some_and(|edge| matches!(automaton.edges[edge].event, Event::Pause(_)));
+        let actions = automaton.actions(at);
+        let is_rule = |action: &usize| {
+            let event = &actions[*action].event;
+            matches!(event, Event::Serve { .. }) && !runs_action(automaton.program(), event)
+        };
+        let is_expiry = |action: &usize| {
+            let Action { event, guard } = &actions[*action];
+            let timer = guard.map(|timer| &automaton.timers(at)[timer]);
+            after.is_some()
+                && event.as_time().is_some()
+                && timer.is_some_and(|timer| {
+                    timer.most <= longest && (is_pause || timer.site.thread().is_none())
+                })
+        };
+        let all = 0..actions.len();
+        let due = Vec::from_iter(all.clone().filter(is_rule).chain(all.filter(is_expiry)));
+        due.into_iter()
+            .find_map(|action| self.follow(at, zone, action, None))
     }
 
     /// Removes the entry whose event has been inserted early. The entries of `waiting` keep their order.
