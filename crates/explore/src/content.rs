@@ -107,6 +107,8 @@ pub(super) struct Item {
     pub verdict: Verdict,
     /// The counterexample in words, or why the verdict is unknown.
     pub explanation: Option<String>,
+    /// See [`Findings::as_found`](fencepost_search::Findings::as_found).
+    pub as_found: Option<Counterexample>,
 }
 
 /// The state space of one search, and its verdicts.
@@ -131,6 +133,13 @@ impl Content {
             precision: Precision::default(),
             replays: vec![Arc::new(Trace::beginning(&product))],
         };
+        // These shortcuts come first, so that they keep the numbers that older links have.
+        let listed = others.iter().map(|(product, items)| (product, items));
+        for (product, items) in [(&product, &items)].into_iter().chain(listed) {
+            for found in items.iter().filter_map(|item| item.as_found.as_ref()) {
+                content.add_path(&Trace::of_choices(product, &found.choices, found.loop_from));
+            }
+        }
         content.add(&product, &items);
         for (product, items) in others {
             let first = content.findings.len();
@@ -182,6 +191,7 @@ impl Content {
             let item = |row: &PropertyResult| Item {
                 id: row.id,
                 verdict: row.verdict.clone(),
+                as_found: search.found().as_found(row.check()).cloned(),
                 explanation: match row.trace() {
                     Some(trace) => Some(explain_row(row, &trace)),
                     None => fencepost_report::annotations::obstacle(row),

@@ -80,6 +80,7 @@ impl Server {
             id: PropertyInfo::of(&model.world.program, it.property).id,
             verdict: fencepost_check::released::search::inner_verdict(&it.verdict),
             explanation: it.explanation.clone(),
+            as_found: None,
         };
         let items: Vec<_> = listing.findings.iter().map(item).collect();
         let content = Content::new(listing.world.clone(), (model, items), &[]);
