@@ -61,6 +61,7 @@ mod shrinking;
 mod stateright;
 mod storage;
 mod storage_rows;
+mod storage_timelines;
 mod study_guide;
 mod sweep;
 #[cfg(target_os = "linux")]

@@ -183,6 +183,14 @@ impl Trace {
         self.steps.last().map_or(0, Step::seen_at)
     }
 
+    /// Whether a wait takes many steps, and a noticeable part of the trace.
+    pub(crate) fn is_long_wait(&self, length: u64) -> bool {
+        const MANY: u64 = 20;
+        let timing = self.program().timing.as_ref();
+        let steps = timing.map_or(2, |timing| MANY * timing.step.unsigned_abs());
+        length > steps.max(self.last_tick() / MANY)
+    }
+
     /// The lock's holders at the end of a tick, according to the servers. A correct service has at
     /// most one.
     #[must_use]

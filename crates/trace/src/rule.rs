@@ -1,7 +1,9 @@
 //! The `when` rule, action or declared fault that an event runs.
 
 use fencepost_language::actions::is_optional;
-use fencepost_language::program::{CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable};
+use fencepost_language::program::{
+    Base, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,
+};
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::{Event, EventKind, Value};
 
@@ -39,6 +41,13 @@ pub(crate) struct Rule<'a> {
 }
 
 impl<'a> Rule<'a> {
+    /// Whether an event is a rule or action that waits for a timer.
+    pub(crate) fn is_timeout(program: &Program, event: &Event) -> bool {
+        let rule = Rule::of(program, event).filter(|rule| rule.kind != RuleKind::Fault);
+        let condition = rule.and_then(|rule| rule.condition);
+        condition.is_some_and(|condition| timers(condition).next().is_some())
+    }
+
     pub(crate) fn of(program: &'a Program, event: &Event) -> Option<Rule<'a>> {
         let kind = EventKind::of(event);
         let (EventKind::Serve(instance) | EventKind::Fault(instance)) = &kind else {
@@ -93,4 +102,12 @@ impl<'a> Rule<'a> {
             }
         })
     }
+}
+
+/// The timers that a condition tests.
+pub(crate) fn timers(condition: &Expr) -> impl Iterator<Item = Base> {
+    condition.subexpressions().filter_map(|part| match part {
+        Expr::IsRunning(place) => Some(place.base),
+        _ => None,
+    })
 }

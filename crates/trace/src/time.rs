@@ -68,6 +68,18 @@ pub(crate) fn duration(program: &Program, length: u64) -> String {
     }
 }
 
+/// A length in whole seconds, or with two digits: "1.5 s", "~35 s".
+pub(crate) fn roughly(program: &Program, length: u64) -> String {
+    const SECOND: u64 = 1_000_000_000;
+    let unit = SECOND.min(10_u64.pow(length.max(10).ilog10() - 1));
+    let rounded = (length + unit / 2) / unit * unit;
+    if program.timing.is_none() || rounded == length {
+        duration(program, length)
+    } else {
+        format!("~{}", duration(program, rounded))
+    }
+}
+
 /// A half-open interval: "[0, 10)" or "[0, no end)".
 pub fn interval(program: &Program, start: u64, end: Option<u64>) -> String {
     let end = end.map_or("no end".to_string(), |end| short(program, end));

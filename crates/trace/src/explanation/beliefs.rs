@@ -39,11 +39,17 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
             .map_or(name.to_string(), |it| format!("its {it}"));
         let at = context.time(dropped);
         let text = match ended_timer(context, party, dropped..until) {
+            Some(_) if context.has_storage() => {
+                format!("{name}'s own deadline passes at {at}, but its work goes on")
+            }
             Some((timer, true)) => {
                 format!("{name}'s `{timer}` timer ends at {at}, but {actor} has already checked it")
             }
             Some((timer, false)) => {
                 format!("{name}'s `{timer}` timer ends at {at}, but {actor} keeps working")
+            }
+            None if context.has_storage() => {
+                format!("{name} gives up the lock at {at}, but its work goes on")
             }
             None => format!(
                 "{name} stops acting as holder at {at}{}, but {actor} keeps working",
@@ -131,7 +137,7 @@ fn refusal(
 
 /// The party's own timer that runs longest when it acts as holder without the lock, or without any lease.
 pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
-    let client = party.client;
+    let client = Some(party.client).filter(|_| !context.has_storage())?;
     let believes =
         |it: &usize| context.trace.steps[*it].after.believes[usize::from(client)].contains(&true);
     let (rank, position) = match party.lock {

@@ -75,7 +75,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
 
 /// The check after which a client takes the lock from a party, or gets it when a delay after the loss is over.
 fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
-    let lost = party.lost?;
+    let lost = party.lost.filter(|_| !context.has_storage())?;
     let is_foreign = context.trace.steps[lost].client(context.program) != Some(party.client);
     time_test(context, lost)
         .or_else(|| decision(context, lost, Rank::Reason).filter(|_| is_foreign))

@@ -100,7 +100,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             let [first, second] =
                 both.map(|it| format!("{} at {}", context.author(&it), context.time(it.step)));
             let effect = plain(&program.effects[usize::from(*effect)]);
-            if fencepost_language::library_work::storage(program).is_some() {
+            if context.has_storage() {
                 return format!("One job is carried out twice: by {first} and by {second}.");
             }
             format!(
@@ -285,7 +285,25 @@ impl Context<'_> {
     }
 
     fn lost_update(&self, it: &OutdatedUse) -> String {
+        let holds = |action: &Action| {
+            let mut locks = (0..).take(self.program.locks.len());
+            locks.any(|lock| self.trace.has_quorum(action.step, action.client, lock))
+        };
         match self.read(it).zip(it.missed.first()) {
+            Some((read, missed))
+                if self.has_storage()
+                    && read.step < missed.step
+                    && holds(&it.used)
+                    && !holds(missed)
+                    && missed.client != it.used.client =>
+            {
+                format!(
+                    "{}, without the lock, lands between the read at {} and the write of the holder {}, and is lost.",
+                    self.action(missed, "write"),
+                    self.time(read.step),
+                    self.name(it.used.client),
+                )
+            }
             Some((read, missed)) if read.step < missed.step && read.client == it.used.client => {
                 format!(
                     "{} reads at {}, misses {}, and overwrites it.",

@@ -33,6 +33,7 @@ pub(super) enum Subject {
     /// A `fault` block.
     Declared(ServiceId, u8),
     LostLock,
+    LongWork,
     /// The assignment that violates a user property.
     HarmfulWrite,
 }

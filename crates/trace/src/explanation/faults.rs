@@ -82,6 +82,13 @@ fn event(context: &Context<'_>, position: usize) -> Option<String> {
         EventKind::Recover(machine) => Some(format!("{} comes back", name(machine))),
         _ if step.faults == 0 => None,
         EventKind::Pause(target) => {
+            if context.has_storage() {
+                // The user has not seen the labels, which only the row has.
+                return describe_event(context.trace, position)
+                    .split("; ")
+                    .next()
+                    .map(String::from);
+            }
             let row = Narration::of(context.trace, position).row;
             let (client, text, _) = row.actions.first()?;
             let possessive = phrase::part_of(context.program, target).map_or("", |_| "'s");

@@ -9,6 +9,7 @@ use super::faults;
 use super::parties::Party;
 use crate::leases::{grants, lease_of};
 use crate::phrase;
+use crate::rule::Rule;
 
 /// What ends a party's lease.
 pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
@@ -41,6 +42,11 @@ pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
                 .map(|it| format!(", last renewed at {},", context.time(it)))
                 .unwrap_or_default();
             Some(format!("{lease}{on}{renewed} expires at {at}"))
+        }
+        Observation::Cleared { .. }
+            if context.has_storage() && Rule::is_timeout(program, &step.event) =>
+        {
+            Some(format!("{lease} expires at {at}"))
         }
         Observation::Cleared { by, .. } => {
             let issued = context

@@ -1,14 +1,15 @@
 //! What the threads of a party were waiting for while a lease ran out.
 
+use fencepost_language::library_work;
 use fencepost_language::program::{Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Agent;
 
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
 use super::parties::Party;
 use crate::phrase::{self, plain};
-use crate::variables;
+use crate::{time, variables};
 
 /// Where each thread is when the party loses the lock, unless a fault ends the lease.
 pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<Fact> {
@@ -37,6 +38,31 @@ pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<
         .filter(|it| Some(Agent::Thread(*it)) != party.at_work)
         .filter_map(fact)
         .collect()
+}
+
+/// With a storage, the time that a party spends on the job during which it loses the lock, apart from its pauses.
+pub(super) fn long_work(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
+    let (trace, program) = (context.trace, context.program);
+    let (store, issued) = (library_work::storage(program)?, party.action?.issued);
+    let previous = context.calls.iter().rfind(|request| {
+        request.position < issued
+            && request.call.service == store
+            && program.client_of(request.call.thread) == party.client
+    })?;
+    let thread = trace.steps[issued].thread()?;
+    let running = (previous.position..issued).filter(|position| {
+        variables::pause_left(program, trace.before(*position), thread).is_none()
+    });
+    let length = running
+        .map(|position| trace.steps[position].event.duration())
+        .sum();
+    let text = format!(
+        "{}'s job takes {}",
+        context.name(party.client),
+        time::roughly(program, length)
+    );
+    ((previous.position..issued).contains(&lost) && trace.is_long_wait(length))
+        .then(|| Fact::new(Rank::Cause, previous.position, text).about(Some(Subject::LongWork)))
 }
 
 /// The call that a thread is about to make when its client has released the lock, unless that is about the lock.
@@ -107,15 +133,25 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     {
         return None;
     }
-    let doing = match fencepost_language::library_work::storage(program) {
-        Some(_) => "is busy".to_owned(),
-        None => format!("waits at {}", context.quote(place)?),
+    let period = context.period(since, until);
+    let text = match library_work::storage(program) {
+        Some(store) => {
+            let call = context.trace.instruction(place)?.request();
+            let call = call.filter(|call| call.service != store)?;
+            let operation = &program.services[usize::from(call.service)].operations
+                [usize::from(call.operation)];
+            let client = context.name(program.client_of(thread));
+            format!(
+                "{client}'s `{}` waits for an answer {period}",
+                plain(&operation.name)
+            )
+        }
+        None => format!(
+            "{} waits at {} {period}",
+            phrase::thread(program, thread),
+            context.quote(place)?
+        ),
     };
-    let text = format!(
-        "{} {doing} {}",
-        phrase::thread(program, thread),
-        context.period(since, until)
-    );
     Some(Fact::new(Rank::Reason, position - 1, text))
 }
 

@@ -41,6 +41,28 @@ pub(crate) struct Narration {
 
 impl Narration {
     pub(crate) fn of(trace: &Trace, position: usize) -> Narration {
+        Narration::by(trace, position, Narrator::event)
+    }
+
+    /// Only the crashes, restarts, partitions and errors of clocks in a step, without their consequences.
+    pub(crate) fn of_machines(trace: &Trace, position: usize) -> Narration {
+        Narration::by(trace, position, |narrator, out| {
+            match EventKind::of(&narrator.step.event) {
+                EventKind::Crash(machine) => narrator.at_machine(out, machine, "crashes"),
+                EventKind::Restart(machine) => narrator.at_machine(out, machine, "restarts"),
+                EventKind::Recover(machine) => narrator.at_machine(out, machine, "comes back"),
+                EventKind::Begin | EventKind::Jump { .. } => narrator.clocks(out),
+                EventKind::Part | EventKind::Heal => narrator.environment(out),
+                _ => {}
+            }
+        })
+    }
+
+    fn by<'a>(
+        trace: &'a Trace,
+        position: usize,
+        tell: fn(&Narrator<'a>, &mut Narration),
+    ) -> Narration {
         let mut out = Narration {
             row: Row::at(trace, position),
             ..Narration::default()
@@ -53,7 +75,7 @@ impl Narration {
             step: &trace.steps[position],
             calls: calls::of_step(trace, position),
         };
-        narrator.event(&mut out);
+        tell(&narrator, &mut out);
         out
     }
 

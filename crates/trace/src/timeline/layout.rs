@@ -85,7 +85,14 @@ impl Layout {
         }
     }
 
-    fn table(&self, trace: &Trace, rows: &[Line]) -> String {
+    pub(super) fn without_clocks(&self) -> Layout {
+        Layout {
+            clocks: Vec::new(),
+            ..self.clone()
+        }
+    }
+
+    pub(super) fn table(&self, trace: &Trace, rows: &[Line]) -> String {
         let lines: Vec<Result<Vec<_>, _>> = rows
             .iter()
             .map(|line| match line {
@@ -114,9 +121,8 @@ impl Layout {
         // The readings of a timed model can leave no room for the words.
         let breaks_words = widths.iter().zip(&longest_words).any(|it| it.0 < it.1);
         if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
-            let mut narrower = self.clone();
-            narrower.clocks.clear();
-            return narrower.table(trace, rows) + "No room for the clocks' readings.\n";
+            return self.without_clocks().table(trace, rows)
+                + "No room for the clocks' readings.\n";
         }
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);

@@ -6,6 +6,7 @@ pub(super) mod cell;
 mod layout;
 mod legend;
 mod listing;
+mod outline;
 pub(super) mod row;
 pub(super) mod rows;
 mod selection;
@@ -76,10 +77,19 @@ impl View<'_> {
     /// [`draw`] in this view.
     #[must_use]
     pub fn draw(&self, trace: &Trace, property: CheckId, style: Style) -> String {
-        self.render(
-            &Selection::of_violation(&self.shown(trace), property, !self.verbose),
-            style,
-        )
+        let trace = &*self.shown(trace);
+        let outline = (!self.verbose).then(|| outline::lines(trace, property));
+        let Some(mut lines) = outline.flatten() else {
+            return self.render(
+                &Selection::of_violation(trace, property, !self.verbose),
+                style,
+            );
+        };
+        lines.extend(loop_end(trace));
+        let width = style.width.max(NARROWEST);
+        let layout = Layout::new(trace, &lines, width, style.color, BTreeMap::new());
+        let table = layout.without_clocks().table(trace, &lines);
+        self.with_appendices(table, trace, &lines, false, style)
     }
 
     /// [`draw_marked`] in this view.
@@ -128,19 +138,26 @@ impl View<'_> {
                 textwrap::Options::new(width).subsequent_indent("  "),
             ) + "\n");
         }
+        self.with_appendices(text, trace, &lines, layout.has_source(), style)
+    }
+
+    /// Adds the lease table, the legend and the listing to a table.
+    fn with_appendices(
+        &self,
+        mut text: String,
+        trace: &Trace,
+        lines: &[Line],
+        has_source: bool,
+        style: Style,
+    ) -> String {
+        let width = style.width.max(NARROWEST);
         if !trace.program().clients.is_empty() {
             text.push('\n');
             text.push_str(&audit::draw(trace, width));
         }
         if style.legend {
             text.push('\n');
-            text.push_str(&legend::draw(
-                trace,
-                &lines,
-                layout.has_source(),
-                &text,
-                width,
-            ));
+            text.push_str(&legend::draw(trace, lines, has_source, &text, width));
         }
         if self.verbose {
             text.push('\n');
@@ -183,16 +200,14 @@ fn selected_lines(selection: &Selection<'_>) -> Vec<Line> {
         Some(timing) => timed::rows(selection, timing),
         None => rows::tick_rows(selection),
     };
-    if let Some(from) = trace.loop_from {
-        lines.push(Line::Remark(
-            match trace.last_tick() - trace.steps[from].tick {
-                0 => "and so on, for ever".to_string(),
-                period => format!(
-                    "and so on {}, for ever",
-                    time::every(trace.program(), period)
-                ),
-            },
-        ));
-    }
+    lines.extend(loop_end(trace));
     lines
+}
+
+fn loop_end(trace: &Trace) -> Option<Line> {
+    let every = match trace.last_tick() - trace.steps[trace.loop_from?].tick {
+        0 => String::new(),
+        period => format!(" {}", time::every(trace.program(), period)),
+    };
+    Some(Line::Remark(format!("and so on{every}, for ever")))
 }

@@ -186,7 +186,7 @@ fn add_waits(trace: &Trace, row: &mut Row) {
     }
 }
 
-fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
+pub(super) fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
     let info = PropertyInfo::of(trace.program(), property);
     // A built-in property is named after its violation, and any other after what should be true.
     let text = match info.id.built_in() {
