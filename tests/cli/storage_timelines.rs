@@ -135,6 +135,11 @@ fn other_faults_and_long_waits_have_rows() {
             ["server 1 restarts", "forgets"],
         ),
         (
+            "redlock",
+            "pause=0 --set clock.redis.jump={ahead=\"20s\",times=1}",
+            ["clock jumps", "lease expires on server"],
+        ),
+        (
             "postgres-locks",
             "only-fault=crash",
             ["crashes", "its write arrives"],

@@ -208,18 +208,18 @@ impl Parts {
             _ => [beginning, self.pause.as_slice(), others].concat(),
         };
         let start = self.opening.iter().copied().chain(middle);
-        let all = start.chain(ending).map(|at| entries[at].clone());
-        let mut all = Vec::from_iter(all);
-        if order == Order::Prompt {
-            // The replay ends the timers before the others begin, so a server may answer differently.
-            all.retain(|entry| {
-                entry.thread.is_some() || !matches!(entry.action, ActionKey::Expiry(_))
-            });
-            for entry in &mut all {
+        // The replay of `Prompt` ends the timers before the others begin, so a server may answer them differently.
+        let entry = |at: usize| {
+            let mut entry = entries[at].clone();
+            if order == Order::Prompt && self.others.contains(&at) {
+                if entry.thread.is_none() && matches!(entry.action, ActionKey::Expiry(_)) {
+                    return None;
+                }
                 entry.omits_fault = matches!(entry.action, ActionKey::Delivery(_))
                     && automaton.edges[entry.edge].faults == 0;
             }
-        }
-        all
+            Some(entry)
+        };
+        start.chain(ending).filter_map(entry).collect()
     }
 }

@@ -12,7 +12,7 @@ use crate::narrate::grouped;
 use crate::queries::holders;
 use crate::rule::{Rule, timers};
 use crate::timeline::cell::TextStyle;
-use crate::{phrase, time};
+use crate::{LeaseEnd, phrase, time};
 
 /// A change in who has a quorum of a lock.
 struct Change {
@@ -288,6 +288,40 @@ impl Outline<'_> {
                         text,
                     );
                 }
+            }
+        }
+    }
+
+    /// The leases that a server's wrong clock ends, unless the loss of a quorum has a row already.
+    pub(super) fn add_early_expiries(&mut self) {
+        let trace = self.trace;
+        for lease in &trace.leases {
+            let Some(LeaseEnd::TooEarly(time)) = lease.ended else {
+                continue;
+            };
+            let (lock, server, client) = lease.key();
+            let expiry = Observation::Expired {
+                lock,
+                server,
+                client,
+            };
+            let mut steps = trace.steps.iter();
+            let position =
+                steps.position(|step| step.seen_at() == time && step.seen.contains(&expiry));
+            if let Some(position) = position.filter(|at| trace.lost_lock(*at, client).is_none()) {
+                let text = format!(
+                    "{}'s lease expires{}",
+                    self.name(client),
+                    self.on(lock, &[server])
+                );
+                self.add(
+                    Moment {
+                        position,
+                        index: usize::MAX,
+                    },
+                    self.column(lock),
+                    text,
+                );
             }
         }
     }

@@ -81,6 +81,7 @@ pub(super) fn lines(trace: &Trace, property: CheckId) -> Option<Vec<Line>> {
     outline.add_faults();
     outline.add_accesses();
     outline.add_losses_of_locks();
+    outline.add_early_expiries();
     outline.add_beliefs();
     outline.fold_jobs();
     outline.add_renewals();
