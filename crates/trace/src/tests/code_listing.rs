@@ -76,15 +76,15 @@ faulty_steps! {
     a_lock_on_a_deleted_file: "unlinked-file", BeliefOverlap,
         "retry fs.flock(fd)", "B: fs.flock(inode = A's id 1): yes", 13;
     a_stamp_that_is_not_renewed: "old-stamp", GrantOverlap,
-        "stamp = written", "A.refresher: stamp stays now - 1500.001 s", 14;
+        "stamp = written", "A.refresher: stamp stays now - 1501 s", 14;
     a_renewal_of_the_successors_lease: "reelect", BeliefOverlap,
-        "leader = leader for ttl", "A: leader stays C (15 s left)", 11;
+        "leader = leader for ttl", "A: leader: C (14.994 s left) → C (15 s left)", 11;
     a_late_vote: "late-transfer", StaleRead,
-        "refuse unless seen is index", "target: not refused: seen = 0, index = 0", 28;
+        "refuse unless seen is index", "target: not refused: seen = 0, index = 0", 29;
     a_reset_beside_a_holder: "latch-reset", BeliefOverlap,
         "if zk.am-first", "A.events: zk.am-first: yes", 15;
     a_heartbeat_that_revives: "epoch-not-raised", StaleRead,
-        "refuse unless valid[caller]", "A.heart: not refused: valid[A] = yes", 20;
+        "refuse unless valid[caller]", "A.heart: not refused: valid[A] = yes", 21;
     a_permit_that_is_freed_twice: "signalled-twice", GrantOverlap,
         "free = min(free + 1, 2)", "A.job: free: 1 → 2", 18;
 }
