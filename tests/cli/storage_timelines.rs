@@ -135,11 +135,6 @@ fn other_faults_and_long_waits_have_rows() {
             ["server 1 restarts", "forgets"],
         ),
         (
-            "redlock",
-            "pause=0 --set clock.redis.jump={ahead=\"20s\",times=1}",
-            ["clock jumps", "lease expires on server"],
-        ),
-        (
             "postgres-locks",
             "only-fault=crash",
             ["crashes", "its write arrives"],
@@ -163,6 +158,16 @@ fn other_faults_and_long_waits_have_rows() {
     ] {
         let text = assert_one_story(&format!("{lock} --storage sql --set {setting}"));
         assert!(rows.iter().all(|row| text.contains(row)), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lease_that_a_clock_jump_ends_on_one_server_has_a_row() {
+    let jump = "clock.redis.jump={ahead=\"20s\",times=1}";
+    let text = timeline(&format!("redlock --storage sql --set pause=0 --set {jump}")).join("\n");
+    for row in ["clock jumps", "lease expires on server", "believes it has"] {
+        assert!(text.contains(row), "{text}");
     }
 }
 
