@@ -28,6 +28,10 @@ pub(crate) struct Plan {
     /// The user's advice, by the name of the violated property.
     pub(crate) repairs: BTreeMap<String, String>,
     pub(crate) tests_for_real_clock: bool,
+    /// Whether the search may use the partial-order reduction.
+    pub(crate) uses_reduction: bool,
+    /// The states that a pass spends on the other properties, once one has a counterexample.
+    pub(crate) states_after_failure: Limit<usize>,
     /// In megabytes.
     pub(crate) max_memory: Limit<usize>,
     pub(crate) max_states: Limit<usize>,
@@ -124,6 +128,11 @@ impl Plan {
         } else {
             self.machine.is_within_boundaries(world)
         }
+    }
+
+    /// Whether an execution may lead through this state: it is searched, and has no full link.
+    pub(crate) fn searches(&self, world: &World) -> bool {
+        self.contains(world) == Ok(true) && self.full_link(world).is_none()
     }
 
     /// The first message of a link that has too many.

@@ -62,6 +62,8 @@ pub(crate) struct Entry {
     pub(crate) built_in: Option<BuiltIn>,
     /// Whether it is violated, but does not fail the check.
     pub(crate) is_tolerated: bool,
+    /// Whether it is unknown because the search stopped soon after another's counterexample.
+    pub(crate) is_cut_short: bool,
     /// The verdict with its reason.
     pub(crate) summary: String,
     /// The counterexample, the example, or the execution that prevents a proof.
@@ -74,6 +76,7 @@ pub(crate) const COUNTEREXAMPLE: &str = "A counterexample to";
 impl Entry {
     fn new(
         plan: &Plan,
+        findings: &Findings,
         name: &str,
         (verdict, reason, path): &Decision<'_>,
         shows_harm: bool,
@@ -92,6 +95,9 @@ impl Entry {
                 .into_iter()
                 .find(|property| property.name() == name && plan.checks(*property)),
             is_tolerated,
+            is_cut_short: findings.has_stopped_after_failure
+                && *verdict == Verdict::Unknown
+                && path.is_none(),
             summary: format!("{word}: {}", printable(reason)),
             execution: path.map(|path| Execution::new(plan, path, violated, Detail::Steps)),
         }
@@ -200,7 +206,10 @@ impl Report {
             Some(*verdict)
         });
         let entries = decisions.iter().map(|(name, decision @ (.., path))| {
-            (Entry::new(plan, name, decision, shows_harm), path.cloned())
+            (
+                Entry::new(plan, &findings, name, decision, shows_harm),
+                path.cloned(),
+            )
         });
         let (entries, paths): (Vec<_>, _) = entries.unzip();
         let mut warnings = warnings::early_sends(plan);

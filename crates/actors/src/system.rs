@@ -63,6 +63,8 @@ impl<A: Checkable> System<A> {
                 has_conditions: false,
             },
             tests_for_real_clock: true,
+            uses_reduction: true,
+            states_after_failure: Limit::Unlimited,
             max_memory: Limit::AtMost(4096),
             properties: Vec::new(),
             skipped: Vec::new(),
@@ -349,6 +351,13 @@ impl<A: Checkable> System<A> {
     /// fewer servers without it. Servers in lockstep cannot pause, crash or drift.
     pub fn lockstep(mut self, servers: impl IntoIterator<Item = impl Into<Id>>) -> Self {
         self.plan.machine.settings.lockstep = indices(servers);
+        self
+    }
+
+    /// Turns the partial-order reduction off, which otherwise postpones the moves that no other actor and no
+    /// property can notice. The search then stores every order of them, and gives the same verdicts.
+    pub fn no_reductions(mut self) -> Self {
+        self.plan.uses_reduction = false;
         self
     }
 

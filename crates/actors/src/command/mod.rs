@@ -6,11 +6,11 @@
 )]
 
 mod explorer;
+mod flags;
 mod junit;
 mod memory;
 mod next;
 mod printing;
-mod verbose;
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, TcpListener};
@@ -31,6 +31,9 @@ use crate::plan::Plan;
 use crate::report::{Paths, Report, Verdict};
 use crate::semantics::reaction::Checkable;
 use crate::system::System;
+
+/// What the other properties get after a counterexample, unless they are named. It takes about a second.
+const STATES_AFTER_FAILURE: usize = 25_000;
 
 /// The subcommands `check` and `explore`, with your own options `O`. Without options, use [`System::main`].
 ///
@@ -96,12 +99,14 @@ struct SearchOptions {
     #[command(flatten)]
     max_memory: memory::MaxMemory,
     #[command(flatten)]
-    verbose: verbose::Verbose,
+    flags: flags::Flags,
 }
 
 impl SearchOptions {
     fn check(&self, plan: &mut Plan) -> Result<(Report, Paths), Error> {
-        if !self.property.is_empty() {
+        if self.property.is_empty() {
+            plan.states_after_failure = Limit::AtMost(STATES_AFTER_FAILURE);
+        } else {
             plan.select(&self.property)?;
         }
         plan.max_states = self.max_states.map_or(plan.max_states, Limit::AtMost);
@@ -110,7 +115,8 @@ impl SearchOptions {
             .max_memory
             .megabytes
             .map_or(plan.max_memory, Limit::AtMost);
-        printing::check(plan, self.verbose.is_on)
+        plan.uses_reduction &= !self.flags.no_reductions;
+        printing::check(plan, self.flags.is_verbose)
     }
 }
 
@@ -161,6 +167,11 @@ fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Resu
         let line = printable(&next::command(words, verb, options));
         print(&format!("{label:LABEL$}{line}\n"))
     };
+    let undecided = report.entries.iter().filter(|entry| entry.is_cut_short);
+    let names = Vec::from_iter(undecided.flat_map(|entry| ["--property", &entry.name]));
+    if !names.is_empty() {
+        suggest("Decide", "check", &names)?;
+    }
     if report.has(Verdict::Violated) {
         suggest("Explore", "explore", &[])?;
     } else if let Some(tolerated) = report.entries.iter().find(|entry| entry.is_tolerated) {

@@ -83,6 +83,18 @@ impl Fact {
         )
     }
 
+    /// Whether its execution is a counterexample.
+    pub(super) fn is_violation(&self) -> bool {
+        matches!(
+            self,
+            Fact::Failure(Failure::Panic(_))
+                | Fact::Evidence {
+                    evidence: Evidence::Violated,
+                    ..
+                }
+        )
+    }
+
     fn affects(&self, index: usize) -> bool {
         match self {
             Fact::Evidence { property, .. } | Fact::Holder { property, .. } => *property == index,
@@ -189,6 +201,8 @@ pub(crate) struct Findings {
     pub(super) unconfirmed: BTreeMap<Fact, Sightings>,
     /// The limit that stopped the search, with advice.
     pub(crate) limit: Option<String>,
+    /// Whether a pass has used up `Plan::states_after_failure`.
+    pub(crate) has_stopped_after_failure: bool,
     /// Why the exact search for the unconfirmed facts did not finish.
     pub(crate) exact_limit: Option<String>,
     /// Whether every reachable state was covered, up to the full links.

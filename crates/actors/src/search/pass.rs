@@ -16,10 +16,12 @@ use stateright::{Checker, Model, Property};
 use super::findings::{Confirmed, Fact, Findings, Sightings};
 use super::limits::{self, Growth};
 use super::precision::Precision;
+use super::reduction::Reduction;
 use super::replay::replay;
-use super::stopped_clock::{FirstDeliveries, is_instant_delivery, keeps_delivering};
+use super::stopped_clock::{AllDeliveries, FirstDeliveries, is_instant_delivery, keeps_delivering};
 use super::store::{Fingerprint, Store, key};
-use super::zones::{Successor, let_time_pass, successors};
+use super::walks::Walks;
+use super::zones::{Selection, Successor, let_time_pass, successors};
 use crate::limit::Limit::AtMost;
 use crate::plan::Plan;
 use crate::semantics::property::Evidence;
@@ -39,6 +41,7 @@ pub(crate) fn search(plan: &Plan, on_violation: OnViolation) -> Findings {
 pub(super) struct Pass {
     plan: Arc<Plan>,
     precision: Precision,
+    reduction: Option<Arc<Reduction>>,
     on_violation: OnViolation,
     began: Instant,
     /// The fact that another pass wants to have confirmed.
@@ -46,11 +49,17 @@ pub(super) struct Pass {
     /// The precisions that have yet to be tried before the exact one, from the last to the first.
     finer: Vec<Precision>,
     has_tried_prompt: bool,
+    walks: Walks,
+    /// How many the pass has computed, as a measure of its work.
+    successors: usize,
+    /// The number of states when the pass first knew of a counterexample.
+    failed_at: Option<usize>,
     findings: Findings,
     has_stopped: bool,
     store: Store,
     growth: Growth,
     first_deliveries: FirstDeliveries,
+    all_deliveries: AllDeliveries,
 }
 
 #[derive(Clone, PartialEq)]
@@ -71,6 +80,9 @@ impl Pass {
                 confirmed: Confirmed::new(&plan),
                 ..Findings::default()
             },
+            reduction: Reduction::new(&plan)
+                .filter(|_| precision != Precision::Prompt)
+                .map(Arc::new),
             plan: Arc::new(plan),
             precision,
             on_violation,
@@ -78,10 +90,14 @@ impl Pass {
             goal: None,
             finer: vec![Precision::Phased, Precision::Ordered],
             has_tried_prompt: false,
+            walks: Walks::default(),
+            successors: 0,
+            failed_at: None,
             has_stopped: false,
             store: Store::default(),
             growth: Growth::default(),
             first_deliveries: FirstDeliveries::default(),
+            all_deliveries: AllDeliveries::default(),
         }
     }
 
@@ -98,10 +114,16 @@ impl Pass {
         if !self.has_stopped {
             self.findings.is_complete = !self.precision.can_miss();
         }
-        if (!self.has_stopped || self.findings.limit.is_some())
-            && let state @ Some(_) = mem::take(&mut self.first_deliveries).find_cycle()
-        {
-            self.confirm(vec![Fact::StoppedClock], |store| store.trails(state));
+        if self.findings.has_stopped_after_failure && self.findings.limit.is_some() {
+            return mem::take(&mut self.findings);
+        }
+        if !self.has_stopped || self.findings.limit.is_some() {
+            if mem::take(&mut self.all_deliveries).has_cycle() {
+                return self.repeat_without_reduction();
+            }
+            if let state @ Some(_) = mem::take(&mut self.first_deliveries).find_cycle() {
+                self.confirm(vec![Fact::StoppedClock], |store| store.trails(state));
+            }
         }
         // Frees the memory for other passes.
         let has_joined = mem::take(&mut self.store).has_joined;
@@ -117,6 +139,14 @@ impl Pass {
         mem::take(&mut self.findings)
     }
 
+    fn repeat_without_reduction(&mut self) -> Findings {
+        self.store = Store::default();
+        let mut plan = Plan::clone(&self.plan);
+        plan.uses_reduction = false;
+        self.continue_with(&plan, self.precision, self.goal.as_ref())
+            .run()
+    }
+
     /// The successors of a state, or else the initial states, that have yet to be searched.
     fn expand(&mut self, node: Option<&Node>, admitted: &mut Vec<Node>) {
         let plan = self.plan.clone();
@@ -130,9 +160,15 @@ impl Pass {
             }
         }
         let state = node.map(|node| (&node.world, &*node.zone));
-        let is_prompt = self.precision == Precision::Prompt;
-        successors(&plan.machine, state, is_prompt, &mut |next| {
+        let reduction = self.reduction.clone();
+        let selection = match reduction.as_deref() {
+            Some(reduction) => Selection::Reduced(reduction),
+            None if self.precision == Precision::Prompt => Selection::Prompt,
+            None => Selection::All,
+        };
+        successors(&plan.machine, state, selection, &mut |next| {
             if !self.has_stopped {
+                self.successors += 1;
                 admitted.extend(self.visit(node, next));
             }
         });
@@ -145,7 +181,25 @@ impl Pass {
             self.search_for(Precision::Prompt, None);
             self.has_stopped = self.is_done();
         }
+        while self.precision == Precision::Merged
+            && !self.has_stopped
+            && self.walks.are_due(self.successors)
+        {
+            self.walk();
+        }
         self.refine(self.findings.states);
+    }
+
+    fn walk(&mut self) {
+        let mut plan = Plan::clone(&self.plan);
+        plan.machine.folds_resends = false;
+        let is_wanted = |fact: &Fact| fact.is_violation() && self.findings.confirmed.lacks(fact);
+        if let Some((path, last)) = self.walks.walk(&plan, is_wanted) {
+            let mut facts = Fact::all_of(&plan, &last);
+            facts.retain(Fact::is_violation);
+            self.record(facts, &path);
+            self.has_stopped = self.is_done();
+        }
     }
 
     fn visit(&mut self, from: Option<&Node>, next: Successor<'_>) -> Option<Node> {
@@ -176,7 +230,11 @@ impl Pass {
         if let Some(from) = from
             && step.is_some_and(|step| is_instant_delivery(&self.plan.machine, step))
         {
-            self.first_deliveries.add(from.key, key, from.number);
+            if self.reduction.is_some() {
+                self.all_deliveries.add(from.key, key);
+            } else {
+                self.first_deliveries.add(from.key, key, from.number);
+            }
         }
         let is_admitted = is_covered != Some(true);
         if is_admitted && !self.count_state() {
@@ -222,6 +280,17 @@ impl Pass {
     /// Returns whether the limits allow another state.
     fn count_state(&mut self) -> bool {
         let states = self.findings.states;
+        if let AtMost(further) = self.plan.states_after_failure
+            && self.findings.confirmed.has_violation(&self.plan)
+            && states >= *self.failed_at.get_or_insert(states) + further
+        {
+            self.findings.limit = Some(format!(
+                "stopped {further} states after the first counterexample"
+            ));
+            self.findings.has_stopped_after_failure = true;
+            self.has_stopped = true;
+            return false;
+        }
         let Some((limit, setting)) = limits::reached(&self.plan, self.began, states) else {
             self.findings.states += 1;
             return true;
@@ -274,9 +343,13 @@ impl Pass {
             return;
         }
         let trails = trails(&self.store);
+        let selection = self
+            .reduction
+            .as_deref()
+            .map_or(Selection::All, Selection::Reduced);
         if let Some((path, last)) = trails
             .iter()
-            .find_map(|trail| replay(&self.plan.machine, trail))
+            .find_map(|trail| replay(&self.plan.machine, selection, trail))
         {
             let mut shown = Fact::all_of(&self.plan, &last);
             // Folded resends may fill a link in truth, but then they cut no search short.
@@ -382,15 +455,22 @@ impl Pass {
         if precision.can_miss() && !matches!(plan.max_states, AtMost(max) if max < share) {
             plan.max_states = AtMost(share);
         }
-        let mut pass = Pass::new(&plan, precision, self.on_violation);
-        (pass.began, pass.goal) = (self.began, goal.cloned());
-        pass.findings.confirmed = self.findings.confirmed.clone();
-        let found = pass.run();
+        let found = self.continue_with(&plan, precision, goal).run();
+        self.findings.has_stopped_after_failure |=
+            found.has_stopped_after_failure && !precision.can_miss();
         let own = mem::replace(&mut self.findings.confirmed, found.confirmed.clone());
         if goal != Some(&Fact::FullLink) {
             self.findings.confirmed.full_link = own.full_link;
         }
         found
+    }
+
+    /// A pass that shares the time limit of this one, and knows what it has confirmed.
+    fn continue_with(&self, plan: &Plan, precision: Precision, goal: Option<&Fact>) -> Pass {
+        let mut pass = Pass::new(plan, precision, self.on_violation);
+        (pass.began, pass.goal) = (self.began, goal.cloned());
+        pass.findings.confirmed = self.findings.confirmed.clone();
+        pass
     }
 }
 

@@ -6,9 +6,9 @@ use fencepost_dbm::{Time, Zone};
 
 use super::store::Fingerprint;
 use super::symmetry::Renaming;
-use super::zones::{let_time_pass, successors};
+use super::zones::{Selection, let_time_pass, successors};
 use crate::semantics::enabled::{can_wait, enabled};
-use crate::semantics::step::{Input, Path, Step};
+use crate::semantics::step::{Input, Move, Path, Step};
 use crate::semantics::transition::Machine;
 use crate::semantics::world::World;
 
@@ -19,7 +19,8 @@ const WIDTH: usize = 16;
 struct Link {
     /// An index into the links of the step before.
     parent: usize,
-    step: Option<Step>,
+    /// The moves of each step, with a step for each move of the prelude.
+    steps: Vec<Vec<Move>>,
     guard: Zone,
     renaming: Renaming,
     sources: Vec<Option<usize>>,
@@ -29,8 +30,12 @@ struct Link {
 }
 
 /// Returns the execution and its last state. It has run without zones, symmetry or folding.
-pub(super) fn replay(machine: &Machine, trail: &[Fingerprint]) -> Option<(Path, World)> {
-    let links = follow(machine, trail)?;
+pub(super) fn replay(
+    machine: &Machine,
+    selection: Selection<'_>,
+    trail: &[Fingerprint],
+) -> Option<(Path, World)> {
+    let links = follow(machine, selection, trail)?;
     let path = with_true_names(&links, &waits(&links)?)?;
     let machine = Machine {
         folds_resends: false,
@@ -48,7 +53,7 @@ pub(super) fn replay(machine: &Machine, trail: &[Fingerprint]) -> Option<(Path, 
 }
 
 /// Goes through the worlds of the trail with exact zones.
-fn follow(machine: &Machine, trail: &[Fingerprint]) -> Option<Vec<Link>> {
+fn follow(machine: &Machine, selection: Selection<'_>, trail: &[Fingerprint]) -> Option<Vec<Link>> {
     let mut layers: Vec<Vec<Link>> = Vec::new();
     for wanted in trail {
         let states = layers.last().map_or(vec![None], |links| {
@@ -59,16 +64,19 @@ fn follow(machine: &Machine, trail: &[Fingerprint]) -> Option<Vec<Link>> {
         });
         let mut links: Vec<Link> = Vec::new();
         for (parent, state) in states.into_iter().enumerate() {
-            successors(machine, state, false, &mut |mut next| {
+            successors(machine, state, selection, &mut |mut next| {
                 let zone = let_time_pass(&next.world, next.zone.clone());
                 let found = Fingerprint::new(&next.world, &zone);
                 if found.world != wanted.world || links.iter().any(|link| link.zone == zone) {
                     return;
                 }
                 next.world.ledger.evidence.clear();
+                let prelude = next.prelude.iter().map(|made| vec![made.clone()]);
                 let link = Link {
                     parent,
-                    step: next.step.cloned(),
+                    steps: prelude
+                        .chain(next.step.map(|step| step.moves().to_vec()))
+                        .collect(),
                     guard: next.guard.clone(),
                     renaming: next.renaming,
                     sources: next.sources,
@@ -134,7 +142,7 @@ fn with_true_names(links: &[Link], waits: &[Time]) -> Option<Path> {
     let mut true_ids = Vec::from_iter(0..links[0].world.actors.len());
     let mut path = Path::new();
     for (link, wait) in links.iter().zip(waits) {
-        if let Some(Step::Moves(mut moves)) = link.step.clone() {
+        for mut moves in link.steps.clone() {
             for made in &mut moves {
                 made.actor = true_ids[made.actor];
                 if let Input::Receive(sent) | Input::ReceiveCopy(sent) | Input::Lose(sent) =

@@ -2,6 +2,9 @@
 //!
 //! Only a message without delay is due as soon as it exists. So time can always pass, unless the
 //! first delivery of each world leads round a cycle.
+//!
+//! A reduced search skips worlds, so it cannot follow their first deliveries. It only rules out a
+//! cycle of deliveries in any order, and otherwise leaves the question to the full search.
 
 use std::collections::HashMap;
 use std::iter;
@@ -74,5 +77,49 @@ impl FirstDeliveries {
                 .skip_while(move |(visited, _)| *visited != key)
         });
         cycles.map(|(_, state)| state).min()
+    }
+}
+
+/// Every delivery of a reduced search, as the keys of its two worlds.
+#[derive(Default)]
+pub(super) struct AllDeliveries {
+    edges: Vec<Edge>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct Edge {
+    from: u64,
+    to: u64,
+}
+
+impl AllDeliveries {
+    pub(super) fn add(&mut self, from: u64, to: u64) {
+        let edge = Edge { from, to };
+        if self.edges.last() != Some(&edge) {
+            self.edges.push(edge);
+        }
+    }
+
+    /// Removes the worlds to which no delivery leads, until none is left or only cycles feed them.
+    pub(super) fn has_cycle(mut self) -> bool {
+        self.edges.sort_unstable_by_key(|edge| edge.from);
+        let mut incoming = HashMap::<u64, usize, FixedState>::default();
+        for edge in &self.edges {
+            *incoming.entry(edge.to).or_default() += 1;
+        }
+        let mut sources = Vec::from_iter(self.edges.iter().map(|edge| edge.from));
+        sources.dedup();
+        sources.retain(|world| !incoming.contains_key(world));
+        while let Some(world) = sources.pop() {
+            let later = &self.edges[self.edges.partition_point(|edge| edge.from < world)..];
+            for edge in later.iter().take_while(|edge| edge.from == world) {
+                let count = incoming.entry(edge.to).or_default();
+                *count -= 1;
+                if *count == 0 {
+                    sources.push(edge.to);
+                }
+            }
+        }
+        incoming.values().any(|count| *count > 0)
     }
 }

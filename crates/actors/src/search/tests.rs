@@ -25,7 +25,7 @@ const SERVERS: [usize; 2] = [2, 3];
 /// A system with more states in ticks is not compared.
 const MAX_STATES: usize = 30_000;
 
-fn dice(seed: impl Hash) -> impl FnMut(u32) -> u32 {
+pub(super) fn dice(seed: impl Hash) -> impl FnMut(u32) -> u32 {
     let mut last = hash(&seed);
     move |sides| {
         last = hash(&last);

@@ -9,6 +9,7 @@ use std::borrow::Cow;
 use fencepost_dbm::{Time, Zone};
 use smallvec::{SmallVec, smallvec};
 
+use super::reduction::{Branch, Reduction};
 use super::symmetry::{Renaming, sort_servers};
 use crate::semantics::countdown::{Countdown, Window};
 use crate::semantics::enabled::{can_pause, enabled, is_redundant, starts};
@@ -18,7 +19,9 @@ use crate::semantics::transition::Machine;
 use crate::semantics::world::World;
 
 pub(super) struct Successor<'a> {
-    /// `None` if only countdowns have run out.
+    /// The invisible moves before the step, in the same instant.
+    pub(super) prelude: &'a [Move],
+    /// `None` if there is only a prelude, or only countdowns have run out.
     pub(super) step: Option<&'a Step>,
     /// The values of the earlier clocks at which the step leads here.
     pub(super) guard: &'a Zone,
@@ -30,19 +33,31 @@ pub(super) struct Successor<'a> {
     pub(super) zone: Zone,
 }
 
-/// Visits the successors of a state, or else the initial states. If `is_prompt`, leaves out
-/// those that `keep_prompt` does.
+/// Which of the possible steps a search takes.
+#[derive(Clone, Copy)]
+pub(super) enum Selection<'a> {
+    All,
+    /// Those that `keep_prompt` keeps.
+    Prompt,
+    Reduced(&'a Reduction),
+}
+
+/// Is told the prelude and the step of a successor, its world, and the guard.
+type Arrive<'a> = &'a mut dyn FnMut(&[Move], Option<&Step>, World, &Zone);
+
+/// Visits the successors of a state, or else the initial states.
 pub(super) fn successors(
     machine: &Machine,
     state: Option<(&World, &Zone)>,
-    is_prompt: bool,
+    selection: Selection<'_>,
     visit: &mut dyn FnMut(Successor<'_>),
 ) {
     let settings = &machine.settings;
-    let mut arrive = |step: Option<&Step>, mut world: World, guard: &Zone| {
+    let arrive: Arrive = &mut |prelude, step, mut world, guard| {
         let renaming = sort_servers(&settings.interchangeable, &mut world, guard);
         let (sources, zone) = assign_clocks(settings, &mut world, guard);
         visit(Successor {
+            prelude,
             step,
             guard,
             renaming,
@@ -53,20 +68,58 @@ pub(super) fn successors(
     };
     let Some((world, zone)) = state else {
         for start in starts(machine) {
-            arrive(
-                Some(&start),
-                machine.next(&machine.before_start(), &start),
-                &Zone::zero(0),
-            );
+            let started = machine.next(&machine.before_start(), &start);
+            arrive(&[], Some(&start), started, &Zone::zero(0));
         }
         return;
     };
+    let invisible = match selection {
+        Selection::Reduced(reduction) => reduction.invisible_moves(machine, world, zone),
+        Selection::All | Selection::Prompt => None,
+    };
     let mut steps = enabled(machine, world);
-    steps.retain(|step| !is_redundant(machine, world, step));
-    if is_prompt {
+    steps.retain(|step| {
+        !invisible.as_ref().is_some_and(|moves| moves.contains(step))
+            && !is_redundant(machine, world, step)
+    });
+    if let Selection::Prompt = selection {
         keep_prompt(&mut steps);
     }
-    for step in &steps {
+    let direct = Branch {
+        prelude: &[],
+        world,
+        zone,
+        steps: &steps,
+    };
+    take_steps(machine, direct, arrive);
+    if let Some(invisible) = invisible {
+        invisible.before_steps(&mut |branch| take_steps(machine, branch, arrive));
+        invisible.before_time_passes(&mut |moves, guard| {
+            let next = machine.next(world, &Step::Moves(moves.to_vec()));
+            arrive(moves, None, next, guard);
+        });
+    }
+    if zone.clocks() > 0 && world.failure.is_none() && world.due_actors().next().is_none() {
+        let clocks = Vec::from_iter(world.expiring().filter_map(Countdown::clock));
+        let mut later = zone.clone();
+        later.delay(&vec![Some(0); zone.clocks()]);
+        split(&later, &clocks, &mut Vec::new(), &mut |part, at_zero| {
+            if !at_zero.is_empty() {
+                arrive(&[], None, run_out(world.clone(), at_zero), part);
+            }
+        });
+    }
+}
+
+fn take_steps(machine: &Machine, branch: Branch<'_>, arrive: Arrive<'_>) {
+    let settings = &machine.settings;
+    let Branch {
+        prelude,
+        world,
+        zone,
+        steps,
+    } = branch;
+    for step in steps {
         let first = &step.moves()[0];
         if let Input::Pause(_) = first.input {
             let own = world.pending().filter(|input| input.actor == first.actor);
@@ -74,7 +127,7 @@ pub(super) fn successors(
             split(zone, &clocks, &mut Vec::new(), &mut |part, at_zero| {
                 let paused = run_out(machine.next(world, step), at_zero);
                 if let Some(guard) = pause_guard(settings, &paused, part, first.actor) {
-                    arrive(Some(step), paused, &guard);
+                    arrive(prelude, Some(step), paused, &guard);
                 }
             });
         } else if let Some(guard) = guard(settings, world, zone, first.actor, &first.input) {
@@ -83,22 +136,12 @@ pub(super) fn successors(
                 let suspended = next.pending().filter(|input| input.is_suspended);
                 let clocks = Vec::from_iter(suspended.filter_map(|input| input.latest.clock()));
                 split(&guard, &clocks, &mut Vec::new(), &mut |part, at_zero| {
-                    arrive(Some(step), run_out(next.clone(), at_zero), part);
+                    arrive(prelude, Some(step), run_out(next.clone(), at_zero), part);
                 });
             } else {
-                arrive(Some(step), next, &guard);
+                arrive(prelude, Some(step), next, &guard);
             }
         }
-    }
-    if zone.clocks() > 0 && world.failure.is_none() && world.due_actors().next().is_none() {
-        let clocks = Vec::from_iter(world.expiring().filter_map(Countdown::clock));
-        let mut later = zone.clone();
-        later.delay(&vec![Some(0); zone.clocks()]);
-        split(&later, &clocks, &mut Vec::new(), &mut |part, at_zero| {
-            if !at_zero.is_empty() {
-                arrive(None, run_out(world.clone(), at_zero), part);
-            }
-        });
     }
 }
 

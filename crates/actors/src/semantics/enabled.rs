@@ -12,7 +12,7 @@ use super::world::World;
 use crate::limit::Limit;
 
 /// A longer link delivers its ignored messages, so that they do not fill it.
-const SHORT_LINK: usize = 8;
+pub(crate) const SHORT_LINK: usize = 8;
 
 /// The first steps, from `Machine::before_start`. There are several if `on_start` can have a fault.
 pub(crate) fn starts(machine: &Machine) -> Vec<Step> {

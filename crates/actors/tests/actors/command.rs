@@ -7,9 +7,10 @@ use std::{env, fs, thread};
 
 use clap::Parser;
 use fencepost_actors::{Checkable, Command, Limit::Unlimited, System};
+use stateright::actor::Id;
 
 use crate::designs::beliefs::writing;
-use crate::toy::{SECOND, assert_contains, idle, system};
+use crate::toy::{SECOND, Toy, assert_contains, counter, idle, system, toy};
 
 fn program(arguments: &[&str]) -> process::Command {
     let system = system([idle()])
@@ -83,6 +84,58 @@ fn a_stale_write_is_told_by_its_events() {
     assert_contains(&brief, "FAILED       The lock works. The data is not safe");
     assert!(!brief.contains("Acquire"), "{brief}");
     assert_contains(report(false, &["--verbose"], 1), "Acquire");
+}
+
+/// What the command prints, with its exit code.
+fn output(system: System<Toy>, arguments: &[&str]) -> (String, Option<i32>) {
+    let output = program_of(system, arguments).output().unwrap();
+    (
+        String::from_utf8(output.stdout).unwrap(),
+        output.status.code(),
+    )
+}
+
+#[test]
+fn after_a_failure_only_a_named_property_or_the_library_searches_to_the_end() {
+    let long = || {
+        let system = system([counter(26_000)]);
+        system.invariant("positive", |state| state.actor(0) > Some(&0))
+    };
+    let (text, code) = output(long(), &["check"]);
+    assert_eq!(code, Some(1));
+    assert_contains(
+        &text,
+        "positive  unknown: stopped 25000 states after the first",
+    );
+    let decide = text.lines().find(|line| line.starts_with("Decide"));
+    assert!(decide.unwrap().ends_with(" --property positive"), "{text}");
+
+    let (text, _) = output(long(), &["check", "--property=good", "--property=positive"]);
+    assert_contains(&text, "positive  proved");
+    assert!(!text.contains("Decide"), "{text}");
+    long().check().unwrap().assert_proved("positive");
+}
+
+#[test]
+fn the_reduction_can_be_turned_off() {
+    let listeners = || {
+        let caller = toy(|_, _, o| o.broadcast(&Id::vec_from(1..4), &0));
+        system([caller, idle(), idle(), idle()])
+    };
+    assert_contains(output(listeners(), &["check"]).0, "Passed after 2 states");
+    let (text, _) = output(listeners(), &["check", "--no-reductions"]);
+    assert_contains(text, "Passed after 8 states");
+}
+
+#[test]
+fn a_program_keeps_its_own_option_for_reductions() {
+    #[derive(clap::Args, Debug)]
+    struct Own {
+        #[arg(long)]
+        no_reductions: String,
+    }
+    let command = Command::<Own>::try_parse_from(["toy", "check", "--no-reductions=some"]).unwrap();
+    assert_contains(format!("{command:?}"), "some");
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn what_only_a_merged_zone_reaches_does_not_count() {
 
 #[test]
 fn interchangeable_servers_are_counted() {
-    let system = system([caller(&[1, 2, 3]), adder(), adder(), adder()]);
+    let system = system([caller(&[1, 2, 3]), adder(), adder(), adder()]).no_reductions();
     assert_eq!(system.check().unwrap().states(), 8);
     assert_eq!(system.interchangeable(1..4).check().unwrap().states(), 4);
 }

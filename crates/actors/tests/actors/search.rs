@@ -4,22 +4,12 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::{borrow::Cow, time::Duration};
 
 use fencepost_actors::{Limit::Unlimited, System, Verdict};
-use stateright::actor::{Actor, Id, Out, model_timeout};
+use stateright::actor::{Actor, Id, Out};
 use stateright::util::HashableHashSet;
 use stateright::{Checker, Model};
 
 use crate::toy::Input::{Msg, Start, Timeout};
-use crate::toy::{BAD, SECOND, Toy, after, assert_contains, idle, system, toy};
-
-/// Counts from 1 to `end`, with one state for each number.
-fn counter(end: u32) -> Toy {
-    toy(move |_, state, o| {
-        *state += 1;
-        if *state < end {
-            o.set_timer(0, model_timeout());
-        }
-    })
-}
+use crate::toy::{BAD, SECOND, Toy, after, assert_contains, counter, idle, system, toy};
 
 #[track_caller]
 fn assert_unknown(system: System<Toy>, reason: &str) {

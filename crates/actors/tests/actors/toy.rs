@@ -3,7 +3,7 @@
 use std::{borrow::Cow, ops::Range, time::Duration};
 
 use fencepost_actors::System;
-use stateright::actor::{Actor, Id, Out};
+use stateright::actor::{Actor, Id, Out, model_timeout};
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
 /// The state that the invariant `good` forbids.
@@ -27,6 +27,17 @@ pub(crate) fn toy(handler: impl Fn(Input, &mut u32, &mut Out<Toy>) + Send + Sync
 
 pub(crate) fn idle() -> Toy {
     toy(|_, _, _| {})
+}
+
+/// Counts from 1 to `end`, with one state for each number. The save keeps its last step visible.
+pub(crate) fn counter(end: u32) -> Toy {
+    toy(move |_, state, o| {
+        *state += 1;
+        o.save(0);
+        if *state < end {
+            o.set_timer(0, model_timeout());
+        }
+    })
 }
 
 pub(crate) fn after(seconds: u32) -> Range<Duration> {

@@ -116,7 +116,7 @@ impl Story<'_> {
             .any(|seen| matches!(seen.event.kind, Kind::Token(_)))
         {
             Some(format!(
-                "Let each read raise the token that {resource} requires of a write"
+                "Let {resource} refuse a write whose token is below that of an earlier read"
             ))
         } else {
             Some(format!(

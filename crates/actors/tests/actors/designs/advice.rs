@@ -135,7 +135,7 @@ fn a_lost_update_gets_the_repair_that_its_design_lacks() {
     let repairs = [
         (Flaw::ReadsFirst, "read after it has taken the lock"),
         (Flaw::NoFence, "refuse reads and writes with a token below"),
-        (Flaw::UnfencedReads, "raise the token that Store requires"),
+        (Flaw::UnfencedReads, "below that of an earlier read"),
         (Flaw::EqualTokens, "higher token than the last"),
     ];
     for (flaw, _) in repairs {
