@@ -33,7 +33,9 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 
 /// Names the system that a child process checks.
 const SYSTEM: &str = "FENCEPOST_BENCH_SYSTEM";
-const FIVE_SERVERS: &str = "actor_lock --servers 5 --lease 10 --attempts 1 --no-server-pauses";
+const STUDY_GUIDE: &str = "actor_lock --study-guide";
+/// The command stops this case soon after its counterexample, and leaves the other properties unknown.
+const DEEP_FAILURE: &str = "actor_lock --study-guide --fencing reads --attempts 2";
 
 /// A proposer asks all others for their votes, and announces a majority.
 #[derive(Clone)]
@@ -129,7 +131,8 @@ fn measure(case: &str, expected: &str) -> Fallible<f64> {
         let rest = output.lines().find_map(|line| line.strip_prefix(start))?;
         rest.split_whitespace().next()?.parse::<u64>().ok()
     };
-    let states = number_after(&format!("{expected} after")).filter(|_| !output.contains("unknown"));
+    let is_decided = case == DEEP_FAILURE || !output.contains("unknown");
+    let states = number_after(&format!("{expected} after")).filter(|_| is_decided);
     let (Some(states), Some(kilobytes)) = (states, number_after("VmHWM:")) else {
         return Err(format!("{case} has the wrong result:\n{output}").into());
     };
@@ -162,9 +165,19 @@ fn main() -> Fallible<()> {
         ("refresh-bug", "FAILED"),
         ("refresh-fix", "Passed"),
         ("redlock", "Passed"),
-        (&format!("{FIVE_SERVERS} --fencing off"), "FAILED"),
-        (&format!("{FIVE_SERVERS} --fencing on"), "FAILED"),
-        (&format!("{FIVE_SERVERS} --fencing reads"), "Passed"),
+        ("untimed", "Passed"),
+        (&format!("{STUDY_GUIDE} --fencing off"), "FAILED"),
+        (&format!("{STUDY_GUIDE} --fencing on"), "FAILED"),
+        (&format!("{STUDY_GUIDE} --fencing reads"), "Passed"),
+        (
+            &format!("{STUDY_GUIDE} --fencing reads --no-reductions"),
+            "Passed",
+        ),
+        (DEEP_FAILURE, "FAILED"),
+        (
+            &format!("{STUDY_GUIDE} --fencing reads --attempts 2 --servers 2"),
+            "Passed",
+        ),
     ] {
         if case.contains(&filter) {
             measure(case, expected)?;
@@ -173,7 +186,8 @@ fn main() -> Fallible<()> {
     if filter == "untimed" {
         let mut ratios = [0.0; 3];
         for ratio in &mut ratios {
-            *ratio = measure("untimed", "Passed")? / measure("untimed-ActorModel", "Passed")?;
+            *ratio = measure("untimed --no-reductions", "Passed")?
+                / measure("untimed-ActorModel", "Passed")?;
         }
         let ratio = median(&ratios, |ratio| *ratio);
         println!("\nWithout a clock, Fencepost takes {ratio:.2} times as long as `ActorModel`.");

@@ -5,12 +5,11 @@
 //! its name, writes the value back and releases the lock.
 //!
 //! ```sh
-//! cargo run --example actor_lock -- check --fencing off    # a stale write corrupts the value
-//! cargo run --example actor_lock -- check --fencing on     # an update can still be lost
-//! cargo run --example actor_lock -- check --fencing reads  # safe, with one lock server
-//! cargo run --example actor_lock -- check --servers 5 --lease 10 --lockstep  # the study guide
+//! cargo run --example actor_lock -- check --study-guide                  # a stale write corrupts the value
+//! cargo run --example actor_lock -- check --study-guide --fencing on     # an update can still be lost
+//! cargo run --example actor_lock -- check --study-guide --fencing reads  # safe, with one attempt
 //! cargo run --example actor_lock -- check --fencing reads --servers 2 --attempts 1  # equal tokens
-//! cargo run --example actor_lock -- explore --fencing off
+//! cargo run --example actor_lock -- explore --study-guide
 //! cargo run --example actor_lock -- spawn --attempts 1 --lease 20 --work 15  # as real processes
 //! ```
 
@@ -73,13 +72,19 @@ struct Config {
     /// How the resource uses tokens
     #[arg(long, default_value = "off")]
     fencing: Fencing,
+    /// The study guide's system: five servers, leases of 10 s, one attempt, and only clients pause
+    #[arg(long)]
+    study_guide: bool,
     /// The number of lock servers
+    #[arg(default_value_if("study_guide", "true", "5"))]
     #[arg(long, default_value_t = 1, value_parser = value_parser!(u8).range(1..=5))]
     servers: u8,
     /// How many times each client asks for the lock
+    #[arg(default_value_if("study_guide", "true", "1"))]
     #[arg(long, default_value_t = 2, value_parser = value_parser!(u8).range(1..=9))]
     attempts: u8,
-    /// The length of a lease, in seconds. The study guide has 10
+    /// The length of a lease, in seconds
+    #[arg(default_value_if("study_guide", "true", "10"))]
     #[arg(long, default_value_t = 1, value_parser = value_parser!(u32).range(1..))]
     lease: u32,
     /// The seconds between a client's read and its write
@@ -334,7 +339,7 @@ fn system(options: Options) -> System<Node> {
     let config = options.config;
     let servers = FIRST_SERVER..FIRST_SERVER + usize::from(config.servers);
     let mut pausing = Vec::from_iter(0..CLIENTS.len());
-    if !options.no_server_pauses && !options.lockstep {
+    if !(options.no_server_pauses || options.lockstep || config.study_guide) {
         pausing.extend(servers.clone());
     }
     let pause = options.pause.map(|ticks| Limit::AtMost(ticks * TICK));

@@ -54,6 +54,7 @@ fn assert_fencing(flags: &str) {
 #[test]
 fn the_study_guide_has_the_verdicts_of_its_model_file() {
     assert_fencing("--servers 5 --lease 10 --lockstep --attempts 1");
+    assert_fencing("--study-guide");
     let properties = [
         GrantOverlap,
         DoubleGrant,
@@ -73,6 +74,49 @@ fn the_study_guide_has_the_verdicts_of_its_model_file() {
             } else {
                 report.assert_holds(property);
             }
+        }
+    }
+}
+
+#[test]
+fn the_flag_for_the_study_guide_only_changes_defaults() {
+    let report = |flags: &str| check(&format!("{flags} --servers 1"), &[]).to_string();
+    assert_eq!(
+        report("--study-guide"),
+        report("--lease 10 --attempts 1 --no-server-pauses")
+    );
+    assert_eq!(parse("--study-guide").config.servers, 5);
+    assert_eq!(parse("--study-guide --attempts 2").config.attempts, 2);
+}
+
+/// Counted work. A row of `work.tsv` may move by a tenth.
+#[test]
+#[ignore = "slow"]
+fn the_searches_visit_as_many_states_as_the_table_says() {
+    for row in include_str!("work.tsv").lines().skip(1) {
+        let [flags, skipped, code, states] = Vec::from_iter(row.split('\t'))[..] else {
+            panic!("malformed row: {row}");
+        };
+        let report = check(flags, &Vec::from_iter(skipped.split_whitespace()));
+        assert_eq!(report.exit_code().to_string(), code, "{row}\n{report}");
+        let states: usize = states.parse().unwrap();
+        assert!(
+            10 * report.states().abs_diff(states) <= states,
+            "{row}\nhas moved to {} states",
+            report.states()
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_reduction_changes_no_verdict() {
+    for (fencing, _) in FENCING {
+        for size in ["--study-guide --servers 3", "--servers 2 --attempts 1"] {
+            let flags = format!("{size} --fencing {fencing}");
+            let full = system(parse(&flags)).assume_no_real_clock().no_reductions();
+            let (reduced, full) = (check(&flags, &[]), full.check().unwrap());
+            assert!(reduced.verdicts().eq(full.verdicts()), "{reduced}\n{full}");
         }
     }
 }
