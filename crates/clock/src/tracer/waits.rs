@@ -107,18 +107,22 @@ impl State {
             Base::Now => timeout,
             Base::OriginOf(clock) => timeout - self.clock.origin(clock)? - now,
         };
+        let is_sleep = [libc::SYS_nanosleep, libc::SYS_clock_nanosleep].contains(&call.number);
+        let yields = Action::Replace(Call {
+            number: libc::SYS_sched_yield,
+            ..call
+        });
         let Some(duration) = self.timer_for(tracee, call, duration)? else {
             return Ok(match base {
+                // The kernel extends a sleep of zero by its timer slack, which would be a wait in real time.
+                Base::Now if is_sleep => yields,
                 Base::Now => Action::Run,
                 Base::OriginOf(_) => Action::Answer((-kind.error).into()),
             });
         };
-        if [libc::SYS_nanosleep, libc::SYS_clock_nanosleep].contains(&call.number) {
+        if is_sleep {
             if self.only_yields(tracee, duration)? {
-                return Ok(Action::Replace(Call {
-                    number: libc::SYS_sched_yield,
-                    ..call
-                }));
+                return Ok(yields);
             }
             untimed.number = libc::SYS_pause;
         }

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -173,7 +174,8 @@ static bool wait_for_no_time(const char *name, int epoll) {
     CASE("select", select(0, NULL, NULL, NULL, &(struct timeval){0, 0}) == 0);
     CASE("epoll_wait", epoll_wait(epoll, &event, 1, 0) == 0);
     CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, 0, NULL) == 0);
-    CASE("nanosleep", nanosleep(&zero, NULL) == 0);
+    /* With a second of timer slack, the harness is sure to see a sleep that reaches the kernel. */
+    CASE("nanosleep", prctl(PR_SET_TIMERSLACK, 1000000000UL) == 0 && nanosleep(&zero, NULL) == 0);
     CASE("sem_timedwait", FAILS(sem_timedwait(&semaphore, &zero), ETIMEDOUT));
     CASE("futex", FAILS(syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &zero), ETIMEDOUT));
     abort();
