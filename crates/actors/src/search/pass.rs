@@ -118,7 +118,11 @@ impl Pass {
             return mem::take(&mut self.findings);
         }
         if !self.has_stopped || self.findings.limit.is_some() {
-            if mem::take(&mut self.all_deliveries).has_cycle() {
+            // Postponed messages may have filled the link, and hidden a violation beyond it.
+            let is_cut_short = self.reduction.is_some()
+                && self.findings.confirmed.full_link.is_some()
+                && !self.has_stopped;
+            if is_cut_short || mem::take(&mut self.all_deliveries).has_cycle() {
                 return self.repeat_without_reduction();
             }
             if let state @ Some(_) = mem::take(&mut self.first_deliveries).find_cycle() {

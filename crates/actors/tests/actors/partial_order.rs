@@ -578,6 +578,18 @@ fn postponed_messages_do_not_fill_a_link() {
 }
 
 #[test]
+fn a_link_that_postponed_messages_fill_hides_no_violation() {
+    let bursts = toy(|input, _, o| match input {
+        Start(_) => {
+            (0..4).for_each(|_| send(o, 1, 1));
+            o.set_timer(0, model_timeout());
+        }
+        _ => (0..14).for_each(|_| send(o, 1, 1)),
+    });
+    assert_verdict(slow([bursts, adder(18)]), "good", Violated);
+}
+
+#[test]
 fn an_actor_can_have_any_number_of_timers() {
     let actor = toy(|input, state, o| match input {
         Start(_) => (0..70).for_each(|timer| o.set_timer(timer, after(1 + timer))),
