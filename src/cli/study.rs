@@ -15,10 +15,11 @@ use super::{CliError, CliResult};
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///
 /// The guide's runs are schedules, executed in the same model that `check` searches. Without SECTION,
-/// prints all sections in order, and then a table of the claims, each confirmed or corrected.
+/// prints a table of the claims, each confirmed or corrected.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost study          the whole guide
+  fencepost study          the table of claims
+  fencepost study -v       the whole guide
   fencepost study 6.5      the lengths of leases and pauses
   fencepost study 6.5 --timeout 10
 
@@ -28,7 +29,7 @@ pub(super) struct Study {
     #[arg(value_name = "SECTION")]
     section: Option<String>,
 
-    /// End with the work of all searches
+    /// Print all sections before the table, and end with the work of all searches
     #[arg(short, long)]
     verbose: bool,
 
@@ -44,20 +45,24 @@ impl Study {
         let searches = SearchOptions::new(&*engine, limits.clone());
         let mut code = Conclusion::Holds.exit_code();
         let mut summary = Summary::default();
-        for (position, section) in sections.iter().enumerate() {
-            if position > 0 {
-                emit("\n\n")?;
-            }
+        let prints_sections = self.verbose || self.section.is_some();
+        let mut separator = "";
+        for section in sections {
             let progress = Progress::show(&limits);
             let body = for_stdout(|| section.compute(&options, &searches));
             drop(progress);
             if let Err(defect @ StudyError::Defect(_)) = &body {
                 return Err(CliError::Internal(defect.to_string()));
             }
-            emit_report(|| painted(|options| section.heading(options)))?;
+            if prints_sections || body.is_err() {
+                emit(std::mem::replace(&mut separator, "\n\n"))?;
+                emit_report(|| painted(|options| section.heading(options)))?;
+            }
             match body {
                 Ok(body) => {
-                    emit_report(|| Sanitised::ours(&body.text))?;
+                    if prints_sections {
+                        emit_report(|| Sanitised::ours(&body.text))?;
+                    }
                     summary.add(section, body);
                 }
                 Err(error) => {
@@ -70,8 +75,11 @@ impl Study {
             }
         }
         if self.section.is_none() {
-            emit("\n\n")?;
+            emit(separator)?;
             emit_report(|| painted(|options| summary.render(options)))?;
+        }
+        if !prints_sections {
+            emit("\nAdd a section's number to see its evidence, or --verbose for all sections.\n")?;
         }
         if self.verbose {
             let total = fencepost_report::searches::total(work(&searches));

@@ -45,7 +45,7 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
         paragraph(&second)
     );
     let correction = format!(
-        "updates are lost in {} of {} runs; fence reads too",
+        "{} of the guide's {} runs loses an update; fence reads too",
         stale + lost,
         fenced.len()
     );
