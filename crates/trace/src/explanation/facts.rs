@@ -34,6 +34,8 @@ pub(super) enum Subject {
     Declared(ServiceId, u8),
     LostLock,
     LongWork,
+    SameToken,
+    SplitVote,
     /// The assignment that violates a user property.
     HarmfulWrite,
 }
@@ -60,6 +62,10 @@ impl Fact {
 
     pub(super) fn about(self, subject: Option<Subject>) -> Fact {
         Fact { subject, ..self }
+    }
+
+    pub(super) fn is_about(&self, subject: Subject) -> bool {
+        self.subject == Some(subject)
     }
 }
 

@@ -16,7 +16,9 @@ mod facts;
 mod faults;
 mod loss;
 mod parties;
+mod symptoms;
 mod threads;
+mod tokens;
 mod user;
 mod waiting;
 mod work;
@@ -34,6 +36,7 @@ use crate::timeline::View;
 use crate::witness::witness;
 use context::Context;
 use facts::Fact;
+pub use symptoms::Symptom;
 
 /// The characters that fill four rows of a report.
 const LENGTH: usize = 275;
@@ -50,6 +53,8 @@ pub struct Explanation {
     pub lines: BTreeMap<usize, String>,
     /// Further sentences, such as what to write if the model does not say what its author means.
     pub notes: Vec<String>,
+    /// The defects of the design that the trace shows.
+    pub symptoms: Vec<Symptom>,
 }
 
 impl Explanation {
@@ -62,6 +67,7 @@ impl Explanation {
             cause,
             lines: BTreeMap::new(),
             notes: Vec::new(),
+            symptoms: Vec::new(),
         };
         let evidence = trace.evidence();
         let (criteria, witness) = match &evidence {
@@ -105,6 +111,7 @@ impl Explanation {
             lines: context.lines_in(&cause),
             cause,
             notes,
+            symptoms: symptoms::of(&context, &witness, &facts),
         }
     }
 
@@ -120,6 +127,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
     let parties = parties::of(context, witness);
     let has_loss = parties.iter().any(|it| it.lost.is_some());
     let mut facts = faults::facts(context, &parties);
+    facts.extend(tokens::shared(context, witness));
     // Then the servers have done what they were asked, and their state explains nothing.
     let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
     for party in &parties {

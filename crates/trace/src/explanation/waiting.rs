@@ -8,7 +8,7 @@ use fencepost_semantics::interpreter::{Response, Value};
 
 use super::conditions::Test;
 use super::context::Context;
-use super::facts::{Fact, Rank};
+use super::facts::{Fact, Rank, Subject};
 use crate::calls::{Stage, Tracked};
 use crate::phrase::{self, plain, prefixed};
 use crate::slice::{awaited, is_plain};
@@ -19,6 +19,9 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
     let Some(from) = context.trace.loop_from.or(pending) else {
         return Vec::new();
     };
+    if let Some(fact) = split_vote(context, witness) {
+        return vec![fact];
+    }
     let holders = witness.claims();
     let waiters: Vec<ClientId> = match witness {
         Witness::StuckLock(it) | Witness::NoWorkDone(it) => it.waiters.clone(),
@@ -60,6 +63,41 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
         facts.extend(waiters.iter().find_map(|it| idle_rule(context, *it, from)));
     }
     facts
+}
+
+/// That waiters keep sharing the servers among them, so that none gets a quorum.
+pub(super) fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
+    let (Witness::StuckLock(stuck) | Witness::NoWorkDone(stuck)) = witness else {
+        return None;
+    };
+    let (trace, lock) = (context.trace, stuck.lock);
+    let repeated = trace.loop_from?..trace.steps.len();
+    let is_recorded = |position: usize, client: ClientId| {
+        let holders = trace.before(position).holders.get(usize::from(lock));
+        holders.is_some_and(|holders| holders.contains(&Some(client)))
+    };
+    // A client that keeps its servers for ever makes no further attempt on them.
+    let mut rivals = stuck.waiters.clone();
+    rivals.retain(|client| !repeated.clone().all(|at| is_recorded(at, *client)));
+    let position = repeated.clone().find(|position| {
+        let recorded = |client: &&ClientId| is_recorded(*position, **client);
+        rivals.iter().filter(recorded).count() > 1
+    })?;
+    let wins = |client| {
+        repeated
+            .clone()
+            .any(|at| trace.has_quorum(at, client, lock))
+    };
+    if trace.client_ids().any(wins) {
+        return None;
+    }
+    rivals.retain(|client| is_recorded(position, *client));
+    let text = format!(
+        "The attempts of {} keep splitting the servers, so none gets a quorum: a split vote. Random delays \
+         between attempts make that unlikely to last, but cannot rule it out",
+        phrase::names(context.program, &rivals)
+    );
+    Some(Fact::new(Rank::Cause, position, text).about(Some(Subject::SplitVote)))
 }
 
 /// Why the servers record a client as holder throughout the loop: its release has failed, or its lease has no expiry.

@@ -1,0 +1,224 @@
+//! What an execution shows about the design. A report advises a repair only for a symptom that it has seen.
+
+use fencepost_language::program::{ClientId, Instruction, LockId, Ticks};
+use fencepost_oracle::{Action, Contention, Witness};
+use fencepost_semantics::interpreter::{ClearedBy, Observation};
+
+use super::conditions::Test;
+use super::context::Context;
+use super::facts::{Fact, Subject};
+use super::parties::{self, Party};
+use super::{tokens, waiting};
+use crate::leases::lease_of;
+
+/// A defect that has one usual repair.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Symptom {
+    /// A later grant has no higher token.
+    UnorderedTokens,
+    /// A client frees the lock before it sends its write.
+    EarlyRelease,
+    /// The store tests nothing before a write, and one of the writers has lost the lock.
+    UncheckedWrite,
+    /// The store tests the writes of holders with tokens, but not their reads.
+    UncheckedRead,
+    /// Nothing is tested when an effect is repeated.
+    UncheckedEffect,
+    /// A server grants a lock that it records as held.
+    ReplacedLease,
+    /// A restart makes a server forget a lease.
+    ForgottenLease,
+    /// A lease expires early on a wrong clock.
+    EarlyExpiry,
+    /// Two clients have a quorum, and neither has lost a lease.
+    DisjointQuorums,
+    /// A call frees another grant than its own.
+    ForeignRelease,
+    /// A holder is paused until its lease has expired, and the model has no data to fence.
+    LongPause,
+    /// A holder outlasts its lease, without a pause or a wrong clock.
+    LongHold,
+    /// A holder without a quorum never stops.
+    EndlessHold,
+    /// A grant that never ends has no expiry.
+    NoExpiry,
+    /// A grant that never ends is renewed again and again.
+    EndlessRenewal,
+    /// Attempts keep splitting the servers.
+    SplitVote,
+    /// A client polls, and others always come first.
+    Polling,
+}
+
+/// `facts` are the candidates for the explanation of the witness.
+pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Vec<Symptom> {
+    let parties = parties::of(context, witness);
+    let mut symptoms = Vec::new();
+    if tokens::shared(context, witness).is_some() {
+        symptoms.push(Symptom::UnorderedTokens);
+    }
+    let has_loss = parties.iter().any(|party| party.lost.is_some());
+    symptoms.extend(match witness {
+        Witness::TokenOrder(_) => Some(Symptom::UnorderedTokens),
+        Witness::StaleOverwrite(..) | Witness::UnlockedWrite(..) | Witness::LostUpdate(_)
+            if parties.iter().any(|party| releases_early(context, party)) =>
+        {
+            Some(Symptom::EarlyRelease)
+        }
+        Witness::StaleOverwrite(_, [_, write]) | Witness::UnlockedWrite(_, write) => {
+            (has_loss && is_unchecked(context, write)).then_some(Symptom::UncheckedWrite)
+        }
+        Witness::LostUpdate(outdated) if has_loss => {
+            let (read, write) = (outdated.basis, &outdated.used);
+            if is_unchecked(context, write) {
+                Some(Symptom::UncheckedWrite)
+            } else {
+                let is_unfenced = read.is_some_and(|read| is_unchecked(context, &read));
+                (is_unfenced && symptoms.is_empty() && tokens::of(context, write).is_some())
+                    .then_some(Symptom::UncheckedRead)
+            }
+        }
+        Witness::DuplicateEffect(_, [_, second]) => Test::of_request(context, second.step)
+            .is_none()
+            .then_some(Symptom::UncheckedEffect),
+        Witness::DoubleGrant(_) if !has_loss => Some(Symptom::DisjointQuorums),
+        Witness::GrantOverlap(..) | Witness::DoubleGrant(_) | Witness::BeliefOverlap(_) => parties
+            .iter()
+            .find_map(|party| of_loss(context, party, facts)),
+        Witness::ForeignRelease(call, _) | Witness::RivalRelease(_, call, _) => {
+            let is_cleared = |seen: &Observation| matches!(seen, Observation::Cleared { .. });
+            let is_granted = |seen: &Observation| matches!(seen, Observation::Granted { .. });
+            let step = &context.trace.steps[call.step];
+            (step.observes(is_cleared) && !step.observes(is_granted))
+                .then_some(Symptom::ForeignRelease)
+        }
+        Witness::BeliefWithoutEnd(_) => Some(Symptom::EndlessHold),
+        _ if waiting::split_vote(context, witness).is_some() => Some(Symptom::SplitVote),
+        Witness::LeakedLock(leak) if is_renewed_in_loop(context, leak) => {
+            Some(Symptom::EndlessRenewal)
+        }
+        Witness::StuckLock(stuck) | Witness::LeakedLock(stuck) | Witness::NoWorkDone(stuck)
+            if lacks_expiry(context, stuck) =>
+        {
+            Some(Symptom::NoExpiry)
+        }
+        Witness::NoWorkDone(stalled) => {
+            let is_too_slow = expires_in_loop(context, stalled.lock)
+                && !facts.iter().any(|fact| fact.is_about(Subject::Pause));
+            is_too_slow.then_some(Symptom::LongHold)
+        }
+        Witness::Starvation(starved) => {
+            (starved.is_ever_free && starved.polls).then_some(Symptom::Polling)
+        }
+        _ => None,
+    });
+    symptoms
+}
+
+/// Whether an operation executes the action at once, and tests nothing.
+fn is_unchecked(context: &Context<'_>, action: &Action) -> bool {
+    let operation = context.operation(action.step);
+    operation.is_some_and(|operation| !operation.waits)
+        && Test::of_request(context, action.step).is_none()
+}
+
+/// Whether a party frees the lock itself, and only then sends its write.
+fn releases_early(context: &Context<'_>, party: &Party) -> bool {
+    let is_own = |seen: &Observation| {
+        matches!(*seen, Observation::Cleared { client, by, .. }
+            if client == party.client && by == ClearedBy::Client(client))
+    };
+    (party.lost.zip(party.action)).is_some_and(|(lost, write)| {
+        lost <= write.issued && context.trace.steps[lost].observes(is_own)
+    })
+}
+
+/// Whether a client starts a timer, with which it may already try to stop in time.
+fn starts_timer(context: &Context<'_>, client: ClientId) -> bool {
+    let is_start = |line: &Instruction| matches!(line, Instruction::StartTimer(..));
+    (0..context.slice.length).any(|position| {
+        context.trace.steps[position].is_step_of(context.program, client)
+            && context.last_run(position, is_start).is_some()
+    })
+}
+
+/// Why a party of an overlap has lost its lease.
+fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Symptom> {
+    let (lock, step) = (party.lock?, &context.trace.steps[party.lost?]);
+    let shows = |subject| facts.iter().any(|fact| fact.is_about(subject));
+    let service = Some(context.program.locks[usize::from(lock)].service);
+    let end = step.seen.iter().find(|seen| {
+        lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
+    });
+    match end {
+        Some(Observation::Expired { .. }) => {
+            if shows(Subject::ClockJump) || shows(Subject::ClockSkew) {
+                party.is_promised.then_some(Symptom::EarlyExpiry)
+            } else if party.is_promised {
+                None
+            } else if shows(Subject::Pause) {
+                let has_data = !context.program.data.is_empty();
+                (!has_data).then_some(Symptom::LongPause)
+            } else {
+                (!starts_timer(context, party.client)).then_some(Symptom::LongHold)
+            }
+        }
+        Some(Observation::Cleared { by, .. }) => {
+            let has_restarted = shows(Subject::Crash(service)) || shows(Subject::Restart(service));
+            (*by == ClearedBy::Nobody && has_restarted).then_some(Symptom::ForgottenLease)
+        }
+        Some(_) => None,
+        None => Test::of_request(context, party.lost?)
+            .is_none()
+            .then_some(Symptom::ReplacedLease),
+    }
+}
+
+/// The observations of the loop.
+fn in_loop<'a>(context: &Context<'a>) -> impl Iterator<Item = &'a Observation> {
+    let steps = &context.trace.steps;
+    let repeated = &steps[context.trace.loop_from.unwrap_or(steps.len())..];
+    repeated.iter().flat_map(|step| &step.seen)
+}
+
+/// The duration of a grant of this lock to this client, if the observation is one.
+fn granted(seen: &Observation, of: LockId, to: ClientId) -> Option<Option<Ticks>> {
+    match *seen {
+        Observation::Granted {
+            lock,
+            client,
+            lease,
+            ..
+        } if (lock, client) == (of, to) => Some(lease),
+        _ => None,
+    }
+}
+
+fn is_renewed_in_loop(context: &Context<'_>, leak: &Contention) -> bool {
+    leak.holders.iter().any(|holder| {
+        in_loop(context)
+            .any(|seen| matches!(granted(seen, leak.lock, holder.client), Some(Some(_))))
+    })
+}
+
+fn lacks_expiry(context: &Context<'_>, stuck: &Contention) -> bool {
+    let program = context.program;
+    let Some(lock) = program.locks.get(usize::from(stuck.lock)) else {
+        return false;
+    };
+    // A rule can end a grant that has no expiry of its own, as with a session.
+    let has_rules = !program.services[usize::from(lock.service)].acts.is_empty();
+    !has_rules
+        && stuck.holders.iter().any(|holder| {
+            let seen = context.trace.steps.iter().flat_map(|step| &step.seen);
+            let mut grants = seen.filter_map(|seen| granted(seen, stuck.lock, holder.client));
+            matches!(grants.next_back(), Some(None))
+        })
+}
+
+fn expires_in_loop(context: &Context<'_>, of: LockId) -> bool {
+    let is_refused = |seen: &Observation| matches!(seen, Observation::WriteRefused(..));
+    in_loop(context).any(is_refused)
+        && in_loop(context)
+            .any(|seen| matches!(*seen, Observation::Expired { lock, .. } if lock == of))
+}
