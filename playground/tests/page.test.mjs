@@ -87,7 +87,7 @@ pageTest("menus choose the lock, the storage and the rule", async (page) => {
   await page.selectOption("#storage", "api");
   await shows(page, "#text", /^FAILED +duplicate-effect/m);
   await page.selectOption("#rule", "idempotency-key");
-  await shows(page, "#text", /^PASSED +The data is safe whatever the lock does/m);
+  await shows(page, "#text", /^PASSED +The lock works .* The data is safe whatever the lock/m);
   await page.selectOption("#model", { label: "redis-single" });
   await shows(page, "#text", /^redis-single, storage api: FAILED/);
   await page.focus("[name=ttl][placeholder='30s']");

@@ -30,8 +30,8 @@ use super::{CliError, CliResult};
 
 /// Browse a model's states and counterexamples
 ///
-/// Checks the model, then serves stateright's Explorer and a timeline page, and prints links to each
-/// counterexample. Loads the model again whenever it is saved. Runs until Ctrl-C.
+/// Checks the model, then serves stateright's Explorer and a timeline page, and prints the address to
+/// open. Loads the model again whenever it is saved. Runs until Ctrl-C.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
@@ -69,6 +69,10 @@ pub(super) struct Explore {
     /// Open the page in a browser
     #[arg(long)]
     open: bool,
+
+    /// Also print the links to each counterexample
+    #[arg(short, long)]
+    verbose: bool,
 
     #[command(flatten)]
     search: SearchArgs,
@@ -113,7 +117,7 @@ impl Explore {
                 "note: {addr} can be reached from other machines; anybody there can read this model"
             ));
         }
-        print_links(&stateright, addr);
+        print_links(&stateright, addr, self.verbose);
         if self.open {
             open_page(addr);
         }
@@ -151,7 +155,7 @@ impl Explore {
             match check.and_then(|it| start_stateright(&it)) {
                 Ok(stateright) => {
                     model.replace(stateright.clone());
-                    print_links(&stateright, addr);
+                    print_links(&stateright, addr, self.verbose);
                 }
                 Err(error) => {
                     model.show_error(&plain_text(&error));
@@ -245,11 +249,16 @@ fn start_stateright(check: &CheckResult) -> Result<Stateright, CliError> {
     })
 }
 
-fn print_links(stateright: &Stateright, addr: SocketAddr) {
+fn print_links(stateright: &Stateright, addr: SocketAddr, verbose: bool) {
     let mut options = ReportOptions::plain(invocation());
     options.invocation.explorer = addr;
+    let text = if verbose {
+        links::links(&stateright.paths(), &options)
+    } else {
+        links::start(&options)
+    };
     // Keep serving even if standard output is closed.
-    let _ = emit_report(|| links::links(&stateright.paths(), &options).as_str().into());
+    let _ = emit_report(|| text.as_str().into());
 }
 
 /// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.

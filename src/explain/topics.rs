@@ -27,13 +27,7 @@ pub(crate) struct Topic {
 impl Topic {
     /// Empty if the topic lacks the field.
     pub(crate) fn field(&self, key: &str) -> &str {
-        match self.fields.get(key) {
-            Some(text) => text,
-            None if key == "repair" => {
-                fencepost_report::repair::usual(self.field("names")).unwrap_or("")
-            }
-            None => "",
-        }
+        self.fields.get(key).map_or("", String::as_str)
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
@@ -66,7 +60,11 @@ pub(crate) fn all() -> Vec<Topic> {
 }
 
 fn read(kind: Kind, text: &str) -> Vec<Topic> {
-    let topic = |fields| Topic { kind, fields };
+    let topic = |mut fields: BTreeMap<String, String>| {
+        let usual = fencepost_report::repair::usual(&fields["names"]);
+        fields.entry("repair".to_owned()).or_insert(usual);
+        Topic { kind, fields }
+    };
     tables(text).into_iter().map(topic).collect()
 }
 
@@ -84,7 +82,7 @@ pub(super) fn tables(text: &str) -> Vec<BTreeMap<String, String>> {
 fn defects() -> Vec<Topic> {
     let mut examples = strings(&parse(include_str!("defects.toml")));
     let topics = fencepost_harness::defects().map(|it| {
-        let note = if it.is_note { " (only a note)" } else { "" };
+        let note = if it.is_note { " (tolerated)" } else { "" };
         let fields = [
             ("example", examples.remove(&it.name).unwrap_or_default()),
             ("names", it.name),

@@ -67,7 +67,10 @@ fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
 #[test]
 fn a_marked_leader_passes_without_a_warning() {
     let marked = LEADER.replace("wait any", "wait any indefinitely");
-    let (code, text) = check(&format!("format = 4\n{marked}"));
+    let (code, text) = unwrapped(&check_text(
+        &format!("format = 4\n{marked}"),
+        &["--verbose"],
+    ));
     assert_eq!(code, 0, "{text}");
     assert!(
         text.contains("stuck-lock never") && !text.contains("warning"),

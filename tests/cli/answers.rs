@@ -46,12 +46,12 @@ fn a_broken_variant_says_what_it_spares() {
 
 #[test]
 fn a_row_that_says_never_has_a_negative_sentence() {
-    for options in ["", "--verbose"] {
+    for (options, least) in [("", 3), ("--verbose", 10)] {
         let text = stdout(&run(&format!(
             "check --fencing reads --set adversary.pauses=none {options}"
         )));
         let rows = Vec::from_iter(text.lines().filter_map(|line| line.split_once("  never  ")));
-        assert!(rows.len() >= 10, "{text}");
+        assert!(rows.len() >= least, "{text}");
         for (property, sentence) in rows {
             let is_negative = sentence
                 .split(' ')
@@ -102,7 +102,7 @@ fn a_tolerated_loss_names_the_flag_that_fails_on_it() {
     shows(
         &run("check --fencing on"),
         0,
-        &[reason, "stale-overwrite never", "work-done always"],
+        &[reason, "stale-overwrite never", "lost-update tolerated"],
     );
     shows(&run("check --fencing on --property lost-update"), 1, &[]);
 }
@@ -113,7 +113,8 @@ fn a_pass_without_faults_says_so_and_suggests_some() {
         &run("check redis-single --variant defaults"),
         0,
         &[
-            "PASSED No faults were tried.",
+            "PASSED Without faults, the lock works",
+            "No faults were tried.",
             "margin redis-single pause --variant defaults fencepost",
             "--try-faults",
         ],
@@ -177,18 +178,21 @@ fn a_stopped_search_lists_its_unknown_properties_once() {
 }
 
 #[test]
-fn a_stopped_search_names_the_harm_that_its_cause_explains() {
+fn a_stopped_search_names_the_harm_that_it_tolerates() {
     let output = run("check --fencing on --max-states 2000");
     shows(
         &output,
         3,
-        &["had a verdict. Updates can still be lost. Cause"],
+        &[
+            "Updates can still be lost. The search stopped",
+            "--property lost-update",
+        ],
     );
 }
 
 #[test]
 fn the_legend_of_a_bounded_proof_claims_no_more() {
-    let output = run("check --fencing reads --set pause=3");
+    let output = run("check --fencing reads --set pause=3 --verbose");
     shows(
         &output,
         0,

@@ -25,7 +25,7 @@ fn a_holder_that_writes_without_a_grant_fails_in_every_engine() {
     assert_check(&timed, 1, &[FAILED, NO_GRANT]);
     let fixed = text.replace("if call was refused\n            stop", "stop");
     shows(
-        &check_text(&fixed, &["--deny-warnings"]),
+        &check_text(&fixed, &["--deny-warnings", "--verbose"]),
         0,
         &["belief-overlap never"],
     );
@@ -38,7 +38,7 @@ fn neither_an_unrelated_refusal_nor_a_check_of_other_data_excuses_it() {
     shows(
         &check_text(&refusing, &["--accept", "false-rejection"]),
         1,
-        &["FAILED belief-overlap", NO_GRANT],
+        &["FAILED (violated: belief-overlap", NO_GRANT],
     );
     let counting = text
         .replace("full:   yes/no", "total:  data")
@@ -81,8 +81,9 @@ fn a_fence_excuses_two_holders_only_if_it_ever_refuses() {
 #[test]
 fn the_order_of_a_holders_own_writes_is_checked_or_named_as_unchecked() {
     let text = model("cli/models/late-put");
-    let claim = "tale writes under an older grant cannot happen. Not checked: the order of a holder's own blind writes.";
-    assert_check(&text, 0, &[claim]);
+    let claim = "stale writes under an older grant cannot happen.";
+    let limit = "Not checked: the order of a holder's own blind writes.";
+    assert_check(&text, 0, &[claim, limit]);
     let asserting = text.replace(
         "  seen = token",
         "  assert token is seen implies n >= part\n  seen = token",
@@ -131,7 +132,7 @@ fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
             shows(
                 &check_text(&text, &["--engine", engine]),
                 1,
-                &["FAILED belief-overlap", NO_GRANT],
+                &["FAILED (violated: belief-overlap", NO_GRANT],
             );
         }
     }

@@ -14,7 +14,7 @@ fn a_failure_ends_with_its_cause_and_a_fix_that_works() {
     let text = stdout(&run("check --fencing off"));
     assert_eq!(
         field(&text, "FAILED").unwrap(),
-        "stale-overwrite, lost-update"
+        "The lock works, but the data is not safe: lost updates and stale writes can happen."
     );
     assert_eq!(
         words(&text)
@@ -32,7 +32,7 @@ fn a_failure_ends_with_its_cause_and_a_fix_that_works() {
     shows(
         &run("check --fencing reads"),
         0,
-        &["Lost updates and stale writes cannot happen."],
+        &["lost updates and stale writes cannot happen."],
     );
 }
 
@@ -72,13 +72,13 @@ fn an_accepted_violation_passes_and_is_still_named() {
     shows(
         &accept("--variant unfenced --accept lost-update"),
         1,
-        &["FAILED stale-overwrite Cause"],
+        &["the data is not safe: stale writes can happen. Cause"],
     );
     shows(
         &accept("--variant unfenced --accept lost-update,stale-overwrite"),
         0,
         &[
-            "Writes can still be stale. Updates can still be lost. This passes because of `--accept lost-update,stale-overwrite`.",
+            "Writes can still be stale and updates can still be lost; `--set fenced=true` prevents that (checked). This passes because of `--accept lost-update,stale-overwrite`.",
         ],
     );
     shows(

@@ -160,10 +160,9 @@ fn the_other_terms_name_a_page_of_the_manual() {
 
 /// The words of the first report that have no technical meaning.
 const PLAIN_WORDS: &str = "\
-    act all and any are before browse builds cannot carry demand ended endless ever every \
-    explain fencepost for from gets gives happen has higher http its keeps later length lists \
-    lost means newer not nothing off older once one only open replaced replaces seen stalls that \
-    the then this two under unhealthy verbose was with without work worse";
+    all and before browse builds but can data every explain fencepost from gets happen has http \
+    its lists lost more newer not nothing off older one open replaced replaces seen shows the \
+    then under with without works worse";
 
 #[test]
 #[ignore = "slow"]
@@ -172,7 +171,7 @@ fn every_word_of_the_first_report_is_plain_or_explained() {
     let words = report.split(|it: char| !it.is_ascii_alphabetic() && it != '-');
     let mut words = BTreeSet::from_iter(words.map(|it| it.trim_matches('-')));
     words.retain(|word| word.len() > 2 && !PLAIN_WORDS.split(' ').any(|it| it == *word));
-    assert!(words.contains("fencing") && words.contains("quorum"));
+    assert!(words.contains("fencing") && words.contains("token"));
     words.retain(|it| !fencepost(&["explain", it]).status.success());
     assert!(
         words.is_empty(),

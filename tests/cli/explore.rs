@@ -29,12 +29,17 @@ fn a_ui_directory_in_the_working_directory_is_not_served() {
 }
 
 #[test]
-fn the_address_to_open_stands_alone_before_the_others() {
-    let mut server = Server::start("study-guide");
-    // The server has taken its address from the first line.
-    assert_eq!(server.next_line(), "");
-    assert!(server.next_line().contains("you need no other address"));
-    assert!(server.printed_link("lost-update").contains("#/steps/0/"));
+fn only_one_address_is_printed_unless_verbose() {
+    let mut server = Server::launch(crate::process::command(&[
+        "explore",
+        "--addr",
+        "127.0.0.1:0",
+    ]));
+    // The server has taken its address from the first line, and answers only after it has printed all.
+    request(server.addr, "GET", "/");
+    assert_eq!(server.rest_of_output(), Vec::<String>::new());
+    let link = Server::start("study-guide").printed_link("lost-update");
+    assert!(link.contains("#/steps/0/"));
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn each_configuration_has_its_own_routes() {
         ("", "Counterexample found: Always no-stale-overwrite"),
         ("", "Safety holds: Always token-order"),
         ("", "Liveness holds: Always no-stuck-lock"),
-        ("", "Note: Sometimes belief-overlap"),
+        ("", "Tolerated:  belief-overlap"),
     ] {
         assert_in_side_bar(&server, mount, verdict);
     }
@@ -93,12 +93,12 @@ fn accepted_violations_do_not_fail() {
 }
 
 #[test]
-fn a_tolerated_violation_is_a_note_unless_it_harms_the_data() {
+fn a_tolerated_violation_has_that_name_even_if_it_harms_the_data() {
     let mut command = command("study-guide", "127.0.0.1:0");
     command.args(["--fencing", "cas", "--set", "lock.ttl=4"]);
     let server = Server::launch(command);
-    assert_in_side_bar(&server, "", "Note: Sometimes false-rejection");
-    assert_in_side_bar(&server, "", "found: Always no-stale-overwrite");
+    assert_in_side_bar(&server, "", "Tolerated:  false-rejection");
+    assert_in_side_bar(&server, "", "Tolerated:  stale-overwrite");
 }
 
 #[test]

@@ -121,7 +121,7 @@ fn a_short_form_without_variants_gets_a_fix() {
 fn a_stale_expectation_is_no_fix() {
     let model = template::text("t").replacen("    bar = token\n", "", 1);
     let text = check(&model, "--variant unfenced");
-    assert!(field(&text, "FAILED").unwrap().contains("lost-update"));
+    assert!(field(&text, "FAILED").unwrap().contains("lost updates"));
     assert!(!text.contains("fenced=true"), "{text}");
 }
 
@@ -166,7 +166,7 @@ fn a_fix_keeps_each_setting_that_it_needs() {
 fn a_store_that_is_never_written_is_no_fix() {
     for (condition, evidence) in [
         ("writes or token < token", "vacuous:"),
-        ("writes", "not asked: 8 built-in properties"),
+        ("writes", "No data is checked"),
     ] {
         let model = unfenced("writes = true", "set = { writes = false }");
         let guarded = format!("if {condition}\n             store.write(token)");
@@ -211,12 +211,22 @@ fn a_fix_never_trades_safety_for_progress() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_fix_names_what_stays_unknown() {
+    let command = "check redis-raft --variant incr-of-grants";
+    let fix = fix_of(command).unwrap();
+    assert!(fix.contains("Still unknown: belief-without-end"), "{fix}");
+    let options = fix.split('`').nth(1).unwrap();
+    shows(&run(&format!("{command} {options}")), 3, &[]);
+}
+
+#[test]
 fn a_partial_fix_names_what_remains() {
     let fix = fix_of("check kafka-leader --variant unclean-election").unwrap();
     assert!(fix.contains("`--set unclean=false` (checked)"), "{fix}");
     assert!(
         fix.contains("Not fixed: false-rejection and work-done.")
-            && fix.contains("work-done still fails the check. Its usual repair"),
+            && fix.contains("work-done still fails the check."),
         "{fix}"
     );
 }
@@ -251,7 +261,7 @@ fn a_candidate_beyond_the_limits_is_only_a_command_to_try() {
         text.rsplit("\n\n").next().unwrap().to_owned()
     });
     assert_eq!(one, four);
-    assert!(one.contains("None found: the search for one reached its limit."));
+    assert!(one.contains("None found: the search for one did not finish."));
     assert!(one.contains("Next    fencepost check --fencing reads\n"));
 }
 
@@ -267,7 +277,7 @@ fn a_timed_failure_without_a_fix_points_to_a_margin_that_runs() {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("job.toml"), LONG_JOB).unwrap();
     let text = stdout(&run_in(&directory, "check job.toml --clients 2"));
-    assert_eq!(field(&text, "FAILED").unwrap(), "belief-overlap");
+    assert!(text.contains("FAILED (violated: belief-overlap)"), "{text}");
     assert!(!text.contains("ttl=30s"), "{text}");
     let margin = "margin job.toml ttl --clients 2 --property belief-overlap";
     assert!(text.contains(&format!("fencepost {margin}\n")), "{text}");
@@ -399,7 +409,7 @@ fn an_unchecked_candidate_accepts_the_price_that_its_variant_expects() {
 #[test]
 fn an_accepted_price_needs_no_fix_and_stays_accepted_in_the_explorer() {
     let output = run(&format!(
-        "check shedlock --variant pauses {SQL_FENCE} --accept false-rejection"
+        "check shedlock --variant pauses {SQL_FENCE} --accept false-rejection --verbose"
     ));
     let explore =
         "explore shedlock --variant pauses --set 'sql-fence=true' --accept false-rejection";

@@ -46,7 +46,12 @@ fn a_finding_that_may_be_intended_only_warns_in_format_4() {
     ] {
         let model = in_format(5, &model(&format!("soundness/{name}")));
         assert_check(&model, &[], code, phrase);
-        let text = assert_check(&in_format_4(&model), &[], 0, phrase);
+        let text = assert_check(
+            &in_format_4(&model),
+            &[],
+            0,
+            &phrase.replace("violated", "tolerated"),
+        );
         assert!(text.contains("warning: "), "{text}");
     }
 }

@@ -16,6 +16,13 @@ pub(super) fn assert_check(model: &str, code: i32, phrases: &[&str]) {
     shows(&check_text(model, &[]), code, phrases);
 }
 
+/// A report lists most proofs only with `--verbose`.
+#[track_caller]
+pub(super) fn assert_proved(model: &str, property: &str) {
+    let row = format!("{property} never");
+    shows(&check_text(model, &["--verbose"]), 0, &[&row]);
+}
+
 #[test]
 fn the_cause_names_the_thread_at_work() {
     let release = "A's handler frees the lock at tick 0 while A's thread `main` is still at work, at `wait 2`";
@@ -60,11 +67,9 @@ fn a_renewer_is_proved_with_background_as_an_assumption() {
     for (format, code) in [(5, 0), (6, 1)] {
         let text = in_format(format, &renewer);
         assert_check(&text, code, &[fix]);
-        let phrases = [
-            "belief-overlap never",
-            "the background thread `job` does no work",
-        ];
-        assert_check(&text.replace("thread job, stopped", fix), 0, &phrases);
+        let fixed = text.replace("thread job, stopped", fix);
+        assert_check(&fixed, 0, &["the background thread `job` does no work"]);
+        assert_proved(&fixed, "belief-overlap");
     }
 }
 
@@ -160,7 +165,7 @@ fn an_unfinished_job_prevents_a_proof_in_an_older_file() {
 #[test]
 fn a_thread_that_begins_by_asking_inherits_no_work() {
     let text = model("soundness/work-not-in-the-release-of-a-second-lock");
-    assert_check(&text, 0, &["belief-overlap never"]);
+    assert_proved(&text, "belief-overlap");
     let working = text.replace("  ask: ", "  pay: effect pay for me\n  ask: ");
     assert_check(&working, 1, &["belief-overlap violated"]);
 }

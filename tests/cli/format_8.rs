@@ -1,6 +1,6 @@
 //! The rules of model format 8, and what they do to older files.
 
-use super::format_6::{assert_check, in_format, model};
+use super::format_6::{assert_check, assert_proved, in_format, model};
 use crate::process::{check_text, shows, stdout, unwrapped};
 
 fn named(name: &str) -> String {
@@ -31,7 +31,11 @@ fn unlimited_pauses_hide_no_lost_update_in_format_7_either() {
     ] {
         let options = ["--property", "lost-update"];
         for text in [named(name), in_format(7, &named(name))] {
-            shows(&check_text(&text, &options), 1, &["FAILED lost-update"]);
+            shows(
+                &check_text(&text, &options),
+                1,
+                &["FAILED (violated: lost-update"],
+            );
             shows(&check_text(&text.replace(bug, fix), &options), 0, &[]);
         }
     }
@@ -40,11 +44,11 @@ fn unlimited_pauses_hide_no_lost_update_in_format_7_either() {
 #[test]
 fn a_lost_wakeup_is_a_stuck_lock() {
     let text = named("late-subscription");
-    assert_check(&text, 1, &["FAILED stuck-lock"]);
+    assert_check(&text, 1, &["FAILED (violated: stuck-lock"]);
     assert_check(
         &text.replace("= caller", "= caller for 20"),
         1,
-        &["FAILED stuck-lock"],
+        &["FAILED (violated: stuck-lock"],
     );
     assert_only_warns(
         &in_format(7, &text),
@@ -75,7 +79,7 @@ fn a_lost_call_can_last_until_its_timeout_on_the_instant_network() {
         shows(
             &check_text(text, &options[..2]),
             1,
-            &["FAILED belief-overlap"],
+            &["FAILED (violated: belief-overlap"],
         );
         shows(&check_text(text, &options), 0, &[]);
     }
@@ -87,7 +91,7 @@ fn a_lost_call_without_a_timeout_can_fail_on_a_network_with_a_delay() {
     let text = named("retried-charge");
     let timed = text.replace("[1, 2]", "['1s', '2s']\n[time]\nstep = '10ms'");
     for text in [&text, &timed] {
-        assert_check(text, 1, &["FAILED duplicate-effect"]);
+        assert_check(text, 1, &["FAILED (violated: duplicate-effect"]);
         assert_only_warns(&in_format(7, text), "VIOLATED if a lost call");
         assert_check(&text.replace("lost-answers", "loss"), 0, &[]);
     }
@@ -97,7 +101,7 @@ fn a_lost_call_without_a_timeout_can_fail_on_a_network_with_a_delay() {
 #[ignore = "slow"]
 fn a_leader_whose_reads_are_all_refused_does_no_work() {
     let text = named("refused-reads");
-    assert_check(&text, 1, &["FAILED work-done"]);
+    assert_check(&text, 1, &["FAILED (violated: work-done"]);
     assert_only_warns(&in_format(7, &text), "VIOLATED if all refused calls count");
     let late_fence = "read value\n  refuse if token < bar\n  bar = token";
     for reworded in [
@@ -108,7 +112,7 @@ fn a_leader_whose_reads_are_all_refused_does_no_work() {
         text.replace("store", "table"),
     ] {
         assert_ne!(reworded, text);
-        assert_check(&reworded, 1, &["FAILED work-done"]);
+        assert_check(&reworded, 1, &["FAILED (violated: work-done"]);
     }
     assert_check(&text.replace("newest", "token"), 0, &[]);
 }
@@ -126,9 +130,13 @@ fn a_leader_that_retries_a_refused_call_for_ever_does_no_work() {
              again: new = lock.take\nseal: db.seal(new)\n\
              loop indefinitely\n  try: retry db.{call}(old)\n  save: db.write(old)\n'''\n"
         );
-        assert_check(&text, 1, &["FAILED work-done"]);
+        assert_check(&text, 1, &["FAILED (violated: work-done"]);
         assert_only_warns(&in_format(7, &text), "VIOLATED if all refused calls count");
-        assert_check(&text.replace(" indefinitely", ""), 1, &["FAILED work-done"]);
+        assert_check(
+            &text.replace(" indefinitely", ""),
+            1,
+            &["FAILED (violated: work-done"],
+        );
     }
 }
 
@@ -142,7 +150,8 @@ const RECALLED: &str = "format = 8\nname = 'm'\n[service.lock]\ncode = '''\n\
 
 #[test]
 fn a_handler_at_any_pace_runs_eventually() {
-    assert_check(RECALLED, 0, &["stuck-lock never", "handlers catch up"]);
+    assert_check(RECALLED, 0, &["handlers catch up"]);
+    assert_proved(RECALLED, "stuck-lock");
     let wrong = RECALLED.replace("if owner is caller", "if owner is not caller");
     assert_check(&wrong, 1, &["stuck-lock violated"]);
 }
@@ -165,8 +174,12 @@ fn a_quorum_that_is_released_and_acquired_server_by_server_is_no_leak() {
         operation take\n  owner = caller\noperation free\n  owner = nobody\n'''\n\
         [client.app]\ncode = '''\nloop\n  take: want\n  lock.take from all\n  hold\n  \
         free: drop\n  send lock.free to all\n'''\n[network]\ndelay = 1\n";
-    assert_check(text, 0, &["leaked-lock never"]);
-    assert_check(&text.replace("to all", "to 1"), 1, &["FAILED leaked-lock"]);
+    assert_proved(text, "leaked-lock");
+    assert_check(
+        &text.replace("to all", "to 1"),
+        1,
+        &["FAILED (violated: leaked-lock"],
+    );
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn no_proof_excuses_a_broken_fence_except_in_format_8() {
         );
     }
     let strict = "check strict-two-writes --set adversary.pauses=none";
-    shows(&run(strict), 1, &["FAILED false-rejection"]);
+    shows(&run(strict), 1, &["FAILED (violated: false-rejection"]);
     shows(&run(&format!("{strict} --fencing on")), 0, &[]);
     shows(
         &run("check --fencing writes"),
@@ -52,7 +52,7 @@ fn a_version_column_is_one_line_from_passing() {
     assert_check(
         &named("version-column"),
         1,
-        &["FAILED No update is lost. But", LINE],
+        &["FAILED The lock works. No update is lost. But", LINE],
     );
     assert_check(&accepting("version-column"), 0, &["the model accepts"]);
     let by_name = ["--property", "stale-overwrite"];
@@ -60,7 +60,7 @@ fn a_version_column_is_one_line_from_passing() {
     shows(
         &check_text(&accepting("version-column"), &["--fencing", "off"]),
         1,
-        &["FAILED lost-update"],
+        &["FAILED (violated: lost-update"],
     );
 }
 
@@ -134,7 +134,11 @@ fn work_on_one_value_does_not_excuse_failing_work_on_another() {
     );
     let options = ["--property", "work-done"];
     for text in [reads, writes, only_writes] {
-        shows(&check_text(&text, &options), 1, &["FAILED work-done"]);
+        shows(
+            &check_text(&text, &options),
+            1,
+            &["FAILED (violated: work-done"],
+        );
         let warning = ["VIOLATED if each value is judged by itself: work-done; `format = 9`"];
         shows(&check_text(&in_format(8, &text), &options), 0, &warning);
         let repaired = text

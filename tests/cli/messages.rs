@@ -38,7 +38,7 @@ fn an_error_quotes_no_option_that_was_not_typed() {
 fn redlock_can_have_one_server() {
     let command =
         "check redlock --variant as-specified --set redis.servers=1 --property double-grant";
-    shows(&run(command), 0, &["proved"]);
+    shows(&run(command), 0, &["double-grant never"]);
 }
 
 #[test]
@@ -49,7 +49,11 @@ fn expected_violations_are_not_labelled_as_a_pass() {
 
 #[test]
 fn a_cause_defines_the_variable_of_the_built_in_store() {
-    let cause = field(&stdout(&run("check --fencing on")), "Cause").unwrap();
+    let cause = field(
+        &stdout(&run("check --fencing on --property lost-update")),
+        "Cause",
+    )
+    .unwrap();
     assert!(
         cause.ends_with("the highest token that the store has seen."),
         "{cause}"

@@ -1,7 +1,7 @@
 //! No proof of safety rests on lockstep, unless the model or the report says so.
 
 use super::format_6::{assert_check, in_format, model};
-use crate::process::{check_text, directory_with, field, run, run_in, shows, stdout};
+use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
 use crate::server::{browse, request};
 
 const WITHOUT_TIME: &str = include_str!("../../docs/examples/commit-after-unlock.toml");
@@ -37,7 +37,11 @@ fn without_time_an_overtaking_client_fails_since_format_7() {
         assert_check(
             text,
             1,
-            &["FAILED stale-overwrite", "no faults", "to overtake another"],
+            &[
+                "FAILED (violated: stale-overwrite",
+                "no faults",
+                "to overtake another",
+            ],
         );
         let report = shows(&check_text(&repaired(text), &["--deny-warnings"]), 0, &[]);
         assert!(!report.contains("a step takes"), "{report}");
@@ -49,7 +53,7 @@ fn with_time_it_fails_and_only_warns_in_an_older_file() {
     assert_check(
         &with_lease(),
         1,
-        &["FAILED stale-overwrite", "less than a tick"],
+        &["FAILED (violated: stale-overwrite", "less than a tick"],
     );
     let older = in_format(6, &with_lease());
     let output = check_text(&older, &[]);
@@ -57,7 +61,7 @@ fn with_time_it_fails_and_only_warns_in_an_older_file() {
         &output,
         0,
         &[
-            "counterexample to stale-overwrite",
+            "check model.toml --property stale-overwrite",
             "put `format = 8`",
             "Writes can still be stale",
         ],
@@ -146,7 +150,7 @@ fn under_unlimited_pauses_a_proof_assumes_no_pace() {
     assert_check(
         &with_code(code, "[adversary]\npauses = 'any'"),
         1,
-        &["FAILED assertions"],
+        &["FAILED (violated: assertions"],
     );
 }
 
@@ -156,11 +160,15 @@ fn a_wait_keeps_its_length_and_a_step_does_not() {
         |work| format!("state\n  t: timer\nstart t for 2\na: s.add\n{work}\nassert t is over");
     assert_check(&with_code(&code("wait 2"), ""), 0, &[]);
     assert_check(&with_code(&code("wait 1\nwait 1"), ""), 0, &[]);
-    assert_check(&with_code(&code("b: s.add"), ""), 1, &["FAILED assertions"]);
+    assert_check(
+        &with_code(&code("b: s.add"), ""),
+        1,
+        &["FAILED (violated: assertions"],
+    );
     assert_check(
         &with_code(&code("b: s.add"), "pace = 'any'"),
         1,
-        &["FAILED assertions"],
+        &["FAILED (violated: assertions"],
     );
 }
 
@@ -206,7 +214,11 @@ fn a_search_that_is_cut_off_proves_nothing() {
 fn a_proof_for_any_number_of_clients_covers_faster_steps() {
     let options = ["--clients", "any", "--property", "stale-overwrite"];
     let text = with_lease().replace("copies = 2", "copies = 1");
-    shows(&check_text(&text, &options), 1, &["FAILED stale-overwrite"]);
+    shows(
+        &check_text(&text, &options),
+        1,
+        &["FAILED (violated: stale-overwrite"],
+    );
     shows(&check_text(&repaired(&text), &options), 0, &["any number"]);
 }
 
@@ -215,8 +227,7 @@ fn a_fix_must_hold_at_any_pace() {
     let text = model("cli/models/retried-commit");
     for variant in ["bug", "half-fix"] {
         let report = stdout(&check_text(&text, &["--variant", variant]));
-        let fix = field(&report, "Fix").unwrap();
-        assert!(fix.contains("verify=by-history"), "{report}");
+        assert!(report.contains("`--set verify=by-history`"), "{report}");
     }
 }
 
@@ -278,7 +289,7 @@ fn unlimited_pauses_do_not_hide_a_branch_that_only_a_fast_client_takes() {
         assert_check(
             &with_code(&code, tables),
             1,
-            &["FAILED p", "less than a tick"],
+            &["FAILED (violated: p", "less than a tick"],
         );
     }
 }

@@ -111,7 +111,7 @@ fn an_older_file_keeps_its_exit_code_and_learns_why() {
     ] {
         let (code, text) = run(&model, line);
         assert_eq!(code, expected, "{text}");
-        assert!(text.contains("with `format = 4` it is a note"), "{text}");
+        assert!(text.contains("with `format = 4` it is tolerated"), "{text}");
     }
 }
 

@@ -35,7 +35,7 @@ fn each_storage_gets_a_fix_that_it_offers_and_that_passes() {
     ] {
         let command = format!("check redisson --storage {storage}");
         let [failed, fix] = [
-            format!("FAILED {harm}"),
+            format!("FAILED (violated: {harm}"),
             format!("`--fencing {rule}` (checked)"),
         ];
         shows(&run(&command), 1, &[&failed, &fix, advice]);
@@ -152,7 +152,7 @@ fn a_version_column_passes_by_its_verdicts_in_format_8() {
     assert_check(
         &text,
         0,
-        &["stale-overwrite violated", "Format 9 would fail"],
+        &["stale-overwrite tolerated", "Format 9 would fail"],
     );
     assert_check(&in_format(7, &text), 1, &["--accept stale-overwrite"]);
     assert_check(&format!("require = ['stale-overwrite']\n{text}"), 1, &[]);
@@ -220,7 +220,7 @@ fn a_kubernetes_leader_that_takes_back_a_released_lease_keeps_its_old_token() {
         "check kubernetes-lease --variant pauses-fenced --set release=then-stop-the-work \
         --property work-done",
     );
-    shows(&output, 1, &["FAILED work-done"]);
+    shows(&output, 1, &["FAILED (violated: work-done"]);
 }
 
 /// Checks each rule of the catalogue's table, for the locks and storages that `is_meant` selects.
@@ -332,7 +332,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
         (
             "lease --storage s3 --set only-fault=late-request --set network.store.under-way=1",
             1,
-            "FAILED lost-update",
+            "FAILED (violated: lost-update",
         ),
         (
             "lease --storage s3 --set only-fault=lost-answer --fencing if-match",

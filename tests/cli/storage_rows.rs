@@ -102,7 +102,7 @@ fn the_command_of_a_row_gives_its_answer() {
         let (code, answer) = match row["as_it_is"].as_str().unwrap() {
             "safe" => (0, "PASSED"),
             "loses an update" => (1, "lost updates can happen"),
-            _ => (1, "FAILED duplicate-effect"),
+            _ => (1, "FAILED (violated: duplicate-effect"),
         };
         shows(&run(command), code, &[answer]);
     }
@@ -242,7 +242,7 @@ fn an_early_unlock_that_needs_a_fault_to_do_harm_is_still_offered_back() {
 #[ignore = "slow"]
 fn a_rule_is_not_the_fix_for_work_that_stops() {
     let output = run("check postgres-locks --variant session-lock --storage sql");
-    let text = shows(&output, 1, &["FAILED work-done"]);
+    let text = shows(&output, 1, &["FAILED (violated: work-done"]);
     assert!(!text.contains("--fencing cas"), "{text}");
 }
 

@@ -8,7 +8,7 @@ use crate::process::{check_text, fencepost, stdout};
 #[test]
 fn the_manual_quotes_the_table_exactly() {
     let (_, quoted) = manual::page("docs/reference/checking.md")
-        .split_once("```text\n")
+        .split_once("text_report.rs. -->\n```text\n")
         .unwrap();
     let printed = stdout(&fencepost(&["check"]));
     assert!(
@@ -35,7 +35,7 @@ fn reasons_for_skipping_a_property_need_verbose() {
         "{short}"
     );
     assert!(
-        short.contains("\n  not asked: foreign-release, stale-read, duplicate-effect\n"),
+        !short.contains("not asked") && verbose.contains("stale-read          not asked"),
         "{short}"
     );
     assert!(short.contains(" 2 clients;") && verbose.contains("\nAssumptions: 2 clients;"));
@@ -98,7 +98,7 @@ fn verbose_and_named_properties_show_every_counterexample() {
     }
     for part in [
         "\nModel: 5 lock servers",
-        "── belief-overlap is violated",
+        "── belief-overlap is tolerated",
         "\nor the timeline ",
     ] {
         assert!(verbose.contains(part), "no {part:?} in {verbose}");

@@ -28,7 +28,6 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
         &output,
         1,
         &[
-            "Zone engine:",
             " zones,",
             "message delay of 1 ms to 50 ms",
             "with the fewest faults",

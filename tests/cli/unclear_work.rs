@@ -1,6 +1,6 @@
 //! An annotation counts, or the report says that it does not.
 
-use super::format_6::{assert_check, in_format, model};
+use super::format_6::{assert_check, assert_proved, in_format, model};
 use crate::process::{check_text, shows};
 
 fn warning_at(text: &str, line: &str, message: &str) -> String {
@@ -11,11 +11,10 @@ fn warning_at(text: &str, line: &str, message: &str) -> String {
 #[test]
 fn a_reader_beside_a_writer_fails() {
     let text = model("cli/models/reader-beside-writer");
-    assert_check(&text, 1, &["FAILED belief-overlap"]);
-    assert_check(
+    assert_check(&text, 1, &["FAILED (violated: belief-overlap"]);
+    assert_proved(
         &text.replace("rlock from 1", "rlock from 2"),
-        0,
-        &["belief-overlap never"],
+        "belief-overlap",
     );
 }
 
@@ -61,7 +60,7 @@ fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
         "      drop\ndone: wait 1\n",
     );
     shows(
-        &check_text(&only_releases, &["--deny-warnings"]),
+        &check_text(&only_releases, &["--deny-warnings", "--verbose"]),
         0,
         &["belief-overlap never"],
     );
@@ -74,7 +73,7 @@ fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
         &text,
         1,
         &[
-            "FAILED belief-without-end",
+            "FAILED (violated: belief-without-end",
             "thread `job` is still at work",
             "Stop `job`",
         ],
@@ -85,7 +84,7 @@ fn a_job_without_end_fails_and_only_warns_in_an_older_file() {
     ];
     assert_check(&in_format(5, &text), 0, &phrases);
     let fixed = model("soundness/work-without-end-fixed");
-    assert_check(&in_format(5, &fixed), 0, &["belief-without-end never"]);
+    assert_proved(&in_format(5, &fixed), "belief-without-end");
 }
 
 #[test]
@@ -142,7 +141,7 @@ fn a_background_thread_may_name_the_grant_that_it_releases() {
         "wait 2\n  free: drop\n        start keeper",
     );
     shows(
-        &check_text(&text, &["--deny-warnings"]),
+        &check_text(&text, &["--deny-warnings", "--verbose"]),
         0,
         &["belief-overlap never"],
     );
@@ -172,7 +171,7 @@ fn the_annotation_that_a_warning_suggests_for_a_second_lock_decides_the_check() 
     assert_check(&stated, 1, &["belief-overlap violated"]);
     let fixed = stated.replace("wait 3", "wait until not due");
     shows(
-        &check_text(&fixed, &["--deny-warnings"]),
+        &check_text(&fixed, &["--deny-warnings", "--verbose"]),
         0,
         &["belief-overlap never"],
     );
@@ -261,6 +260,6 @@ fn a_job_need_not_state_a_lock_that_it_inherits_or_never_meets() {
         first("stop flusher"),
         first("due = yes\n         wait until flusher is stopped"),
     ] {
-        assert_check(&text, 0, &["belief-overlap never"]);
+        assert_proved(&text, "belief-overlap");
     }
 }

@@ -109,7 +109,10 @@ fn starvation_is_checked_only_if_requested_or_expected() {
     assert_output(
         &check_text(&expecting, &variant),
         1,
-        &["FAILED (violated: starvation)", "stuck-lock never"],
+        &[
+            "FAILED (violated: starvation)",
+            "The lock fails: a running client asks",
+        ],
     );
     assert_output(
         &check_text(&model, &named),

@@ -50,9 +50,10 @@ impl Server {
         }
     }
 
-    /// Reads the next line of the output.
-    pub(crate) fn next_line(&mut self) -> String {
-        self.lines.next().unwrap().unwrap()
+    /// Ends the server, and returns the lines that it has printed since the last one that was read.
+    pub(crate) fn rest_of_output(&mut self) -> Vec<String> {
+        self.process.kill().unwrap();
+        self.lines.by_ref().map(Result::unwrap).collect()
     }
 
     /// Reads the output up to this property's link to stateright's Explorer.
@@ -70,11 +71,11 @@ impl Drop for Server {
     }
 }
 
-/// The `explore` command for this model and address.
+/// The `explore` command for this model and address. It prints the link of each counterexample.
 pub(crate) fn command(model: &str, addr: &str) -> Command {
     let mut command = Command::new(crate::BINARY);
     command.current_dir(crate::REPOSITORY);
-    command.args(["explore", model, "--addr", addr]);
+    command.args(["explore", model, "--verbose", "--addr", addr]);
     command
 }
 
@@ -89,7 +90,7 @@ pub(crate) fn browse(arguments: &str) -> (Server, String) {
     };
     let mut explore = crate::process::command(&[]);
     explore.args(&shlex::split(after("Browse it:")).unwrap()[1..]);
-    explore.args(["--addr", "127.0.0.1:0"]);
+    explore.args(["--verbose", "--addr", "127.0.0.1:0"]);
     let server = Server::launch(explore);
     let link = after("then open").replace("127.0.0.1:3000", &server.addr.to_string());
     (server, link)

@@ -189,11 +189,9 @@ fn a_release_that_assigns_a_variable_is_a_release() {
     let service = "state\n  owner: grant\n  next: client\n\
                    operation get\n  owner = caller\noperation put\n  owner = next";
     let client = "a: lock.get to all\nb: lock.put to all";
-    let (_, printed) = check(&model(service, client, "[client.B]\ncode = 'stop'"));
-    assert!(
-        printed.contains("no foreign or late call ends"),
-        "{printed}"
-    );
+    let text = model(service, client, "[client.B]\ncode = 'stop'");
+    let (_, printed) = run(&text, &["check", "m.toml", "--verbose"]);
+    assert!(printed.contains("foreign-release     never"), "{printed}");
     assert!(!printed.contains("released in this model"), "{printed}");
     let skipping = "a: if not lock.get to all\n     b: lock.put to all";
     let (_, printed) = check(&model(service, skipping, "[client.B]\ncode = 'stop'"));

@@ -76,6 +76,8 @@ pub struct Effect {
     pub worse: Vec<(PropertyId, Assessment)>,
     /// The violations that remain, except notes.
     pub remaining: Vec<PropertyId>,
+    /// The required properties that stay unknown, although their search has finished.
+    pub open: Vec<PropertyId>,
     /// The violated properties that become vacuous or no longer apply.
     pub lapsed: Vec<PropertyId>,
     /// The violations that fail the user's command with the fix.

@@ -329,7 +329,17 @@ impl PropertyResult {
 
     /// The verdict in a table for people: "never".
     pub fn label(&self) -> &'static str {
+        if self.is_tolerated() {
+            return verdict_words::TOLERATED;
+        }
         verdict_words::label(self.id, &self.model().program, self.word())
+    }
+
+    /// Whether it is violated, and that does not fail the check.
+    pub fn is_tolerated(&self) -> bool {
+        matches!(self.status, Status::Finding | Status::Note)
+            && self.verdict.counterexample().is_some()
+            && !self.info().is_goal()
     }
 
     /// The verdict after "is": "proved impossible".

@@ -16,6 +16,9 @@ pub fn legend(has_bounds: bool) -> &'static str {
     }
 }
 
+/// A violation that does not fail the check.
+pub const TOLERATED: &str = "tolerated";
+
 const IMPOSSIBLE: &str = " cannot happen";
 
 /// Whether the property is named after what must not happen. Nothing is assumed about a user's own name.

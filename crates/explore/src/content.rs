@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
+use fencepost_check::verdict_words::TOLERATED;
 use fencepost_check::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
@@ -220,6 +221,7 @@ impl Content {
                 entry.comparison = trace.and_then(|it| Comparison::of(check, row, it));
                 entry.rank = rank;
                 entry.is_note = content.notes.contains(&row.id);
+                entry.label = row.label();
                 entry.is_vacuous = row.vacuity().is_some();
             }
         }
@@ -262,6 +264,12 @@ impl Content {
 
     pub(super) fn is_note(&self, property: PropertyInfo) -> bool {
         self.notes.contains(&property.id) || property.has_examples() && !property.is_goal()
+    }
+
+    /// Whether a violation does not fail the check. Unlike [`Content::is_note`], this includes harm to the data.
+    pub(super) fn is_tolerated(&self, property: PropertyInfo) -> bool {
+        let entry = self.entry(property.name());
+        self.is_note(property) || entry.is_some_and(|entry| entry.label == TOLERATED)
     }
 
     pub(super) fn has_bounded_proof(&self) -> bool {

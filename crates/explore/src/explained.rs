@@ -112,15 +112,19 @@ impl Content {
 }
 
 impl Explained<'_> {
-    /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.
     pub(super) fn header(&self) -> String {
+        self.answer() + &self.without_comparison()
+    }
+
+    /// Like the header of the entry page, but with the cause of this path. Those of further violations are folded.
+    fn answer(&self) -> String {
         let name = markup(&self.content.name);
         let Some((first, others)) = self.violations.split_first() else {
             return format!("<header class=\"answer\"><h1>{name}</h1></header>");
         };
         let kind = |it: &Violation| match self.content.info(it.property) {
             it if it.is_goal() => ("holds", "Reached"),
-            it if self.content.is_note(it) => ("", "Note"),
+            it if self.content.is_tolerated(it) => ("", "Tolerated"),
             _ => ("fails", "Violated"),
         };
         let title = |it: &Violation| {
@@ -142,6 +146,26 @@ impl Explained<'_> {
             title(first),
             prose(&first.cause)
         )
+    }
+
+    /// Why a path of the user's own has no second drawing, if the check's counterexample has one.
+    fn without_comparison(&self) -> String {
+        let compared = self.content.findings.iter().filter_map(|entry| {
+            Some((
+                entry.rank,
+                entry.address.as_ref()?,
+                entry.comparison.as_ref()?,
+            ))
+        });
+        match compared.min_by_key(|(rank, ..)| *rank) {
+            Some((_, address, comparison)) if self.comparison.is_none() => format!(
+                "<p class=\"hint\">The drawing with <code>{}</code> replays only <a href=\"{}\">the check's \
+                 counterexample</a>, and this is another path.</p>",
+                markup(&comparison.options),
+                markup(address),
+            ),
+            _ => String::new(),
+        }
     }
 
     /// The step numbers of each action: "3", "4–9".

@@ -150,7 +150,7 @@ fn verdict(
     field.choice(&words).map_err(|error| {
         error.help(match entry.node.text() {
             Some("violated") if is_note => Some(Help::replace(
-                "this property is a note, so write `{}`",
+                "this property is always tolerated, so write `{}`",
                 &["reached"],
             )),
             Some("reached") => Some(Help::replace(

@@ -5,6 +5,9 @@ use fencepost_check::{CheckResult, Status, acceptable};
 use fencepost_loader::accepted_by;
 use fencepost_loader::origin::is_built_in;
 use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::capital;
+
+use crate::conclusion;
 
 /// `accept = ["stale-overwrite"]`, with what the model accepts already.
 pub(super) fn line(check: &CheckResult, more: &[PropertyId]) -> String {
@@ -39,7 +42,12 @@ pub(super) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
     } else {
         " within the bounds"
     };
-    let result = format!("No update is lost{bounds}. But {}.", events.join(", and "));
+    let lock = conclusion::of_lock(check).map(|text| capital(&text) + ". ");
+    let result = format!(
+        "{}No update is lost{bounds}. But {}.",
+        lock.unwrap_or_default(),
+        events.join(", and ")
+    );
     let (place, line) = if is_built_in(&plan.origin) || plan.model.format.number < 9 {
         let names = Vec::from_iter(failed.iter().map(|id| id.name()));
         ("add this option", format!("--accept {}", names.join(",")))

@@ -4,13 +4,15 @@ use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Stop, Verdict};
+use fencepost_trace::capital;
 use indexmap::IndexSet;
 
 use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
+use crate::property_table::violation_in_brief;
 use crate::{
-    accept, assumptions, explanation, finding, fix, harm, outcome, pace, pass, semantic_rules,
-    storage, verdict, warning,
+    accept, assumptions, conclusion, explanation, finding, fix, harm, outcome, pace, pass,
+    semantic_rules, storage, verdict, warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -53,8 +55,9 @@ fn without_commands(
     medium: Medium,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> Block {
+    let is_brief = medium == Medium::Text && !finding::draws_by_default(check);
     let (result, acceptance) =
-        accept::proposal(check).unwrap_or_else(|| (result(check), Vec::new()));
+        accept::proposal(check).unwrap_or_else(|| (result(check, is_brief), Vec::new()));
     let mut block = Block::new(check.conclusion(), result);
     if check.model_error().is_some() {
         return block;
@@ -63,11 +66,13 @@ fn without_commands(
     block.warnings = warning::in_brief(std::slice::from_ref(check));
     block.scope = scope(check, medium);
     block.fix = acceptance;
-    fix::add_to(&mut block, check, None);
-    if block.fix.is_empty() {
-        block.fix = fix::missing(check);
+    if !is_brief {
+        fix::add_to(&mut block, check, None);
+        if block.fix.is_empty() {
+            block.fix = fix::missing(check);
+        }
     }
-    match finding::first_drawn(check) {
+    match finding::first_drawn(check).filter(|_| !is_brief) {
         Some(row) => {
             block.cause.extend(explanation::cause(row));
             block.replay.extend(compare(row).map(replay));
@@ -134,14 +139,19 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         let details = check.cut_off().map_or(" --verbose", |_| "");
         commands.push(invocation.recheck(&row.plan, row.id) + details);
     }
-    if check.conclusion() == Conclusion::Holds {
+    if check.conclusion() != Conclusion::Fails {
         commands.extend(pass::commands(check, invocation));
     }
-    commands.extend(fix::commands(check, None, invocation));
+    let is_drawn = verbose || finding::draws_by_default(check);
+    if is_drawn {
+        commands.extend(fix::commands(check, None, invocation));
+    }
     if check.rows().any(PropertyResult::is_skipped) {
         commands.push(invocation.verbose(check.plan()));
     }
-    let shown = finding::first_drawn(check).map(|it| it.id);
+    let shown = finding::first_drawn(check)
+        .filter(|_| is_drawn)
+        .map(|row| row.id);
     if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
         commands.push(format!("{} explain {id}", invocation.program));
     }
@@ -202,7 +212,8 @@ fn nothing_to_compare(check: &CheckResult) -> Option<String> {
     )
 }
 
-fn result(check: &CheckResult) -> String {
+/// If the block `is_brief`, its result also has the fix of the tolerated violations.
+fn result(check: &CheckResult, is_brief: bool) -> String {
     if check.model_error().is_some() {
         return "The model has an error, so no property has a verdict.".to_owned();
     }
@@ -212,16 +223,39 @@ fn result(check: &CheckResult) -> String {
     if check.fails_by_warnings() {
         return warning::denied(std::slice::from_ref(check));
     }
-    match (check.conclusion(), verdict::stopped(check)) {
-        (Conclusion::Holds, _) => pass::result(check),
-        (Conclusion::Unknown, Some(stopped)) => {
-            let mut sentences = vec![format!("The search {stopped}.")];
-            sentences.extend(pass::tolerated_in_words(check));
-            sentences.join(" ")
-        }
-        _ => verdict::deciding(check),
+    if check.conclusion() == Conclusion::Holds {
+        return pass::result(check, is_brief);
     }
+    let answer = conclusion::lock_and_data(check);
+    let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
+    if check.conclusion() == Conclusion::Unknown {
+        sentences.extend(pass::still_possible(check, is_brief));
+        sentences.push(match verdict::stopped(check) {
+            Some(stopped) => format!("The search {stopped}."),
+            None => format!("Unknown: {}.", verdict::deciding(check)),
+        });
+    }
+    let mut others = Vec::from_iter(conclusion::other_failures(check));
+    let failures = check.rows().filter(|row| row.status.is_failure());
+    if !others.is_empty() && others.len() == failures.count() {
+        let first = others.remove(0);
+        sentences.push(match first.id.built_in() {
+            Some(_) => format!("{} fails: {}.", first.id, violation_in_brief(first)),
+            None => format!("{} is {}.", first.id, first.word()),
+        });
+    }
+    let names = Vec::from_iter(others.iter().map(|row| row.name())).join(", ");
+    sentences.extend((!others.is_empty()).then(|| format!("Also failing: {names}.")));
+    sentences.join(" ")
 }
+
+/// Whether the verdicts cover every schedule, without bounds.
+pub(super) fn is_exhaustive(check: &CheckResult) -> bool {
+    covered(check) == EXHAUSTIVE
+}
+
+const EXHAUSTIVE: &str =
+    "Every schedule was explored; the verdicts hold for executions of any length";
 
 /// The scope of the search and hence of its verdicts, without a full stop.
 pub(super) fn covered(check: &CheckResult) -> String {
@@ -262,10 +296,7 @@ pub(super) fn covered(check: &CheckResult) -> String {
         None if findings().all(|it| it.stop == Stop::Answered) => {
             format!("The search stopped when every property had its answer{within}")
         }
-        None if bounds.is_empty() => {
-            "Every schedule was explored; the verdicts hold for executions of any length"
-                .to_string()
-        }
+        None if bounds.is_empty() => EXHAUSTIVE.to_owned(),
         None => format!(
             "Every schedule within the bounds was explored: {}; the verdicts hold within them",
             bounds.join("; ")

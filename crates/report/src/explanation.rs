@@ -5,7 +5,7 @@ use fencepost_loader::Model;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
 use fencepost_trace::escape::printable;
-use fencepost_trace::explanation::Explanation;
+use fencepost_trace::explanation::{Explanation, Symptom};
 use fencepost_trace::timeline::View;
 
 use crate::annotations::advice;
@@ -42,6 +42,17 @@ pub fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
 /// Why the property is violated, if it has a counterexample.
 pub fn cause(row: &PropertyResult) -> Option<String> {
     Some(of(row.model(), &row.plan.origin, &row.trace()?, row.check()).cause)
+}
+
+/// The defects of the design that the counterexample shows, if there is one.
+pub(super) fn symptoms(row: &PropertyResult) -> Vec<Symptom> {
+    row.trace().map_or_else(Vec::new, |trace| {
+        of(row.model(), &row.plan.origin, &trace, row.check()).symptoms
+    })
+}
+
+pub(super) fn is_split_vote(row: &PropertyResult) -> bool {
+    row.check().is_progress() && symptoms(row).contains(&Symptom::SplitVote)
 }
 
 /// The lines of the model file that the cause names, after a blank line, or nothing.

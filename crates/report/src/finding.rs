@@ -1,9 +1,10 @@
 //! The counterexample section of the text report: cause, timeline and commands to reproduce it.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver};
 use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
+use fencepost_semantics::property::Property;
 use fencepost_trace::{Trace, timeline};
 
 use crate::case::{Replayed, view};
@@ -27,6 +28,12 @@ pub(super) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
         .find(|row| is_drawn(row) && row.verdict.counterexample().is_some())
 }
 
+/// Whether the report on one configuration has a timeline without `--verbose`.
+pub(super) fn draws_by_default(check: &CheckResult) -> bool {
+    let plan = check.plan();
+    check.conclusion() == Conclusion::Fails || plan.asked_by_name || plan.compare().is_some()
+}
+
 /// How much a report says about its counterexamples.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Detail {
@@ -39,13 +46,16 @@ pub(super) enum Detail {
 /// The counterexamples and examples of the selected rows, the weightiest first.
 ///
 /// One is shown in full, or all that were selected by name, and each other one is a command. With `--verbose`, only
-/// notes and goals go without a timeline.
+/// goals and the properties that are not required go without a timeline.
 pub(super) fn findings(
     check: &CheckResult,
     is_selected: impl Fn(&PropertyResult) -> bool,
     options: &ReportOptions,
     detail: Detail,
 ) -> String {
+    if detail == Detail::BeforeBlock && !draws_by_default(check) {
+        return String::new();
+    }
     let verbose = detail == Detail::Verbose;
     let rows = check.rows_by_weight();
     let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
@@ -128,7 +138,7 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
     let title = format!(
         "{} is {}, with {}",
         row.name(),
-        row.word(),
+        row.label(),
         cost(&case.trace)
     );
     format!(
@@ -155,12 +165,22 @@ fn counterexample(
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
     let is_in_block = is_first && !row.plan.checks_expectations();
+    let without_leases = || {
+        let (timeline, _leases) = drawing
+            .split_once("\n\n")
+            .unwrap_or((drawing.trim_end(), ""));
+        format!("{timeline}\n")
+    };
+    let is_about_leases = matches!(
+        row.id.built_in(),
+        Some(Property::GrantOverlap | Property::DoubleGrant)
+    );
     let narrative = match detail {
         Detail::BeforeBlock if case.check.storage_answer().is_some() => {
-            let (timeline, _leases) = drawing
-                .split_once("\n\n")
-                .unwrap_or((drawing.trim_end(), ""));
-            return format!("\n{heading}\n{timeline}\n");
+            return format!("\n{heading}\n{}", without_leases());
+        }
+        Detail::BeforeBlock if is_in_block && !is_about_leases => {
+            without_leases() + &notes(row, &case.trace)
         }
         Detail::BeforeBlock if is_in_block => drawing + &notes(row, &case.trace),
         Detail::Verbose if is_in_block => {

@@ -11,7 +11,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use crate::block::Block;
 use crate::command::Invocation;
 use crate::property_table::brief_violation;
-use crate::{outcome, repair};
+use crate::{explanation, outcome, repair};
 
 /// Adds the advice about all violations of the check, or about one.
 pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
@@ -27,14 +27,23 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
         // A refused write is mended along with the progress that it prevents.
         let failing = fix.effect.failing.iter().copied();
         let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
-        block.fix.extend(first.map(|id| still_failing(check, id)));
+        block
+            .fix
+            .extend(first.map(|id| format!("{id} still fails the check.")));
     }
-    if let Some(candidate) = &advice.unchecked {
+    if let Some(candidate) = unchecked(check) {
         block.scope.push(format!(
             "Not checked within the limits: whether `{}` helps.",
             candidate.arguments()
         ));
     }
+}
+
+/// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote.
+fn unchecked(check: &CheckResult) -> Option<&Candidate> {
+    let advice = check.advice();
+    let is_split = || explanation::is_split_vote(&check.properties()[&advice.violated[0]]);
+    advice.unchecked.as_ref().filter(|_| !is_split())
 }
 
 /// What the changes mean for the application, in the model's words.
@@ -55,14 +64,6 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
     candidate.changes.iter().filter_map(instruction).collect()
 }
 
-fn still_failing(check: &CheckResult, id: PropertyId) -> String {
-    let is_predefined = id.declaration(&check.plan().model.program).is_none();
-    match repair::usual(id.name()).filter(|_| is_predefined) {
-        Some(repair) => format!("{id} still fails the check. Its usual repair: {repair}"),
-        None => format!("{id} still fails the check."),
-    }
-}
-
 /// Whether a search for a fix has found none. A violation that the user accepts needs none.
 pub(super) fn is_missing(check: &CheckResult) -> bool {
     let advice = check.advice();
@@ -77,7 +78,7 @@ pub(super) fn missing(check: &CheckResult) -> Vec<String> {
     }
     let mut variants = plan.file().into_iter().flat_map(|it| &it.variants);
     let reason = if advice.unchecked.is_some() {
-        "the search for one reached its limit"
+        "the search for one did not finish"
     } else if storage_of(&plan.model).is_some() {
         "no rule of this storage helps"
     } else if !is_built_in(&plan.origin)
@@ -96,20 +97,18 @@ pub(super) fn missing(check: &CheckResult) -> Vec<String> {
     [none].into_iter().chain(usual_repair(check)).collect()
 }
 
-/// For the worst violation that the advice is about, unless the model defines that property itself.
+/// For the worst violation that the advice is about, if its counterexample shows what the design lacks.
 pub(super) fn usual_repair(check: &CheckResult) -> Option<String> {
     let violated = &check.advice().violated;
-    let worst = outcome::worst_row(check)
-        .map(|it| it.id)
-        .filter(|it| violated.contains(it));
-    let id = worst.or(violated.first().copied())?;
-    let is_own =
-        id == PropertyId::Assertions || id.declaration(&check.plan().model.program).is_some();
-    let repair = match check.properties()[&id].unfenced() {
-        Some(Unfenced::WithoutGrant) => "Act as holder only after the lock has been granted.",
-        _ => repair::usual(id.name()).filter(|_| !is_own)?,
+    let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
+    let row = worst.or_else(|| check.properties().get(violated.first()?))?;
+    let repair = match row.unfenced() {
+        Some(Unfenced::WithoutGrant) => {
+            "Act as holder only after the lock has been granted.".to_owned()
+        }
+        _ => repair::of_symptoms(row.name(), &explanation::symptoms(row)),
     };
-    Some(format!("The usual repair for {id} (not checked): {repair}"))
+    (!repair.is_empty()).then(|| format!("The usual repair for {} (not checked): {repair}", row.id))
 }
 
 /// The commands that may lead to a fix of all violations of the check, or of one.
@@ -122,7 +121,7 @@ pub(super) fn commands(
     if only.is_some_and(|id| !advice.violated.contains(&id)) {
         return commands;
     }
-    if let Some(candidate) = &advice.unchecked {
+    if let Some(candidate) = unchecked(check) {
         let named = check.plan().named_properties();
         let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
         let named = Vec::from_iter(named.iter().copied().filter(applies));
@@ -133,6 +132,35 @@ pub(super) fn commands(
         commands.push(invocation.margin(plan, key, &advice.violated));
     }
     commands
+}
+
+/// "`--fencing reads` prevents that (checked)", for the tolerated violations of a pass.
+pub(super) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Option<String> {
+    let fix = check.advice().fix.as_ref()?;
+    let (candidate, effect) = (&fix.candidate, &fix.effect);
+    let mut proved = tolerated.to_vec();
+    proved.retain(|id| effect.proved.contains(id));
+    let what = match proved.len() {
+        0 => return None,
+        count if count == tolerated.len() => "that".to_owned(),
+        _ => names(&proved),
+    };
+    let mut text = format!("`{}` prevents {what} ({})", candidate.arguments(), how(fix));
+    if !effect.worse.is_empty() {
+        text += &format!(", but {}", price(fix, false));
+    }
+    if !effect.open.is_empty() {
+        text += &format!(", and leaves {} unknown", names(&effect.open));
+    }
+    Some(text)
+}
+
+fn how(fix: &CheckedFix) -> &'static str {
+    if fix.candidate.is_hypothetical {
+        "checked, but in no release"
+    } else {
+        "checked"
+    }
 }
 
 /// The fix of a variant, for a list of several.
@@ -187,11 +215,7 @@ fn rule_in_words(rule: Fencing) -> &'static str {
 /// The price comes first, because a long field is cut at its end.
 fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     let (candidate, effect) = (&fix.candidate, &fix.effect);
-    let release = match candidate.is_hypothetical {
-        true => ", but in no release",
-        false => "",
-    };
-    let mut text = format!("`{}` (checked{release}).", candidate.arguments());
+    let mut text = format!("`{}` ({}).", candidate.arguments(), how(fix));
     if !effect.worse.is_empty() {
         text += &format!(" The price: {}.", price(fix, explained.is_some()));
     }
@@ -218,6 +242,7 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     };
     for (label, properties) in [
         ("Not fixed", &effect.remaining),
+        ("Still unknown", &effect.open),
         ("No longer checked", &effect.lapsed),
     ] {
         if !properties.is_empty() {

@@ -14,6 +14,10 @@ const HARMS: [(Property, &str); 4] = [
     (Property::StaleRead, "stale reads"),
 ];
 
+pub(super) fn is_harm(id: PropertyId) -> bool {
+    HARMS.iter().any(|(property, _)| id == (*property).into())
+}
+
 fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
     HARMS.into_iter().filter_map(|(property, words)| {
         Some((check.properties().get(&PropertyId::from(property))?, words))
@@ -47,11 +51,17 @@ pub(super) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
     proved.map(claim).collect()
 }
 
-/// Whether `lost-update` has a proof that is not vacuous, and no write is blind.
 pub(super) fn loses_no_update(check: &CheckResult) -> bool {
-    let row = check
-        .properties()
-        .get(&PropertyId::from(Property::LostUpdate));
+    excludes(check, Property::LostUpdate)
+}
+
+pub(super) fn has_no_stale_write(check: &CheckResult) -> bool {
+    excludes(check, Property::StaleOverwrite)
+}
+
+/// Whether the harm has a proof that is not vacuous, and no write is blind.
+fn excludes(check: &CheckResult, harm: Property) -> bool {
+    let row = check.properties().get(&PropertyId::from(harm));
     row.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none())
         && !has_blind_write(&check.plan().model.program)
 }

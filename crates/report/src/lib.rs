@@ -17,6 +17,7 @@ pub mod clients;
 mod closing;
 pub mod colour;
 mod command;
+mod conclusion;
 mod coverage;
 mod evidence;
 pub mod explanation;

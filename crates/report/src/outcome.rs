@@ -114,6 +114,8 @@ pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
         all.push(format!("data safe{bounds}"));
     } else if harm::loses_no_update(check) {
         all.push(format!("no lost update{bounds}"));
+    } else if harm::has_no_stale_write(check) {
+        all.push(format!("no write is stale{bounds}"));
     }
     all
 }

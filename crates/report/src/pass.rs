@@ -2,7 +2,8 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harmless, is_lone_refusal,
+    CheckResult, Conclusion, PropertyResult, Status, Waiver, can_try_faults, is_harmless,
+    is_lone_refusal,
 };
 use fencepost_document::duration;
 use fencepost_document::wording::joined;
@@ -12,17 +13,21 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
 use crate::command::{Invocation, InvocationExt};
-use crate::{accept, changed_meaning, harm};
+use crate::{accept, changed_meaning, conclusion, fix, harm};
 
-/// "Stale writes cannot happen. Updates can still be lost. This passes because …".
-pub(super) fn result(check: &CheckResult) -> String {
-    let untried = untried(check);
-    let mut sentences = vec![match (untried, check.fault_table()) {
+/// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
+pub(super) fn result(check: &CheckResult, with_fix: bool) -> String {
+    let mut sentences = vec![match (untried(check), check.fault_table()) {
         (Some(faults), Some(_)) => format!("Without {faults}, {}.", proved(check)),
-        (Some(faults), None) => format!("No {faults} were tried. Without them, {}.", proved(check)),
+        (Some(faults), None) => {
+            format!(
+                "Without {faults}, {}. No {faults} were tried.",
+                proved(check)
+            )
+        }
         (None, _) => capital(&proved(check)) + ".",
     }];
-    sentences.extend(tolerated_in_words(check));
+    sentences.extend(still_possible(check, with_fix));
     sentences.extend(
         tolerated(check)
             .into_iter()
@@ -108,28 +113,29 @@ fn proved(check: &CheckResult) -> String {
         let format = check.plan().model.format.number;
         return format!("no required property fails by the rules of format {format}");
     }
-    let harms = Vec::from_iter(harm::ruled_out(check).into_iter().map(String::from));
-    match (harms.is_empty(), check.bounds().is_empty()) {
-        (true, _) => "no required property fails".to_owned(),
-        (false, true) => format!("{} cannot happen", joined(harms, "and")),
-        (false, false) => format!("{} cannot happen within the bounds", joined(harms, "and")),
-    }
+    conclusion::lock_and_data(check).unwrap_or_else(|| "no required property fails".to_owned())
 }
 
-/// The harms, and the other violations that are more than notes.
+/// The harms, and the other violations that the model or the user has to accept.
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
     let rows = check.rows_by_weight();
     let is_excused = |row: &PropertyResult| {
-        matches!(row.verdict, Verdict::Violated(_)) && is_harmless(check, row.id)
+        matches!(row.verdict, Verdict::Violated(_))
+            && (is_harmless(check, row.id) || row.waiver.is_some_and(Waiver::is_changed_meaning))
     };
     rows.filter(|row| row.status == Status::Finding || is_harm(row) || is_excused(row))
         .collect()
 }
 
-/// "Updates can still be lost."
-pub(super) fn tolerated_in_words(check: &CheckResult) -> impl Iterator<Item = String> {
-    tolerated(check).into_iter().map(still_possible)
+/// "Updates can still be lost; `--fencing reads` prevents that (checked)."
+pub(super) fn still_possible(check: &CheckResult, with_fix: bool) -> Option<String> {
+    let rows = tolerated(check);
+    let ids = Vec::from_iter(rows.iter().map(|row| row.id));
+    let fix = fix::of_tolerated(check, &ids).filter(|_| with_fix);
+    let fix = fix.map(|text| format!("; {text}")).unwrap_or_default();
+    let all = joined(rows.into_iter().map(in_words).collect(), "and");
+    (!ids.is_empty()).then(|| format!("{}{fix}.", capital(&all)))
 }
 
 /// For the formats of CI: each harm that a passing configuration tolerates without a warning.
@@ -141,19 +147,23 @@ pub(crate) fn notices(check: &CheckResult) -> impl Iterator<Item = (&PropertyRes
             let row = &check.properties()[&id];
             Some((
                 row,
-                format!("{} {}", still_possible(row), why_it_passes(check, row)?),
+                format!(
+                    "{}. {}",
+                    capital(&in_words(row)),
+                    why_it_passes(check, row)?
+                ),
             ))
         })
 }
 
-fn still_possible(row: &PropertyResult) -> String {
+fn in_words(row: &PropertyResult) -> String {
     match row.id.built_in() {
-        Some(Property::LostUpdate) => "Updates can still be lost.".to_owned(),
-        Some(Property::StaleOverwrite) => "Writes can still be stale.".to_owned(),
-        Some(Property::StaleRead) => "Reads can still be stale.".to_owned(),
-        Some(Property::DuplicateEffect) => "Effects can still happen twice.".to_owned(),
-        Some(Property::FalseRejection) => "A valid holder's write can be refused.".to_owned(),
-        _ => format!("{} is still {}.", row.id, row.word()),
+        Some(Property::LostUpdate) => "updates can still be lost".to_owned(),
+        Some(Property::StaleOverwrite) => "writes can still be stale".to_owned(),
+        Some(Property::StaleRead) => "reads can still be stale".to_owned(),
+        Some(Property::DuplicateEffect) => "effects can still happen twice".to_owned(),
+        Some(Property::FalseRejection) => "a valid holder's write can be refused".to_owned(),
+        _ => format!("`{}` is tolerated", row.id),
     }
 }
 
@@ -191,9 +201,9 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
 /// The commands that ask more of a passing configuration.
 pub(super) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<String> {
     let plan = check.plan();
-    let mut tolerated = tolerated(check).into_iter();
-    let unrequired = tolerated.find(|it| it.waiver.is_none() && !plan.accepted().contains(&it.id));
-    let mut commands = Vec::from_iter(unrequired.map(|it| invocation.recheck(&it.plan, it.id)));
+    let show = |row: &PropertyResult| invocation.recheck(&row.plan, row.id);
+    let unnamed = tolerated(check).into_iter().filter(|_| !plan.asked_by_name);
+    let mut commands = Vec::from_iter(unnamed.map(show));
     if untried(check).is_some() && can_try_faults(check) {
         commands.extend(
             has_pause_margin(check)

@@ -8,7 +8,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
-use crate::{Paint, WIDTH, annotations, clients, verdict, wrapped};
+use crate::{Paint, annotations, clients, explanation, harm, verdict, wrapped};
 
 const NOT_ASKED: &str = "not asked";
 
@@ -25,10 +25,40 @@ const WIDE: Columns = Columns {
     meaning: 43,
 };
 
-/// Unless it is `verbose`, a built-in property takes one line.
+/// The properties of mutual exclusion, from the servers' view to the clients'.
+pub(super) const EXCLUSION: [Property; 3] = [
+    Property::GrantOverlap,
+    Property::DoubleGrant,
+    Property::BeliefOverlap,
+];
+
+/// The first property of exclusion that has a verdict which is not vacuous, or else the first that was checked.
+pub(super) fn exclusion(check: &CheckResult) -> Option<&PropertyResult> {
+    let rows = EXCLUSION.map(|property| check.properties().get(&PropertyId::from(property)));
+    let rows = rows.into_iter().flatten();
+    rows.min_by_key(|row| row.vacuity().is_some())
+}
+
+/// Whether a report without `--verbose` has a row for the property.
+pub(super) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
+    let is_predefined = row.id.built_in().is_some() || row.id.is_leak(&row.model().program);
+    let is_plain = match row.status {
+        Status::Good => row.vacuity().is_none(),
+        Status::Note => !row.is_warning() && !matches!(row.verdict, Verdict::Unknown(_)),
+        _ => false,
+    };
+    check.plan().asked_by_name
+        || !is_predefined
+        || !is_plain
+        || harm::is_harm(row.id)
+        || exclusion(check).is_some_and(|exclusion| exclusion.id == row.id)
+}
+
+/// Unless it is `verbose`, only the [listed](is_listed) properties have a row, of one line if they are built in.
 pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
+    let shown = check.rows().filter(|row| verbose || is_listed(check, row));
     // The verdicts of goals can be longer, and then take a line of their own.
-    let words = check.rows().map(|row| row.label().len());
+    let words = shown.clone().map(|row| row.label().len());
     let widest = words.fold(NOT_ASKED.len(), usize::max);
     let columns = Columns {
         meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
@@ -59,9 +89,8 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         columns.line(row.name(), row.label(), style, &meaning)
     };
     let mut groups = IndexMap::<_, String>::new();
-    let (stopped, rows): (Vec<_>, Vec<_>) = check
-        .rows()
-        .partition(|it| !verbose && verdict::is_among_stopped(check, it));
+    let (stopped, rows): (Vec<_>, Vec<_>) =
+        shown.partition(|it| !verbose && verdict::is_among_stopped(check, it));
     for row in rows {
         *groups.entry(clients::scope(row)).or_default() += &line(row);
     }
@@ -81,7 +110,8 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         text += &(paint.note(&wrapped(&names, "  unknown: ", "    ")) + "\n");
     }
     text += &not_asked(check, columns, verbose);
-    if check.rows().any(|it| it.label() != it.word()) {
+    let has_label = |row: &PropertyResult| row.verdict.is_proof() && row.label() != row.word();
+    if verbose && check.rows().any(has_label) {
         text += &format!(
             "  ({})\n",
             verdict_words::legend(!check.bounds().is_empty())
@@ -127,7 +157,7 @@ fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
     }
     let model = &check.plan().model;
     let is_listed = |id: &PropertyId| model.listed_requirements().contains(id);
-    let (mut text, mut names) = (String::new(), Vec::new());
+    let mut text = String::new();
     for id in PropertyId::predefined()
         .filter(|id| id.built_in().is_some() || *id == PropertyId::LEAKED_LOCK || is_listed(id))
     {
@@ -143,18 +173,10 @@ fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
             Some(reason) if verbose => {
                 text += &columns.line(id.name(), NOT_ASKED, str::to_owned, &reason);
             }
-            Some(_) => names.push(id.name()),
-            None => {}
+            _ => {}
         }
     }
-    let line = format!("  {NOT_ASKED}: {}", names.join(", "));
-    match names.len() {
-        0 => text,
-        _ if line.len() <= WIDTH => text + &wrapped(&line, "", "    ") + "\n",
-        count => format!(
-            "{text}  {NOT_ASKED}: {count} built-in properties that do not apply (--verbose lists them)\n"
-        ),
-    }
+    text
 }
 
 /// What the verdict says about the model, without a full stop.
@@ -169,7 +191,7 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
         }
         Verdict::Violated(_) if row.status == Status::Finding => {
             let reason = match row.plan.accepted().contains(&row.id) {
-                true => "tolerated by --accept",
+                true => "by --accept",
                 false if row.plan.accepts(row.id) => "the model accepts this",
                 false => "beyond what this rule promises",
             };
@@ -182,21 +204,35 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
     }
 }
 
-/// [`meaning`] in fewer words, with a mark on what does not fail the check.
+/// [`meaning`] in fewer words.
 fn brief_meaning(row: &PropertyResult) -> String {
-    let is_plain = row.vacuity().is_none() && !matches!(row.verdict, Verdict::Unknown(_));
-    let property = row.id.built_in().filter(|_| is_plain);
-    let text = match property.map(|it| brief_sentences(it, &row.model().program)) {
-        Some((promise, _)) if row.verdict.is_proof() => promise.to_owned(),
-        Some((_, violation)) => violation.to_owned(),
-        None => meaning(row),
+    let text = match row.verdict {
+        _ if row.id.built_in().is_none() || row.vacuity().is_some() => meaning(row),
+        Verdict::Unknown(_) => meaning(row),
+        Verdict::Proved | Verdict::ProvedWithin(_) => promise_in_brief(row),
+        Verdict::Violated(_) | Verdict::Reached(_) => violation_in_brief(row),
     };
     match row.status {
         Status::Note if row.is_warning() => text + " (warning)",
-        Status::Note if !matches!(row.verdict, Verdict::Violated(_)) => text + " (note)",
-        Status::Note | Status::Finding => text + " (tolerated)",
+        Status::Note if !row.is_tolerated() => text + " (not required)",
         _ => text,
     }
+}
+
+/// What a proof means, in few words.
+pub(super) fn promise_in_brief(row: &PropertyResult) -> String {
+    match row.id.built_in() {
+        Some(property) => brief_sentences(property, &row.model().program).0.to_owned(),
+        None => row.info().promise(),
+    }
+}
+
+/// What the counterexample of a row shows, in few words.
+pub(super) fn violation_in_brief(row: &PropertyResult) -> String {
+    if explanation::is_split_vote(row) {
+        return "attempts keep splitting the servers".to_owned();
+    }
+    brief_violation(row.id, &row.model().program)
 }
 
 /// What a violation means, in few words.
@@ -223,7 +259,7 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
         ),
         Property::BeliefOverlap if has_shared => (
             "no more act as holder than allowed",
-            "too many act as holder",
+            "too many clients act as holder",
         ),
         Property::GrantOverlap if has_several => (
             "a server's leases of one lock never overlap",
@@ -255,7 +291,7 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
         ),
         Property::BeliefOverlap => (
             "no two clients act as holder at once",
-            "two act as holder at once",
+            "two clients act as holder at once",
         ),
         Property::StaleOverwrite => (
             "no stale write replaces a newer one",

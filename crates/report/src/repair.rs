@@ -1,55 +1,161 @@
-//! The usual repair for each property of `check`. `explain` prints it, and so does a report without a checked fix.
+//! The usual repairs. `explain` prints all those of a property, and a report only those whose symptom it shows.
 
-/// `None` unless `check` has a built-in property of this name.
-pub fn usual(property: &str) -> Option<&'static str> {
-    Some(match property {
-        "grant-overlap" => {
-            "Grant only a free lock, in one atomic step. Keep leases on disk, or grant nothing for one lease after a restart. If a fast or jumping clock ends a lease early in a model, promise less than the server keeps: `owner = caller for ttl promised ttl - allowance`."
-        }
-        "double-grant" => {
-            "Use quorums that intersect, and let no restart, failover or fast clock end a lease early."
-        }
-        "token-order" => {
-            "Take the token from one durable counter, in the same atomic step as the grant."
-        }
-        "foreign-release" => {
-            "Compare the owner and release in one atomic request, with a new owner value for each acquisition."
-        }
-        "belief-overlap" => {
-            "Stop the holder before its lease ends, counted from when it sent the request. No lease survives a long pause, so also fence the data."
-        }
-        "belief-without-end" => {
-            "Check the answer to each renewal, and stop the holder with a timer of its own."
-        }
-        "stale-overwrite" => {
-            "Send a fencing token with each write, and let the store refuse a token below the highest that it has seen."
-        }
-        "lost-update" => {
-            "Let the store check and record the fencing token on reads as well as writes, or write with compare-and-set. Fencing only the writes is not enough."
-        }
-        "stale-read" => {
-            "Read through the store with a token, or serve a copy only while its lease certainly runs."
-        }
-        "duplicate-effect" => {
-            "Give the effect an idempotency key, or commit it together with its record. No lock can do this alone."
-        }
-        "false-rejection" => {
-            "Accept a token equal to the highest, and make tokens rise with each grant. After a failed compare-and-set, read again and retry."
-        }
-        "unlocked-write" => {
-            "Check the lock in the same atomic step as the write. If `stale-overwrite` and `lost-update` cannot occur, you may not need to."
-        }
-        "stuck-lock" => {
-            "Set the expiry in the request that takes the lock, let dead waiters' places expire, and check the lock again after subscribing."
-        }
-        "work-done" => "Renew the lease during the work, or make it longer than the work.",
-        "leaked-lock" => {
-            "Stop renewing when the hold ends or an acquisition fails, and give every grant an expiry."
-        }
-        "starvation" => "Queue the waiters, and grant the lock in their order.",
-        "assertions" => {
-            "The counterexample gives the condition's values and who wrote them. Correct that code, or the assertion."
-        }
-        _ => return None,
+use fencepost_trace::explanation::Symptom;
+
+struct Repair {
+    properties: &'static [&'static str],
+    /// `None` if no execution shows that the design lacks this repair.
+    symptom: Option<Symptom>,
+    text: &'static str,
+}
+
+const fn repair(
+    properties: &'static [&'static str],
+    symptom: Option<Symptom>,
+    text: &'static str,
+) -> Repair {
+    Repair {
+        properties,
+        symptom,
+        text,
+    }
+}
+
+const OVERLAPS: &[&str] = &["grant-overlap", "double-grant"];
+
+const REPAIRS: &[Repair] = &[
+    repair(
+        &["grant-overlap"],
+        Some(Symptom::ReplacedLease),
+        "Grant only a free lock, in one atomic step.",
+    ),
+    repair(
+        &["double-grant"],
+        Some(Symptom::DisjointQuorums),
+        "Use quorums that intersect, also across a failover.",
+    ),
+    repair(
+        OVERLAPS,
+        Some(Symptom::ForgottenLease),
+        "Keep leases on disk, or grant nothing for one lease after a restart.",
+    ),
+    repair(
+        OVERLAPS,
+        Some(Symptom::EarlyExpiry),
+        "Allow for a wrong clock by promising less than the server keeps: `owner = caller for ttl promised ttl - allowance`.",
+    ),
+    repair(
+        &["foreign-release"],
+        Some(Symptom::ForeignRelease),
+        "Compare the owner and release in one atomic request, with a new owner value for each acquisition.",
+    ),
+    repair(
+        &["belief-overlap"],
+        Some(Symptom::LongHold),
+        "Stop the holder before its lease ends, counted from when it sent the request.",
+    ),
+    repair(
+        &["belief-overlap"],
+        Some(Symptom::LongPause),
+        "No lease survives a long pause, so fence the data.",
+    ),
+    repair(
+        &["belief-without-end"],
+        Some(Symptom::EndlessHold),
+        "Stop the holder once a lease has passed without a confirmed renewal.",
+    ),
+    repair(
+        &["stale-overwrite", "lost-update", "unlocked-write"],
+        Some(Symptom::EarlyRelease),
+        "Release the lock only after the write has been answered.",
+    ),
+    repair(
+        &["stale-overwrite"],
+        Some(Symptom::UncheckedWrite),
+        "Send a fencing token with each write, and let the store refuse a token below the highest that it has seen.",
+    ),
+    repair(
+        &["lost-update"],
+        Some(Symptom::UncheckedWrite),
+        "Write with compare-and-set, or let the store check a fencing token.",
+    ),
+    repair(
+        &["lost-update"],
+        Some(Symptom::UncheckedRead),
+        "Let the store check and record the token on reads as well as writes.",
+    ),
+    repair(
+        &["token-order", "stale-overwrite", "lost-update"],
+        Some(Symptom::UnorderedTokens),
+        "Use one source of tokens: a durable counter, raised in the same atomic step as the grant.",
+    ),
+    repair(
+        &["stale-read"],
+        None,
+        "Read through the store with a token, or serve a copy only while its lease certainly runs.",
+    ),
+    repair(
+        &["duplicate-effect"],
+        Some(Symptom::UncheckedEffect),
+        "Give the effect an idempotency key, or commit it together with its record. No lock can do this alone.",
+    ),
+    repair(
+        &["false-rejection"],
+        None,
+        "Accept a token equal to the highest, and make tokens rise with each grant. After a failed compare-and-set, read again and retry.",
+    ),
+    repair(
+        &["unlocked-write"],
+        Some(Symptom::UncheckedWrite),
+        "Check the lock in the same atomic step as the write.",
+    ),
+    repair(
+        &["leaked-lock"],
+        Some(Symptom::EndlessRenewal),
+        "Stop renewing when the hold ends or an acquisition fails.",
+    ),
+    repair(
+        &["stuck-lock", "leaked-lock", "work-done"],
+        Some(Symptom::NoExpiry),
+        "Set an expiry in the request that takes the lock.",
+    ),
+    repair(
+        &["stuck-lock"],
+        None,
+        "Let dead waiters' places expire, and check the lock again after subscribing.",
+    ),
+    repair(
+        &["work-done"],
+        Some(Symptom::LongHold),
+        "Make the lease longer than the work, or renew it in time.",
+    ),
+    repair(
+        &["starvation"],
+        Some(Symptom::Polling),
+        "Queue the waiters, and grant the lock in their order.",
+    ),
+    repair(
+        &["assertions"],
+        None,
+        "The counterexample gives the condition's values and who wrote them. Correct that code, or the assertion.",
+    ),
+];
+
+/// All repairs of a built-in property of `check`. Empty for any other name.
+pub fn usual(property: &str) -> String {
+    selected(property, |_| true)
+}
+
+/// The repairs of a property for the symptoms of its counterexample. May be empty.
+pub(crate) fn of_symptoms(property: &str, symptoms: &[Symptom]) -> String {
+    selected(property, |symptom| {
+        symptom.is_some_and(|symptom| symptoms.contains(&symptom))
     })
+}
+
+fn selected(property: &str, applies: impl Fn(Option<Symptom>) -> bool) -> String {
+    let repairs = REPAIRS
+        .iter()
+        .filter(|repair| repair.properties.contains(&property) && applies(repair.symptom));
+    Vec::from_iter(repairs.map(|repair| repair.text)).join(" ")
 }

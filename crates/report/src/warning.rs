@@ -154,7 +154,7 @@ pub fn of_row(row: &PropertyResult) -> Option<String> {
 /// For a property that only the rule of older formats requires. Has no full stop.
 pub fn older_rule(id: PropertyId) -> String {
     format!(
-        "{id} is required only because the file is older than format 4; with `format = 4` it is a note"
+        "{id} is required only because the file is older than format 4; with `format = 4` it is tolerated"
     )
 }
 

@@ -80,7 +80,8 @@ fn without_times(report: &str) -> String {
         !is_search
     });
     let lines: Vec<_> = lines.map(line).collect();
-    assert!(lines.iter().any(|line| line.contains("SECONDS")));
+    let has_count = |line: &String| line.contains(" states") || line.contains(" zones");
+    assert!(lines.iter().any(has_count));
     lines.join("\n")
 }
 

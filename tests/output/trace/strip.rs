@@ -81,7 +81,7 @@ fn with_the_fix_nothing_is_red() {
         drawing.strip("", 380.0).unwrap(),
         drawing.diagram("", 380.0).svg,
     );
-    assert!(strip.contains("s write is refused") && diagram.contains("note: belief-overlap"));
+    assert!(strip.contains("s write is refused") && diagram.contains("tolerated: belief-overlap"));
     assert!(!strip.contains(RED) && !diagram.contains(RED));
     let required = Drawing::new(&trace, None, &[]);
     assert!(required.strip("", 380.0).unwrap().contains(RED));

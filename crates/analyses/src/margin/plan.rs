@@ -46,7 +46,8 @@ impl<'a> Plan<'a> {
         for id in by_name {
             model.check_name(*id, SpecError::new)?;
             if id.built_in().is_some_and(Property::is_note) {
-                let error = SpecError::new(format!("`{id}` is a note, so it has no margin"));
+                let error =
+                    SpecError::new(format!("`{id}` is always tolerated, so it has no margin"));
                 return Err(error
                     .help(["`fencepost sweep` shows where it is reached"])
                     .into());

@@ -223,7 +223,14 @@ impl<'a> Goal<'a> {
                 Assessment::Vacuous | Assessment::Inapplicable
             )
         };
+        // A property that becomes unknown is part of the price.
+        let is_open = |id: &PropertyId| {
+            after.get(*id) == Assessment::Undecided
+                && before.get(*id) == Assessment::Undecided
+                && fixed.requires(*id)
+        };
         Effect {
+            open: all.iter().copied().filter(is_open).collect(),
             failing: after.failing.clone(),
             without_lock: after.without_lock,
             lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),

@@ -39,7 +39,7 @@ function showListing(listing) {
 function findingRow(finding) {
   const isNote = finding.is_note && /^(violated|reached|unreachable)/.test(finding.verdict);
   const kind = isNote || finding.is_vacuous ? "note" : finding.verdict.split(" ")[0];
-  const word = isNote ? "note" : finding.label + (finding.is_vacuous ? " (vacuous)" : "");
+  const word = isNote && finding.verdict === "violated" ? "tolerated" : finding.label + (finding.is_vacuous ? " (vacuous)" : "");
   const link = finding.address
     ? element("a", { href: finding.address }, counted(finding.steps, "step"))
     : null;
@@ -124,9 +124,9 @@ function marks(step) {
 
 const violationMark = (name) => isFailure(name)
   ? element("strong", { class: "mark violation" }, `violates ${name}`)
-  : element("em", { class: "mark note" }, `note: ${name}`);
+  : element("em", { class: "mark note" }, `tolerated: ${name}`);
 const noteMark = (name, step) =>
-  element("em", { class: "mark note" }, `${step.reaches.includes(name) ? "reaches" : "note:"} ${name}`);
+  element("em", { class: "mark note" }, `${step.reaches.includes(name) ? "reaches" : "tolerated:"} ${name}`);
 
 function showMoves(route, moves) {
   byId("choices").replaceChildren(...moves.map((move) => moveEntry(route, move)));

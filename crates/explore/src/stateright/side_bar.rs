@@ -67,9 +67,8 @@ pub(super) fn of_step(state: &State) -> Vec<Row> {
 fn with_path(content: &Content, info: PropertyInfo, path: Option<&str>) -> Row {
     let (icon, summary, claim) = match info {
         it if it.is_goal() => ("✓", "Example found", sometimes(it)),
-        it if !content.is_note(it) => ("⚠️", "Counterexample found", always(content, it)),
-        it if names_failure(it.id, &content.product.world.program) => ("ℹ️", "Note", sometimes(it)),
-        it => ("ℹ️", "Note", ("Not always", it.name().to_owned())),
+        it if !content.is_tolerated(it) => ("⚠️", "Counterexample found", always(content, it)),
+        it => ("ℹ️", "Tolerated", ("", it.name().to_owned())),
     };
     row(icon, summary, claim, path)
 }

@@ -1,5 +1,6 @@
 //! What stateright's page shows for a state. It inserts the result of [`panel`] as HTML, and the rest as text.
 
+use fencepost_check::verdict_words::TOLERATED;
 use fencepost_report::address::fragment;
 use fencepost_report::html::panels;
 use fencepost_search::Counterexample;
@@ -25,7 +26,7 @@ pub(super) fn label(from: &State, index: usize, state: &State) -> String {
         .fold(action.to_owned(), |label, property| match property {
             it if it.is_goal() => format!("{label} [reaches {}]", it.id),
             it if it.has_examples() => label,
-            it if state.content.is_note(it) => format!("{label} [note: {}]", it.id),
+            it if state.content.is_tolerated(it) => format!("{label} [tolerated: {}]", it.id),
             it => format!("{label} [violates {}]", it.id),
         })
 }
@@ -35,8 +36,13 @@ pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
     let mut text = String::new();
     for finding in state.content.ending_at(&choices) {
-        let note = if finding.is_note { " (a note)" } else { "" };
-        text += &format!("{}: {}{note}\n", finding.property, finding.verdict);
+        let info = state.content.info(finding.property);
+        let verdict = if state.content.is_tolerated(info) && !info.is_goal() {
+            TOLERATED
+        } else {
+            finding.verdict
+        };
+        text += &format!("{}: {verdict}\n", finding.property);
         match finding.loop_from().map(|from| choices.len() - from) {
             None | Some(0) => {}
             Some(1) => text += "The last action repeats forever.\n",

@@ -182,7 +182,7 @@ impl Report {
         let first = properties.first()?.name();
         let names = joined(properties.iter().map(|it| it.name()), ", ");
         Some(format!(
-            "Warning: the lock violates {names}. That may be its design, and is only a note for a worker with no \
+            "Warning: the lock violates {names}. That may be its design, and is tolerated for a worker with no \
              support file or an older one. To fail on it, call `serve` of the file that `fencepost new --worker` \
              writes in an empty directory, or use --expect with a line such as `{first} = \"not found\"`."
         ))

@@ -247,7 +247,7 @@ impl Report {
         let remark = if self.rules().decides(&violation.class()) {
             ""
         } else {
-            " (a note)"
+            " (tolerated)"
         };
         let name = violation.property.name();
         let first = match printed.contains(&violation.message) {

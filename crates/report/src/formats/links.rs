@@ -23,13 +23,16 @@ pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> Stri
     link_list(&paths.collect::<Vec<_>>(), options)
 }
 
+/// The address to open, which leads to all others.
+#[must_use]
+pub fn start(options: &ReportOptions) -> String {
+    let address = address::stateright_start(options.invocation.explorer);
+    format!("Open {address} in a browser. Ctrl-C ends it.\n")
+}
+
 pub(crate) fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
-    let mut text = format!(
-        "Open {} in a browser. Ctrl-C ends it.\n\n\
-         That page leads to everything below, so you need no other address.\n",
-        address::stateright_start(addr)
-    );
+    let mut text = start(options) + "\n";
     let links = |text: &mut String, page: usize| {
         for (name, links) in paths {
             let _ = writeln!(text, "  {name:<16}  {}", links[page]);

@@ -390,14 +390,22 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
         return text + &findings(check, |_| true, options, detail);
     }
     text += &property_table::render(check, options.paint(), verbose);
+    if !verbose {
+        text += &(wrapped(&rest_in_brief(check), "  ", "  ") + "\n");
+        text += &never_taken(check, false);
+    }
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
-    let mut summary = search_summary(check);
-    if detail != Detail::BeforeBlock || !closing::has_bounds(check) {
-        summary = format!("{}.\n{summary}", covered(check));
+    let is_in_block = detail == Detail::BeforeBlock && closing::has_bounds(check);
+    let mut summary = Vec::new();
+    if verbose || !(is_in_block || closing::is_exhaustive(check)) {
+        summary.push(covered(check) + ".");
     }
-    let _ = writeln!(text, "\n{}", wrapped(&summary, "", ""));
-    text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
+    summary.extend(verbose.then(|| search_summary(check)));
+    summary.extend(clients::summary(check));
+    if !summary.is_empty() {
+        let _ = writeln!(text, "\n{}", wrapped(&summary.join("\n"), "", ""));
+    }
     if verbose {
         text.extend(
             searches::lines(check)
@@ -409,8 +417,24 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
         let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
         let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     }
-    text += &never_taken(check, verbose);
+    text.extend(verbose.then(|| never_taken(check, true)));
     text + &findings(check, |_| true, options, detail)
+}
+
+/// "3,179 states, every schedule. --verbose shows 8 more properties."
+fn rest_in_brief(check: &CheckResult) -> String {
+    let mut text = capital(&stored(check));
+    if closing::is_exhaustive(check) {
+        text += ", every schedule";
+    }
+    let rest = check
+        .rows()
+        .filter(|row| !property_table::is_listed(check, row));
+    match rest.count() {
+        0 => text + ".",
+        1 => text + ". --verbose shows 1 more property.",
+        count => format!("{text}. --verbose shows {count} more properties."),
+    }
 }
 
 fn never_taken(check: &CheckResult, verbose: bool) -> String {
@@ -425,7 +449,7 @@ fn never_taken(check: &CheckResult, verbose: bool) -> String {
     };
     if !verbose {
         return format!(
-            "{heading}: code on {} (--verbose shows where).\n",
+            "  {heading}: code on {} (--verbose shows where).\n",
             counted(lines.len(), "line")
         );
     }
@@ -443,7 +467,16 @@ fn search_summary(check: &CheckResult) -> String {
     capital(&format!("{reduced}{}.", statistics(check)))
 }
 
-/// Counts are approximate after a cut-off, because they depend on thread timing.
+/// "3,179 states". Counts are approximate after a cut-off, because they depend on thread timing.
+fn stored(check: &CheckResult) -> String {
+    let about = check.cut_off().map_or("", |_| "about ");
+    let unit = match check.plan().model.program.timing {
+        Some(_) => "zone",
+        None => "state",
+    };
+    about.to_owned() + &counted(grouped(check.statistics().states), unit)
+}
+
 fn statistics(check: &CheckResult) -> String {
     let statistics = check.statistics();
     let searches = match check.searches().len() {
@@ -451,22 +484,17 @@ fn statistics(check: &CheckResult) -> String {
         1 => String::new(),
         count => format!("{count} searches, "),
     };
-    let about = if check.cut_off().is_some() {
-        "about "
-    } else {
-        ""
-    };
     let depth = match statistics.depth {
         0 if statistics.states > 1 => String::new(),
         depth => format!(", depth {}", grouped(depth)),
     };
-    let (engine, state) = match check.plan().model.program.timing {
-        Some(_) => ("zone engine: ", "zone"),
-        None => ("", "state"),
+    let engine = match check.plan().model.program.timing {
+        Some(_) => "zone engine: ",
+        None => "",
     };
     format!(
-        "{engine}{searches}{about}{}, {}{depth}, {:.2} s",
-        counted(grouped(statistics.states), state),
+        "{engine}{searches}{}, {}{depth}, {:.2} s",
+        stored(check),
         counted(grouped(statistics.transitions), "transition"),
         statistics.time.as_secs_f64()
     )

@@ -72,7 +72,7 @@ fn numbered(steps: Range<usize>) -> String {
     }
 }
 
-/// "; violates lost-update; note: unlocked-write".
+/// "; violates lost-update; tolerated: unlocked-write".
 fn suffix(case: &Replayed<'_>, violated: PropertySet) -> String {
     labels(case, violated)
         .map(|(_, text)| format!("; {text}"))
@@ -94,7 +94,7 @@ fn labels(
         match PropertyInfo::of(case.trace.program(), property) {
             it if it.is_goal() => ("note", format!("reaches {}", it.id)),
             it if it.has_examples() || notes(case.check).contains(&it.id) => {
-                ("note", format!("note: {}", it.id))
+                ("note", format!("tolerated: {}", it.id))
             }
             it => ("violation", format!("violates {}", it.id)),
         }

@@ -103,7 +103,9 @@ fn in_words(row: &PropertyResult) -> String {
             )
         }
         Status::NoExpectation => format!("{meaning}; the model file has no expectation for it"),
-        Status::Note => format!("{meaning} (a note, not a failure)"),
-        Status::Good | Status::Violated | Status::Finding | Status::Unknown => meaning,
+        Status::Note if !row.is_tolerated() => format!("{meaning} (not required)"),
+        Status::Good | Status::Violated | Status::Finding | Status::Note | Status::Unknown => {
+            meaning
+        }
     }
 }

@@ -12,19 +12,17 @@ use fencepost_semantics::property::{Property, PropertyId};
 use super::table::{self, caution, rule_in_words};
 use crate::block::Block;
 use crate::command::Invocation;
-use crate::{assumptions, harm, pass, verdict};
+use crate::{assumptions, harm, pass};
 
 /// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
 pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
     let Some(answer) = check.storage_answer() else {
         return;
     };
-    let answers = format!("{} {}", data(check), lock(check, answer));
-    block.result = match check.conclusion() {
-        Conclusion::Holds => answers,
-        _ if check.fails_by_warnings() || check.empty_check().is_some() => return,
-        _ => format!("{}. {answers}", verdict::deciding(check)),
-    };
+    if check.fails_by_warnings() || check.empty_check().is_some() {
+        return;
+    }
+    block.result = format!("{} {}", lock(check, answer), data(check));
     let restored = answer.restored.iter().map(|known| {
         let ends = listed(known.ends.iter().map(|id| id.name()), "and");
         for_the_lock(
@@ -176,7 +174,8 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
                 "; run it to check progress.".to_owned()
             }
             None => {
-                at_bound(check).map_or(".".to_owned(), |id| format!(", but {id} may stay unknown."))
+                let open = fix.effect.open.first().copied().or(at_bound(check));
+                open.map_or(".".to_owned(), |id| format!(", but {id} may stay unknown."))
             }
         };
     }

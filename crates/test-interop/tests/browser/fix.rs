@@ -77,7 +77,7 @@ fn the_default_model_shows_the_refused_write() {
     assert_eq!(labels, "Timeline; Timeline of the replay");
     // Fencing leaves two holders, and the second drawing must not hide that.
     let fixed = chrome.text(&format!("{}.textContent", select(".compared .diagram")));
-    assert!(fixed.contains("note: belief-overlap") && !fixed.contains("violates stale"));
+    assert!(fixed.contains("tolerated: belief-overlap") && !fixed.contains("violates stale"));
     let difference = difference(&chrome, "default");
     assert!(
         difference.contains("its token is 1") && difference.contains("refused"),
@@ -122,6 +122,27 @@ fn the_manuals_screenshot_has_the_bug_and_its_fix() {
         assert!(chrome.is_on_screen(&select(part)), "{part}");
     }
     chrome.picture("explorer");
+}
+
+#[test]
+#[ignore = "needs Chromium: apt-get install chromium"]
+fn a_branch_of_ones_own_says_where_the_fix_is_and_stays_uncovered() {
+    let arguments = ["study-guide", "--fencing", "off"];
+    let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
+    chrome.resize(1366, 768);
+    chrome.text("location.hash += '/0'");
+    chrome.wait_for(
+        "document.querySelector('#panel > .hint') && !document.querySelector('.compared')",
+    );
+    chrome.picture("own-branch");
+    let box_of = |selector: &str| format!("{}.getBoundingClientRect()", select(selector));
+    let (state, panel) = (box_of(".font-small"), box_of("#panel"));
+    assert!(chrome.holds(&format!("{state}.top >= {panel}.bottom")));
+    assert!(text(&chrome, "#panel > .hint").contains("--fencing reads"));
+    click(&chrome, &select("#panel > .hint a"));
+    chrome.wait_for(
+        "document.querySelector('.compared') && !document.querySelector('#panel > .hint')",
+    );
 }
 
 #[test]

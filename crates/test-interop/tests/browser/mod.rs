@@ -60,7 +60,7 @@ fn a_counterexample_opens_at_its_violating_step() {
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .violates').length"),
         "1",
-        "the belief overlap before the overwrite is a note"
+        "the belief overlap before the overwrite is tolerated"
     );
     assert_eq!(
         chrome.text("document.querySelectorAll('#steps .note').length"),
@@ -126,7 +126,7 @@ fn the_start_page_lists_verdicts_and_links_to_paths() {
     for property in outcome.asked.iter() {
         assert!(rows.contains(property.id(&model.program).name()), "{rows}");
     }
-    for verdict in ["never", "always", "violated", "note"] {
+    for verdict in ["never", "always", "violated", "tolerated"] {
         assert!(rows.contains(&format!("\t{verdict}")), "{rows}");
     }
     assert!(chrome.is_on_screen("document.querySelector('#result .closing')"));

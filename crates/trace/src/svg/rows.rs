@@ -142,12 +142,14 @@ impl<'a> Rows<'a> {
         Moment::above(self.all.len())
     }
 
-    /// "violates lost-update", "note: belief-overlap".
+    /// "violates lost-update", "tolerated: belief-overlap".
     pub(super) fn verdict(&self, property: CheckId) -> Text {
         let property = PropertyInfo::of(self.trace.program(), property);
         let (verb, style) = match property {
             it if it.is_goal() => ("reaches", TextStyle::Note),
-            it if it.has_examples() || self.notes.contains(&it.id) => ("note:", TextStyle::Note),
+            it if it.has_examples() || self.notes.contains(&it.id) => {
+                ("tolerated:", TextStyle::Note)
+            }
             _ => ("violates", TextStyle::Violation),
         };
         Text::new(format!("{verb} {}", property.name()), style)
