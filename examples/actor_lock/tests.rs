@@ -173,6 +173,23 @@ fn two_servers_can_give_equal_tokens() {
     report.assert_violated("lost-update");
 }
 
+/// Each quorum raises both counters, so the fence refuses every older grant. But a client also acts on two leases
+/// that never ran at the same time, on either attempt.
+#[test]
+#[ignore = "slow"]
+fn a_write_without_a_quorum_is_not_charged_to_an_earlier_grant() {
+    let others = [
+        "grant-overlap",
+        "double-grant",
+        "belief-overlap",
+        "token-order",
+        "lost-update",
+    ];
+    let report = check("--fencing reads --servers 2 --pauses 1", &others);
+    assert_eq!(report.exit_code(), 3, "{report}");
+    assert!(report.to_string().contains("without a quorum"), "{report}");
+}
+
 /// Four messages lead from a grant to its write: `Granted`, `Read`, `Value` and `Write`. The rival can write in the
 /// tick in which the lease expires. So the lock is safe exactly if `4 * delay + pause < lease`.
 #[test]

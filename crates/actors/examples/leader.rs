@@ -83,6 +83,7 @@ fn system() -> System<Node> {
         .actors([Node::Registry, Node::Candidate, Node::Candidate])
         .delay(SECOND)
         .losses(Unlimited)
+        .late_starts([1, 2])
         .events(|seen| match seen {
             Sent { src, dst, msg: Msg::Elected, .. } => Some(Event::grant(src, dst, LEASE)),
             _ => None,

@@ -213,9 +213,7 @@ impl Report {
         });
         let (entries, paths): (Vec<_>, _) = entries.unzip();
         let mut warnings = warnings::early_sends(plan);
-        if entries.iter().any(|entry| entry.verdict == Verdict::Proved) {
-            warnings.extend(warnings::common_start(plan));
-        }
+        warnings.extend(warnings::common_start(plan));
         if findings.is_complete {
             let settings = &plan.machine.settings;
             warnings.extend(warnings::cut_timers(

@@ -1,11 +1,13 @@
 //! What a timeline remembers of an execution, to explain it.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use crate::event::Event;
 use crate::semantics::network::Context;
 use crate::semantics::step::{Input, Move};
 use crate::semantics::transition::{Machine, handlers_of};
+use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
 pub(super) struct Record {
@@ -15,6 +17,10 @@ pub(super) struct Record {
     /// Whether it receives a message that is older than the request for its sender's lease.
     pub(super) predates_lease: bool,
     pub(super) changes_state: bool,
+    /// Whether its actor has saved anything before.
+    pub(super) has_storage: bool,
+    /// The timers that it sets. No range cancels the timer.
+    pub(super) timers: Vec<(Value, Option<Range<Duration>>)>,
     /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
     pub(super) ignores_answer: bool,
 }
@@ -45,6 +51,11 @@ impl Record {
             changes_state: reactions
                 .iter()
                 .any(|reaction| state != Some(&reaction.state)),
+            has_storage: actors[made.actor].storage.is_some(),
+            timers: reactions
+                .iter()
+                .flat_map(|reaction| reaction.effects.commands.timers.values().cloned())
+                .collect(),
             ignores_answer: context.answer_is_outdated == Some(false)
                 && reactions.iter().any(|reaction| reaction.is_idle(state)),
         }

@@ -1,5 +1,7 @@
 //! What a search may have missed. Each warning is a few lines, of which the last is advice.
 
+use stateright::actor::model_timeout;
+
 use crate::plan::Plan;
 use crate::semantics::reaction::Call;
 use crate::semantics::settings::Settings;
@@ -33,10 +35,9 @@ pub(crate) fn common_start(plan: &Plan) -> Vec<String> {
         let start = plan.machine.call(actor, Call::Start { storage: None });
         start.is_ok_and(|start| {
             let commands = &start.effects.commands;
-            // A range from zero is how a program says that it does not know when the actor starts.
             let mut ranges = commands.timers.values().flat_map(|(_, range)| range);
             !commands.sends.is_empty()
-                || (ranges.any(|range| !range.start.is_zero()) && !only_serves(actor))
+                || (ranges.any(|range| *range != model_timeout()) && !only_serves(actor))
         })
     };
     let starts_with_others = |actor: &usize| {

@@ -4,7 +4,7 @@
 //! outdated. So actors with finitely many states have a finite search, however long they run.
 
 use super::countdown::Countdown;
-use super::network::{Context, Message, Network};
+use super::network::{Context, GrantRef, Message, Network};
 use super::property::{BuiltIn, Evidence};
 use super::value::Value;
 use crate::event::{Event, Kind, Versions};
@@ -78,9 +78,11 @@ impl Floor {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Client {
     has_had_lease: bool,
-    newest_grant: Option<usize>,
+    newest_grant: Option<GrantRef>,
+    /// How many leases since that grant have left it without a quorum, until they make the grant ambiguous.
+    leases_without_quorum: usize,
     /// The newest grant that it has heard of.
-    under: Option<usize>,
+    under: Option<GrantRef>,
     /// The resources whose value its next write would not descend from.
     outdated_at: ActorSet,
 }
@@ -96,6 +98,13 @@ impl ActorSet {
     fn set(&mut self, actor: usize, is_member: bool) {
         self.0 = (self.0 & !(1 << actor)) | (u64::from(is_member) << actor);
     }
+}
+
+/// The index of the grant by which an action can be judged.
+fn unambiguous(grant: Option<GrantRef>) -> Option<usize> {
+    grant
+        .filter(|grant| !grant.is_ambiguous)
+        .map(|grant| grant.index)
 }
 
 impl Ledger {
@@ -133,7 +142,15 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn grant(&mut self, lease: Lease, is_renewal: bool, quorum: usize) {
+    /// `received` is the index of the message that the server is acting on, if any.
+    pub(crate) fn grant(
+        &mut self,
+        network: &mut Network,
+        lease: Lease,
+        received: Option<usize>,
+        is_renewal: bool,
+        quorum: usize,
+    ) {
         let Lease { client, server, .. } = lease;
         let replaced = self.remove_lease(server, client);
         if self.leases.iter().any(|it| it.server == server) {
@@ -146,17 +163,34 @@ impl Ledger {
         }
 
         let own = self.leases.iter().filter(|it| it.client == client);
+        let has_quorum = own.clone().count() >= quorum;
         let reaches_quorum = match replaced {
             None => own.count() == quorum,
             Some(old) => {
                 old.predates_crash && own.filter(|it| !it.predates_crash).count() == quorum
             }
         };
+        let has_last_grant = self.grants.last().is_some_and(|last| last.client == client);
+        let starts_grant = reaches_quorum && !(is_renewal && has_last_grant);
+        if starts_grant {
+            for Message {
+                src, dst, context, ..
+            } in &mut network.messages
+            {
+                if *src == client {
+                    context.predates_grant =
+                        *dst != server && self.find_lease(*dst, client).is_some();
+                }
+            }
+        }
         let record = &mut self.clients[client];
         record.has_had_lease = true;
-        let has_last_grant = self.grants.last().is_some_and(|last| last.client == client);
-        if reaches_quorum && !(is_renewal && has_last_grant) {
-            record.newest_grant = Some(self.grants.len());
+        if starts_grant {
+            record.newest_grant = Some(GrantRef {
+                index: self.grants.len(),
+                is_ambiguous: false,
+            });
+            record.leases_without_quorum = 0;
             if let Some(highest) = &mut self.highest_token {
                 highest.is_strict |= !has_last_grant;
             }
@@ -168,6 +202,13 @@ impl Ledger {
                 }),
                 overtaken_at: ActorSet::default(),
             });
+        } else if let Some(newest) = &mut record.newest_grant
+            && !(has_quorum || is_renewal || newest.is_ambiguous)
+        {
+            record.leases_without_quorum += 1;
+            let request = received.map(|index| &network.messages[index]);
+            newest.is_ambiguous = record.leases_without_quorum == quorum
+                || request.is_some_and(|sent| sent.src == client && sent.context.predates_grant);
         }
         if client == server {
             record.under = record.newest_grant;
@@ -224,18 +265,22 @@ impl Ledger {
     }
 
     pub(crate) fn token(&mut self, client: usize, token: u64) {
-        let Some(own) = self.clients[client].under else {
-            // The highest token is another client's, and equal tokens are wrong in either order.
+        let record = self.clients[client];
+        let Some(own) = unambiguous(record.under) else {
+            // Before a client's first grant, the highest token is another client's, and equal tokens are wrong in
+            // either order.
             let is_highest = self
                 .highest_token
                 .is_some_and(|highest| highest.token == token);
-            if self.clients[client].has_had_lease && is_highest {
+            if record.has_had_lease && record.under.is_none() && is_highest {
                 return self.judge(BuiltIn::TokenOrder, true);
             }
-            return self.doubt(
-                BuiltIn::TokenOrder,
-                "a client takes a token before it has heard of any grant",
-            );
+            let reason = if record.has_had_lease {
+                "a client takes a token without a quorum, or before it has heard of one"
+            } else {
+                "a client takes a token before it has heard of any grant"
+            };
+            return self.doubt(BuiltIn::TokenOrder, reason);
         };
         let mut floor = Floor {
             token,
@@ -269,7 +314,7 @@ impl Ledger {
         let request = &network.messages[index];
         let (resource, context) = (request.dst, request.context);
         let is_overwrite = self.written.contains(resource);
-        if let Some(own) = context.under {
+        if let Some(own) = unambiguous(context.under) {
             let floor = self.grants[own].token_range.and_then(|range| range.above);
             if floor.is_some_and(|floor| floor.is_strict) {
                 self.doubt(
@@ -287,10 +332,12 @@ impl Ledger {
                 earlier.overtaken_at.set(resource, true);
             }
         } else {
-            self.doubt(
-                BuiltIn::StaleOverwrite,
-                "a client writes before it has heard of any grant",
-            );
+            let reason = if self.clients[request.src].has_had_lease {
+                "a client writes without a quorum, or before it has heard of one"
+            } else {
+                "a client writes before it has heard of any grant"
+            };
+            self.doubt(BuiltIn::StaleOverwrite, reason);
         }
         let versions = if let Kind::Write(versions) = kind {
             versions
@@ -465,7 +512,8 @@ impl Ledger {
             .flat_map(|it| [&mut it.newest_grant, &mut it.under]);
         let contexts = network.messages.iter_mut().map(|it| &mut it.context);
         let of_messages = contexts.flat_map(|it| [&mut it.under, &mut it.announces]);
-        let mut references: Vec<&mut usize> = of_clients.chain(of_messages).flatten().collect();
+        let references = of_clients.chain(of_messages).flatten();
+        let mut references = Vec::from_iter(references.map(|grant| &mut grant.index));
         for grant in (0..self.grants.len()).rev() {
             if references.iter().all(|it| **it != grant) {
                 self.grants.remove(grant);

@@ -40,6 +40,7 @@ impl Hash for Message {
             ends_basis,
             is_overtaken,
             predates_lease,
+            predates_grant,
         } = context;
         let is_plain = under.is_none() && announces.is_none() && answer_is_outdated.is_none();
         let has_countdown = latest != Countdown::Never;
@@ -52,6 +53,7 @@ impl Hash for Message {
             is_held,
             is_overtaken,
             predates_lease,
+            predates_grant,
         ];
         let word = flags
             .into_iter()
@@ -66,13 +68,23 @@ impl Hash for Message {
     }
 }
 
+/// A client's grant. The greater of two references is the more recent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct GrantRef {
+    /// Among the ledger's grants.
+    pub(crate) index: usize,
+    /// Whether the client has since got leases that it may take for a quorum, although they never ran at the same
+    /// time. Its actions may then rest on those leases or on this grant, so they cannot be judged.
+    pub(crate) is_ambiguous: bool,
+}
+
 /// What the ledger knows about a message. Actors cannot see it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Context {
     /// The grant that the sender was under.
-    pub(crate) under: Option<usize>,
+    pub(crate) under: Option<GrantRef>,
     /// The recipient's grant, if the sender is one of its servers.
-    pub(crate) announces: Option<usize>,
+    pub(crate) announces: Option<GrantRef>,
     /// If this answers a read: whether the value has been replaced since.
     pub(crate) answer_is_outdated: Option<bool>,
     /// Whether a write by this message would replace a value that it does not descend from.
@@ -84,6 +96,9 @@ pub(crate) struct Context {
     pub(crate) is_overtaken: bool,
     /// Whether it was sent before the request for its sender's lease on the recipient.
     pub(crate) predates_lease: bool,
+    /// Whether it was in flight when an older lease on the recipient came to count for its sender's newest grant.
+    /// If it requests a lease, the older one may be left over from an earlier attempt.
+    pub(crate) predates_grant: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -307,7 +307,8 @@ impl Machine {
                     predates_crash: false,
                 };
                 ledger.mark_older_messages(network, lease, received);
-                ledger.grant(lease, matches!(kind, Kind::Renew(_)), self.settings.quorum);
+                let is_renewal = matches!(kind, Kind::Renew(_));
+                ledger.grant(network, lease, received, is_renewal, self.settings.quorum);
             }
             Kind::Release => {
                 ledger.release(

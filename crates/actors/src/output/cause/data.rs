@@ -67,26 +67,38 @@ impl Story<'_> {
         })
     }
 
-    /// The tokens rise, if there are any, so the resource has no fence or has forgotten it.
+    /// Whether the client of the first event has a lower token than that of the second, each at its time.
+    fn has_lower_token(&self, first: &Occurrence, second: &Occurrence) -> bool {
+        let token_at = |action: &Occurrence| {
+            self.tokens().find_map(|(taken, token)| {
+                (taken.event.client == action.event.client && taken.index <= action.index)
+                    .then_some(token)
+            })
+        };
+        matches!((token_at(first), token_at(second)), (Some(low), Some(high)) if low < high)
+    }
+
     fn stale_write(&self, replaced: &Occurrence, write: &Occurrence) -> Explanation {
         let resource = &self.names[write.event.actor];
         let fence = "refuse reads and writes with a token below the highest that it has seen";
-        let repair = if self.restarts_after(write.event.actor, replaced.index) {
-            format!(
+        let has_tokens = self.tokens().next().is_some();
+        let repair = if has_tokens && !self.has_lower_token(write, replaced) {
+            None
+        } else if self.restarts_after(write.event.actor, replaced.index) {
+            Some(format!(
                 "Let {resource} refuse an earlier holder after a restart too: save the highest token with the value"
-            )
-        } else if self
-            .events()
-            .any(|seen| matches!(seen.event.kind, Kind::Token(_)))
-        {
-            format!("Let {resource} {fence}")
+            ))
+        } else if has_tokens {
+            Some(format!("Let {resource} {fence}"))
         } else {
-            format!("Send a token that rises with the grants, and let {resource} {fence}")
+            Some(format!(
+                "Send a token that rises with the grants, and let {resource} {fence}"
+            ))
         };
         let tenure = self.tenure(write.event.client, replaced.index);
         Explanation {
             causes: Vec::from_iter(tenure.and_then(|tenure| self.loss(tenure))),
-            repair: Some(repair),
+            repair,
         }
     }
 
@@ -111,13 +123,12 @@ impl Story<'_> {
             .filter(|other| other.start < own.start)?;
         let repair = if self.restarts_after(write.event.actor, read.index) {
             None
-        } else if self
-            .events()
-            .any(|seen| matches!(seen.event.kind, Kind::Token(_)))
-        {
-            Some(format!(
-                "Let {resource} refuse a write whose token is below that of an earlier read"
-            ))
+        } else if self.tokens().next().is_some() {
+            self.has_lower_token(replaced, write).then(|| {
+                format!(
+                    "Let {resource} refuse a write whose token is below that of an earlier read"
+                )
+            })
         } else {
             Some(format!(
                 "Let {resource} refuse a write if a later holder has read or written"

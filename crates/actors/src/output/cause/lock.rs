@@ -44,6 +44,7 @@ impl Story<'_> {
                 .iter()
                 .any(|event| event.kind == Kind::Release)
         });
+        let is_renewal = matches!(new.event.kind, Kind::Renew(_));
         let mut causes = Vec::new();
         let repair = if self.restarts_after(server, old.index) {
             Some("After a restart, grant nothing until the earlier leases have ended")
@@ -57,16 +58,29 @@ impl Story<'_> {
                 "{}, the release of {owner} lease",
                 self.step(record)
             ));
-            Some("Let a release name its grant, and ignore it unless that grant holds the lock")
+            // A release may name its grant already, with a number that starts again after a restart.
+            let has_restart = (0..self.names.len()).any(|actor| self.restarts_after(actor, 0));
+            (!has_restart).then_some(
+                "Let a release name its grant, and ignore it unless that grant holds the lock",
+            )
         } else if changes.clone().next().is_none() {
-            Some("Refuse other clients while a lease runs")
+            Some(if is_renewal {
+                "Refuse a renewal while another client's lease runs"
+            } else {
+                "Refuse other clients while a lease runs"
+            })
         } else {
             let timeout = changes.rfind(|record| matches!(record.made.input, Input::Timeout(_)));
             causes.extend(timeout.map(|record| self.step(record)));
             None
         };
+        let action = if is_renewal {
+            format!("renews {client}'s lease")
+        } else {
+            format!("grants {client} a lease")
+        };
         causes.push(format!(
-            "{name} grants {client} a lease{}, while {holder}'s still runs",
+            "{name} {action}{}, while {holder}'s still runs",
             self.at(new.time)
         ));
         Explanation {
@@ -118,10 +132,7 @@ impl Story<'_> {
 
     /// Names the last token that contradicts an earlier one.
     pub(super) fn token(&self) -> Option<Explanation> {
-        let tokens = Vec::from_iter(self.events().filter_map(|seen| match seen.event.kind {
-            Kind::Token(token) => Some((seen, token)),
-            _ => None,
-        }));
+        let tokens = Vec::from_iter(self.tokens());
         let tenure = |seen: &Occurrence| {
             self.tenure(seen.event.client, seen.index)
                 .map(|tenure| tenure.start)
@@ -150,11 +161,23 @@ impl Story<'_> {
             self.at(new.time)
         );
         let grants = Vec::from_iter(self.events().filter(|seen| seen.event.kind.is_lease()));
-        let repair = if grants
-            .iter()
-            .any(|grant| self.restarts_after(grant.event.actor, grant.index))
-        {
-            Some("Let the tokens keep rising after a restart: save each before it is sent")
+        let is_reused = tokens.iter().any(|(earlier, token)| {
+            (earlier.event.client, token) == (new.event.client, new_token)
+                && tenure(earlier) != tenure(new)
+        });
+        let restart = grants.iter().find_map(|grant| {
+            let mut later = self.timeline.history[grant.index..].iter();
+            later.rfind(|record| {
+                record.made.actor == grant.event.actor && record.made.input == Input::Restart
+            })
+        });
+        let repair = if is_reused {
+            // The client may have been sent a higher token.
+            None
+        } else if let Some(restart) = restart {
+            (!restart.has_storage).then_some(
+                "Let the tokens keep rising after a restart: save each before it is sent",
+            )
         } else if grants
             .iter()
             .any(|grant| grant.event.actor != grants[0].event.actor)

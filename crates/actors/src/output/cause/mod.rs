@@ -2,6 +2,7 @@
 //! design lacks it.
 
 mod data;
+mod drift;
 mod lock;
 
 use std::time::Duration;
@@ -9,7 +10,7 @@ use std::time::Duration;
 use super::history::{End, Record, Tenure};
 use super::timeline::{Timeline, time};
 use super::wording::{count, field, sentence};
-use crate::event::Event;
+use crate::event::{Event, Kind};
 use crate::plan::Property;
 use crate::semantics::property::BuiltIn;
 use crate::semantics::step::Input;
@@ -88,6 +89,14 @@ impl Story<'_> {
         })
     }
 
+    /// The tokens that are taken, newest first.
+    fn tokens(&self) -> impl Iterator<Item = (Occurrence, u64)> {
+        self.events().filter_map(|seen| match seen.event.kind {
+            Kind::Token(token) => Some((seen, token)),
+            _ => None,
+        })
+    }
+
     /// The last time that the client has got the lock, up to the record with this index.
     fn tenure(&self, client: usize, index: usize) -> Option<&Tenure> {
         let mut tenures = self.timeline.tenures.iter();
@@ -150,6 +159,7 @@ impl Story<'_> {
             losses = vec![format!("{} messages are lost", losses.len())];
         }
         faults.extend(losses);
+        faults.extend(self.drifts());
         if faults.len() > MOST_FAULTS {
             let others = faults.split_off(MOST_FAULTS).len();
             faults.push(format!("the table has {}", count(others, "more fault")));

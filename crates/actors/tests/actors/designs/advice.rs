@@ -34,14 +34,14 @@ struct State {
 
 /// The report in one line, since its fields are wrapped.
 #[track_caller]
-fn failure(system: System<impl Checkable>, property: &str) -> String {
+pub(super) fn failure(system: System<impl Checkable>, property: &str) -> String {
     let report = system.check().unwrap();
     report.assert_violated(property);
     Vec::from_iter(report.to_string().split_whitespace()).join(" ")
 }
 
 #[track_caller]
-fn assert_no_fix(report: &str) {
+pub(super) fn assert_no_fix(report: &str) {
     assert_contains(report, " Cause ");
     assert!(!report.contains(" Fix "), "{report}");
 }

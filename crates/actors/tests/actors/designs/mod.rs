@@ -2,6 +2,7 @@
 
 mod advice;
 pub(crate) mod beliefs;
+mod second_attempts;
 mod starts_and_tokens;
 
 use std::{borrow::Cow, fmt::Debug, hash::Hash, ops::Range, sync::Arc, time::Duration};

@@ -82,6 +82,16 @@ fn a_common_start_of_scheduled_jobs_gets_a_warning() {
         report.assert_passed();
         assert_contains(report, "add `late_starts([1, 2])`");
     }
+    // A second of jitter is not any time, and the warning does not depend on the verdicts.
+    let jitter = system(ms(0)..ms(1000), 10_000).check().unwrap();
+    assert_contains(jitter, "add `late_starts([1, 2])`");
+    let unproved =
+        system(after(72_000), 10_000).skip(["grant-overlap", "double-grant", "stale-overwrite"]);
+    let unproved = unproved.check().unwrap();
+    unproved.assert_violated("lost-update");
+    assert_contains(unproved, "add `late_starts([1, 2])`");
+    let any_time = system(model_timeout(), 20_000).check().unwrap().to_string();
+    assert!(!any_time.contains("Warning"), "{any_time}");
     let late = |lease| {
         system(after(60_000), lease)
             .late_starts([2])
