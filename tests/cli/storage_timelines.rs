@@ -235,3 +235,14 @@ fn a_link_to_the_timed_counterexample_of_0_10_still_opens() {
         "[30 s] B's main writes: accepted [violates lost-update]"
     );
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_slow_storage_is_named_in_the_heading_and_the_cause() {
+    let report = stdout(&run(
+        "check lease --storage api --set only-fault=late-request",
+    ));
+    assert!(report.contains("faults: only message delays"), "{report}");
+    let cause = field(&report, "Cause").unwrap();
+    assert!(cause.contains(" for the storage."), "{report}");
+}

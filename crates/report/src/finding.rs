@@ -220,12 +220,20 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
     }
 }
 
-/// "1 pause, 20 steps"
+/// "1 pause, 20 steps". In real time, only the faults are minimised.
 fn cost(trace: &Trace) -> String {
     let steps = counted(trace.steps.len(), "step");
-    match fencepost_check::faults::are_relevant(trace.program()) {
-        true => format!("{}, {steps}", trace.faults()),
-        false => steps,
+    let store = fencepost_language::library_work::storage(trace.program());
+    let delay = store.and_then(|store| trace.program().network.delay(store));
+    let has_endless_delay = delay.is_some_and(|delay| delay.endless);
+    if !fencepost_check::faults::are_relevant(trace.program()) {
+        steps
+    } else if trace.faults().total() == 0 && has_endless_delay {
+        "only message delays".to_owned()
+    } else if trace.program().timing.is_some() {
+        trace.faults().to_string()
+    } else {
+        format!("{}, {steps}", trace.faults())
     }
 }
 

@@ -122,12 +122,16 @@ pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
 }
 
 /// The last message between servers that is refused or has not arrived.
-pub(super) fn unreplicated(context: &Context<'_>) -> Option<Fact> {
+pub(super) fn unreplicated(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
     let program = context.program;
+    // With a storage, the servers replicate only the lock, so a message cannot matter once that is lost.
+    let losses = parties.iter().filter_map(|party| party.lost);
+    let lost = losses.min().filter(|_| context.has_storage());
+    let end = lost.unwrap_or(context.slice.length.saturating_sub(1));
     let sent = context
         .calls
         .iter()
-        .filter(|it| it.call.stage == Stage::Sent && it.position + 1 < context.slice.length);
+        .filter(|it| it.call.stage == Stage::Sent && it.position < end);
     sent.rev().find_map(|sent| {
         let (service, server) = program.sent_by(sent.call.thread).server?;
         let last = context.calls.iter().rfind(|it| it.id == sent.id)?;

@@ -131,6 +131,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
     // Then the servers have done what they were asked, and their state explains nothing.
     let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
     for party in &parties {
+        facts.extend(threads::late_storage(context, party));
         facts.extend(loss::fact(context, party));
         if let Some(lost) = party.lost {
             if !party.is_promised {
@@ -151,7 +152,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
         }
     }
     if !is_clients_mistake {
-        facts.extend(data::unreplicated(context));
+        facts.extend(data::unreplicated(context, &parties));
         facts.splice(0..0, data::race(context, &parties));
         facts.extend(checks::facts(context, witness, &parties));
         facts.extend(data::origins(context, witness, &parties));

@@ -65,6 +65,29 @@ pub(super) fn long_work(context: &Context<'_>, party: &Party, lost: usize) -> Op
         .then(|| Fact::new(Rank::Cause, previous.position, text).about(Some(Subject::LongWork)))
 }
 
+/// The time for which a party runs and waits for its storage, if that is long.
+pub(super) fn late_storage(context: &Context<'_>, party: &Party) -> Option<Fact> {
+    let (trace, program) = (context.trace, context.program);
+    let store = library_work::storage(program)?;
+    let waits = |position: &usize| {
+        let now = trace.before(*position);
+        let calls_store = |thread| matches!(variables::line(program, now, thread), Some(Instruction::Call(call)) if call.service == store);
+        !now.is_paused(program, party.client) && context.threads(party.client).any(calls_store)
+    };
+    let waiting = (0..context.slice.length).filter(waits);
+    let length = waiting
+        .clone()
+        .map(|position| trace.steps[position].event.duration())
+        .sum();
+    let text = format!(
+        "{} waits {} for the storage",
+        context.name(party.client),
+        time::roughly(program, length)
+    );
+    let first = waiting.min().filter(|_| trace.is_long_wait(length))?;
+    Some(Fact::new(Rank::Cause, first, text).about(Some(Subject::Delay)))
+}
+
 /// The call that a thread is about to make when its client has released the lock, unless that is about the lock.
 fn next_call(
     context: &Context<'_>,
