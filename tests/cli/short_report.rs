@@ -101,6 +101,26 @@ fn a_failing_invariant_is_listed_and_the_data_is_not_called_safe() {
 }
 
 #[test]
+fn a_pass_hides_no_defect_that_it_tolerates() {
+    let short_lease =
+        "check --fencing reads --set lock.ttl=1 --set adversary.pauses=none --accept work-done";
+    let defect = "the lock has a tolerated defect: two clients act as holder at once";
+    shows(&run(short_lease), 0, &[defect]);
+    let unrequired = manual::page("docs/examples/second.toml")
+        .replace("[parameter]", "require = ['lost-update']\n[parameter]")
+        .replace(
+            "operation write(token: counter)\n",
+            "operation write(token: counter)\n  refuse unless token < seen\n",
+        );
+    let output = check_text(&unrequired, &["--set", "fenced=true"]);
+    shows(
+        &output,
+        0,
+        &["work-done tolerated", "the work can stop for ever"],
+    );
+}
+
+#[test]
 fn a_list_of_variants_says_that_fencing_stops_stale_writes() {
     let parts = ["fenced LOST UPDATES with 1 pause; no write is stale fenced-reads"];
     shows(&run("check"), 0, &parts);

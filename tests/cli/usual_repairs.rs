@@ -93,6 +93,16 @@ fn a_fence_is_advised_only_where_the_store_has_none() {
 }
 
 #[test]
+fn a_write_under_a_new_grant_needs_no_fence_on_reads() {
+    let rewrites = design(LEASE, &store("", FENCE), PAUSES).replace(
+        "save: store.write(token)",
+        "save: if not store.write(token)\n          again: retry token = lock.acquire\n          hold with token\n          go to save",
+    );
+    let fenced = rewrites.replace("  read value", &format!("{FENCE}  read value"));
+    assert_eq!(repair_of(&fenced, "lost-update"), None);
+}
+
+#[test]
 fn a_release_before_the_write_needs_no_fence() {
     let advice = repair_of(&model("cli/models/slow-commit"), "stale-overwrite").unwrap();
     assert!(

@@ -63,9 +63,8 @@ fn row(audit: &Audit, result: &PropertyResult, paint: Paint) -> String {
     let (word, remark) = match result.verdict {
         Verdict::NotAsked => (word, format!("needs {}", result.property.needs())),
         Verdict::NotSeen => (paint.good(&word), legal_order(audit, result).to_owned()),
-        _ if result.property.is_note() => (paint.note(&word), counts(result) + " (tolerated)"),
-        _ if audit.accepted.contains(&result.property) => {
-            (paint.note(&word), counts(result) + " (accepted)")
+        _ if result.property.is_note() || audit.accepted.contains(&result.property) => {
+            (paint.note(&word), counts(result) + " (tolerated)")
         }
         _ => (
             paint.by_result(audit.conclusion_of(result), &word),

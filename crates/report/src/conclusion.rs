@@ -65,7 +65,7 @@ pub(super) fn other_failures(check: &CheckResult) -> impl Iterator<Item = &Prope
     rows.filter(|row| row.status.is_failure() && !is_of_lock(row) && !harm::is_harm(row.id))
 }
 
-fn is_of_lock(row: &PropertyResult) -> bool {
+pub(super) fn is_of_lock(row: &PropertyResult) -> bool {
     match row.id.built_in() {
         Some(Property::TokenOrder | Property::ForeignRelease) => true,
         Some(Property::StuckLock | Property::BeliefWithoutEnd) => true,
@@ -74,15 +74,19 @@ fn is_of_lock(row: &PropertyResult) -> bool {
     }
 }
 
+/// No lease stops a paused holder. So an overlap after a fault is no defect of the lock, if the data is checked.
+fn is_fenced_overlap(check: &CheckResult, row: &PropertyResult) -> bool {
+    row.id == Property::BeliefOverlap.into()
+        && row.status.conclusion() == Conclusion::Holds
+        && exclusion(check).is_some_and(|exclusion| exclusion.id != row.id)
+        && check.rows().any(|other| harm::is_harm(other.id))
+        && row.trace().is_none_or(|trace| trace.faults().total() > 0)
+}
+
 fn lock(check: &CheckResult) -> Option<Clause> {
     let exclusion = exclusion(check);
     let mut rows = Vec::from_iter(check.rows_by_weight().filter(|row| is_of_lock(row)));
-    // No lease stops a paused holder, so a tolerated overlap of beliefs is no defect of the lock.
-    rows.retain(|row| {
-        row.id != Property::BeliefOverlap.into()
-            || row.status.conclusion() != Conclusion::Holds
-            || exclusion.is_some_and(|exclusion| exclusion.id == row.id)
-    });
+    rows.retain(|row| !is_fenced_overlap(check, row));
     let is_violated = |row: &&&PropertyResult| matches!(row.verdict, Verdict::Violated(_));
     if let Some(row) = rows.iter().find(is_violated) {
         let verb = if row.status.is_failure() {

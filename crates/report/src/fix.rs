@@ -7,6 +7,7 @@ use fencepost_loader::origin::is_built_in;
 use fencepost_loader::{Change, Fencing, storage_of};
 use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::explanation::Symptom;
 
 use crate::block::Block;
 use crate::command::Invocation;
@@ -30,6 +31,13 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
         block
             .fix
             .extend(first.map(|id| format!("{id} still fails the check.")));
+        // Another rule of the store can protect the data, but leaves the tokens as they are.
+        if first == Some(Property::TokenOrder.into()) {
+            let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);
+            block
+                .fix
+                .push(format!("Its usual repair (not checked): {repair}"));
+        }
     }
     if let Some(candidate) = unchecked(check) {
         block.scope.push(format!(

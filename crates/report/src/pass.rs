@@ -13,6 +13,7 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
 use crate::command::{Invocation, InvocationExt};
+use crate::property_table::needs_no_accept;
 use crate::{accept, changed_meaning, conclusion, fix, harm};
 
 /// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
@@ -116,7 +117,7 @@ fn proved(check: &CheckResult) -> String {
     conclusion::lock_and_data(check).unwrap_or_else(|| "no required property fails".to_owned())
 }
 
-/// The harms, and the other violations that the model or the user has to accept.
+/// The violations that get a sentence.
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
     let rows = check.rows_by_weight();
@@ -124,18 +125,26 @@ fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
         matches!(row.verdict, Verdict::Violated(_))
             && (is_harmless(check, row.id) || row.waiver.is_some_and(Waiver::is_changed_meaning))
     };
-    rows.filter(|row| row.status == Status::Finding || is_harm(row) || is_excused(row))
-        .collect()
+    // The sentence about the lock names its own defects.
+    let is_unrequired = |row: &PropertyResult| {
+        row.is_tolerated() && !needs_no_accept(row) && !conclusion::is_of_lock(row)
+    };
+    rows.filter(|row| {
+        row.status == Status::Finding || is_harm(row) || is_excused(row) || is_unrequired(row)
+    })
+    .collect()
 }
 
 /// "Updates can still be lost; `--fencing reads` prevents that (checked)."
 pub(super) fn still_possible(check: &CheckResult, with_fix: bool) -> Option<String> {
-    let rows = tolerated(check);
+    let mut rows = tolerated(check);
     let ids = Vec::from_iter(rows.iter().map(|row| row.id));
     let fix = fix::of_tolerated(check, &ids).filter(|_| with_fix);
+    // Without a fix, the sentence about the lock has said all about its defects.
+    rows.retain(|row| fix.is_some() || !conclusion::is_of_lock(row));
     let fix = fix.map(|text| format!("; {text}")).unwrap_or_default();
     let all = joined(rows.into_iter().map(in_words).collect(), "and");
-    (!ids.is_empty()).then(|| format!("{}{fix}.", capital(&all)))
+    (!all.is_empty()).then(|| format!("{}{fix}.", capital(&all)))
 }
 
 /// For the formats of CI: each harm that a passing configuration tolerates without a warning.
@@ -163,6 +172,7 @@ fn in_words(row: &PropertyResult) -> String {
         Some(Property::StaleRead) => "reads can still be stale".to_owned(),
         Some(Property::DuplicateEffect) => "effects can still happen twice".to_owned(),
         Some(Property::FalseRejection) => "a valid holder's write can be refused".to_owned(),
+        Some(Property::WorkDone) => "the work can stop for ever".to_owned(),
         _ => format!("`{}` is tolerated", row.id),
     }
 }

@@ -39,12 +39,21 @@ pub(super) fn exclusion(check: &CheckResult) -> Option<&PropertyResult> {
     rows.min_by_key(|row| row.vacuity().is_some())
 }
 
+/// Whether a fence is there to make its violation harmless.
+pub(super) fn needs_no_accept(row: &PropertyResult) -> bool {
+    matches!(
+        row.id.built_in(),
+        Some(Property::BeliefOverlap | Property::UnlockedWrite)
+    )
+}
+
 /// Whether a report without `--verbose` has a row for the property.
 pub(super) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
     let is_predefined = row.id.built_in().is_some() || row.id.is_leak(&row.model().program);
     let is_plain = match row.status {
         Status::Good => row.vacuity().is_none(),
-        Status::Note => !row.is_warning() && !matches!(row.verdict, Verdict::Unknown(_)),
+        Status::Note if row.is_warning() => false,
+        Status::Note => row.verdict.is_proof() || row.is_tolerated() && needs_no_accept(row),
         _ => false,
     };
     check.plan().asked_by_name

@@ -20,7 +20,7 @@ pub enum Symptom {
     EarlyRelease,
     /// The store tests nothing before a write, and one of the writers has lost the lock.
     UncheckedWrite,
-    /// The store tests the writes of holders with tokens, but not their reads.
+    /// The store tests nothing before a read, and then accepts a write with a lower token.
     UncheckedRead,
     /// Nothing is tested when an effect is repeated.
     UncheckedEffect,
@@ -69,13 +69,12 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Ve
             (has_loss && is_unchecked(context, write)).then_some(Symptom::UncheckedWrite)
         }
         Witness::LostUpdate(outdated) if has_loss => {
-            let (read, write) = (outdated.basis, &outdated.used);
-            if is_unchecked(context, write) {
+            if is_unchecked(context, &outdated.used) {
                 Some(Symptom::UncheckedWrite)
             } else {
-                let is_unfenced = read.is_some_and(|read| is_unchecked(context, &read));
-                (is_unfenced && symptoms.is_empty() && tokens::of(context, write).is_some())
-                    .then_some(Symptom::UncheckedRead)
+                tokens::overtaken_read(context, outdated)
+                    .filter(|read| is_unchecked(context, read))
+                    .map(|_| Symptom::UncheckedRead)
             }
         }
         Witness::DuplicateEffect(_, [_, second]) => Test::of_request(context, second.step)

@@ -1,7 +1,7 @@
-//! Two grants with one token, which no fence can tell apart.
+//! The fencing tokens under which the reads and writes of a witness are made.
 
 use fencepost_language::program::LockId;
-use fencepost_oracle::{Action, Witness};
+use fencepost_oracle::{Action, OutdatedUse, Witness};
 use fencepost_semantics::interpreter::Observation;
 
 use super::context::Context;
@@ -9,13 +9,13 @@ use super::facts::{Fact, Rank, Subject};
 
 /// The last `hold` with a token before an action.
 #[derive(Clone, Copy)]
-pub(super) struct Hold {
+struct Hold {
     position: usize,
     lock: LockId,
     token: u16,
 }
 
-pub(super) fn of(context: &Context<'_>, action: &Action) -> Option<Hold> {
+fn of(context: &Context<'_>, action: &Action) -> Option<Hold> {
     (0..=action.issued).rev().find_map(|position| {
         let mut seen = context.trace.steps[position].seen.iter().rev();
         seen.find_map(|seen| match *seen {
@@ -52,4 +52,10 @@ pub(super) fn shared(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     );
     let fact = Fact::new(Rank::Cause, first.position.max(second.position), text);
     is_shared.then(|| fact.about(Some(Subject::SameToken)))
+}
+
+/// The read of a lost update, if the write that it misses has a lower token, and so a fence on reads would refuse that.
+pub(super) fn overtaken_read(context: &Context<'_>, outdated: &OutdatedUse) -> Option<Action> {
+    let (read, missed) = (outdated.basis?, outdated.missed.first()?);
+    (of(context, missed)?.token < of(context, &read)?.token).then_some(read)
 }
