@@ -220,7 +220,7 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
     }
 }
 
-/// "1 pause, 20 steps". In real time, only the faults are minimised.
+/// "1 pause, 20 steps". The timeline of a storage has few of the steps, so they are not counted.
 fn cost(trace: &Trace) -> String {
     let steps = counted(trace.steps.len(), "step");
     let store = fencepost_language::library_work::storage(trace.program());
@@ -230,7 +230,7 @@ fn cost(trace: &Trace) -> String {
         steps
     } else if trace.faults().total() == 0 && has_endless_delay {
         "only message delays".to_owned()
-    } else if trace.program().timing.is_some() {
+    } else if store.is_some() {
         trace.faults().to_string()
     } else {
         format!("{}, {steps}", trace.faults())
