@@ -69,7 +69,7 @@ async function replaceLine(page, hasText, text) {
 
 pageTest("it opens on the counterexample beside its fix", async (page) => {
   await page.goto(url);
-  assert.match(await report(page), /^FAILED +stale-overwrite, lost-update/m);
+  assert.match(await report(page), /^FAILED +The lock works, but the data is not safe/m);
   const drawings = page.frameLocator("iframe").locator(".strip:visible");
   const [bug, fix] = [await drawings.nth(0).boundingBox(), await drawings.nth(1).boundingBox()];
   assert.ok(bug.x + bug.width <= fix.x && fix.y < 900, JSON.stringify([bug, fix]));
@@ -85,7 +85,7 @@ pageTest("a link within the report stays in the report", async (page) => {
 pageTest("menus choose the lock, the storage and the rule", async (page) => {
   await open(page, builtIn("redisson", "defaults"));
   await page.selectOption("#storage", "api");
-  await shows(page, "#text", /^FAILED +duplicate-effect/m);
+  await shows(page, "#text", /^FAILED +The lock works .* The data is not safe: duplicate effects/m);
   await page.selectOption("#rule", "idempotency-key");
   await shows(page, "#text", /^PASSED +The lock works .* The data is safe whatever the lock/m);
   await page.selectOption("#model", { label: "redis-single" });

@@ -514,19 +514,21 @@ fn a_model_path_is_relative_to_the_schedule() {
 #[test]
 #[ignore = "slow"]
 fn study_prints_all_sections_and_succeeds() {
-    let output = fencepost(&["study"]);
+    let output = fencepost(&["study", "--verbose"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     for section in fencepost::study::Section::ALL {
         assert!(text.contains(&format!("── {}  ", section.number())));
     }
     let page = fencepost_test_support::manual::page("docs/guides/study.md");
-    let claims = &text[text.rfind("\nclaim ").unwrap()..];
+    let claims = stdout(&fencepost(&["study"]));
+    assert!(claims.lines().count() < 30, "{claims}");
     let (_, quoted) = page.split_once("```text\n").unwrap();
     for row in quoted.split_once("```").unwrap().0.lines() {
         assert!(claims.lines().any(|line| line == row), "{row}\n{claims}");
     }
-    assert!(claims.lines().all(|it| it.len() <= 80), "{claims}");
+    let mut rows = claims.lines().skip(1);
+    assert!(rows.all(|row| row.len() <= 80), "{claims}");
     let one = fencepost(&["study", "6.2"]);
     assert!(text.contains(&stdout(&one)));
 }

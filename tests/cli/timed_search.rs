@@ -40,10 +40,13 @@ fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
 
 #[test]
 #[ignore = "slow"]
-fn the_cause_of_split_votes_is_the_refused_acquisition() {
+fn the_cause_of_a_timed_split_vote_names_it() {
     let (code, text) = run("check redlock --variant defaults --clients 3");
     assert_eq!(code, Some(1), "{text}");
-    assert!(text.contains("repeats `set`"), "{text}");
+    assert!(
+        text.contains("attempts of A, B and C keep splitting"),
+        "{text}"
+    );
 }
 
 pub(super) fn remove_times(report: &mut Value) {

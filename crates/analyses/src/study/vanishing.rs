@@ -45,7 +45,7 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
         paragraph(&second)
     );
     let correction = format!(
-        "{} of the guide's {} runs loses an update; fence reads too",
+        "updates are lost in {} of its {} runs; fence reads",
         stale + lost,
         fenced.len()
     );

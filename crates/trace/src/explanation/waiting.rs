@@ -79,10 +79,12 @@ pub(super) fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fac
     // A client that keeps its servers for ever makes no further attempt on them.
     let mut rivals = stuck.waiters.clone();
     rivals.retain(|client| !repeated.clone().all(|at| is_recorded(at, *client)));
-    let position = repeated.clone().find(|position| {
+    let count = |position: &usize| {
         let recorded = |client: &&ClientId| is_recorded(*position, **client);
-        rivals.iter().filter(recorded).count() > 1
-    })?;
+        rivals.iter().filter(recorded).count()
+    };
+    let widest = repeated.clone().max_by_key(count);
+    let position = widest.filter(|position| count(position) > 1)?;
     let wins = |client| {
         repeated
             .clone()
