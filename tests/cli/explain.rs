@@ -162,7 +162,7 @@ fn the_other_terms_name_a_page_of_the_manual() {
 const PLAIN_WORDS: &str = "\
     all and before browse builds but can data every explain fencepost from gets happen has http \
     its lists lost more newer not nothing off older one open replaced replaces seen shows the \
-    then under with without works worse";
+    then under verbose with without works worse";
 
 #[test]
 #[ignore = "slow"]
