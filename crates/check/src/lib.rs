@@ -60,7 +60,7 @@ pub use place::place;
 pub use plan::CheckPlan;
 pub use plan_error::{LoadError, PlanError, RequestError, rendered};
 pub use request::Request;
-pub use result::{Answer, CheckResult, PropertyResult, harm_first};
+pub use result::{Answer, CheckResult, PropertyResult, harm_first, is_harm};
 pub use runtime_error::{RuntimeError, describe_path};
 pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};

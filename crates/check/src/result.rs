@@ -78,9 +78,15 @@ pub struct PropertyResult {
     pub waiver: Option<Waiver>,
 }
 
+/// Whether a violation damages data or repeats an effect.
+pub fn is_harm(id: PropertyId) -> bool {
+    id.built_in()
+        .is_some_and(|property| Model::HARM.contains(&property))
+}
+
 /// A sort key that puts damaged data and repeated effects before the violations that lead to them.
 pub fn harm_first(id: PropertyId) -> impl Ord {
-    !id.built_in().is_some_and(|it| Model::HARM.contains(&it))
+    !is_harm(id)
 }
 
 impl CheckResult {

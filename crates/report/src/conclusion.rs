@@ -1,7 +1,7 @@
 //! The first words of the closing block: whether the lock works, and whether the data is safe.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, is_harm};
 use fencepost_document::wording::joined;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -62,7 +62,7 @@ pub(super) fn of_lock(check: &CheckResult) -> Option<String> {
 /// The properties that fail the check, and are about neither the lock nor the harms.
 pub(super) fn other_failures(check: &CheckResult) -> impl Iterator<Item = &PropertyResult> {
     let rows = check.rows_by_weight();
-    rows.filter(|row| row.status.is_failure() && !is_of_lock(row) && !harm::is_harm(row.id))
+    rows.filter(|row| row.status.is_failure() && !is_of_lock(row) && !is_harm(row.id))
 }
 
 pub(super) fn is_of_lock(row: &PropertyResult) -> bool {
@@ -79,7 +79,7 @@ fn is_fenced_overlap(check: &CheckResult, row: &PropertyResult) -> bool {
     row.id == Property::BeliefOverlap.into()
         && row.status.conclusion() == Conclusion::Holds
         && exclusion(check).is_some_and(|exclusion| exclusion.id != row.id)
-        && check.rows().any(|other| harm::is_harm(other.id))
+        && check.rows().any(|other| is_harm(other.id))
         && row.trace().is_none_or(|trace| trace.faults().total() > 0)
 }
 
@@ -125,7 +125,7 @@ fn data(check: &CheckResult) -> Option<Clause> {
     }
     let ruled_out = harm::ruled_out(check);
     if ruled_out.is_empty() {
-        if !check.rows().any(|row| harm::is_harm(row.id)) {
+        if !check.rows().any(|row| is_harm(row.id)) {
             let has_lock = exclusion(check).is_some() && !check.plan().asked_by_name;
             return has_lock.then(|| Clause::bad("no data is checked"));
         }

@@ -14,10 +14,6 @@ const HARMS: [(Property, &str); 4] = [
     (Property::StaleRead, "stale reads"),
 ];
 
-pub(super) fn is_harm(id: PropertyId) -> bool {
-    HARMS.iter().any(|(property, _)| id == (*property).into())
-}
-
 fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
     HARMS.into_iter().filter_map(|(property, words)| {
         Some((check.properties().get(&PropertyId::from(property))?, words))

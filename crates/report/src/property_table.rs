@@ -1,14 +1,14 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver, verdict_words};
+use fencepost_check::{CheckResult, PropertyResult, Status, Waiver, is_harm, verdict_words};
 use fencepost_language::program::Program;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
-use crate::{Paint, annotations, clients, explanation, harm, verdict, wrapped};
+use crate::{Paint, annotations, clients, explanation, verdict, wrapped};
 
 const NOT_ASKED: &str = "not asked";
 
@@ -59,7 +59,7 @@ pub(super) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
     check.plan().asked_by_name
         || !is_predefined
         || !is_plain
-        || harm::is_harm(row.id)
+        || is_harm(row.id)
         || exclusion(check).is_some_and(|exclusion| exclusion.id == row.id)
 }
 

@@ -13,7 +13,7 @@ mod pause;
 mod selection;
 mod switches;
 
-use fencepost_loader::{Model, Override, Tunable};
+use fencepost_loader::{Override, Tunable};
 use fencepost_search::Verdict;
 use fencepost_search::meter::Meter;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -22,7 +22,7 @@ use crate::advice::Advice;
 use crate::derived::limits;
 use crate::options::WantedFixes;
 use crate::plan::CheckPlanExt;
-use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::result::{CheckResult, CheckResultExt, PropertyResult, is_harm};
 use crate::session::Session;
 use crate::status::{Conclusion, Status, Waiver};
 use assessor::Assessor;
@@ -87,10 +87,6 @@ pub(crate) fn of_configuration(
 
 fn is_as_expected(check: &CheckResult) -> bool {
     check.plan.checks_expectations() && check.conclusion() == Conclusion::Holds
-}
-
-fn is_harm(id: PropertyId) -> bool {
-    id.built_in().is_some_and(|it| Model::HARM.contains(&it))
 }
 
 fn violations(check: &CheckResult, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
