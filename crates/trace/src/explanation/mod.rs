@@ -36,6 +36,7 @@ use crate::timeline::View;
 use crate::witness::witness;
 use context::Context;
 use facts::Fact;
+use parties::Party;
 pub use symptoms::Symptom;
 
 /// The characters that fill four rows of a report.
@@ -98,7 +99,8 @@ impl Explanation {
                 std::mem::replace(&mut harm, format!("This decides {name}.")),
             );
         }
-        let mut facts = facts_of(&context, &witness);
+        let parties = parties::of(&context, &witness);
+        let mut facts = facts_of(&context, &witness, &parties);
         let pending = evidence.and_then(|it| it.since);
         if trace.violation(property).is_none() || pending.is_some() {
             facts.extend(waiting::facts(&context, &witness, pending));
@@ -111,7 +113,7 @@ impl Explanation {
             lines: context.lines_in(&cause),
             cause,
             notes,
-            symptoms: symptoms::of(&context, &witness, &facts),
+            symptoms: symptoms::of(&context, &witness, &parties, &facts),
         }
     }
 
@@ -123,14 +125,13 @@ impl Explanation {
 }
 
 /// What leads to the witness. Among facts of one rank, the earlier ones are preferred.
-fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
-    let parties = parties::of(context, witness);
+fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<Fact> {
     let has_loss = parties.iter().any(|it| it.lost.is_some());
-    let mut facts = faults::facts(context, &parties);
+    let mut facts = faults::facts(context, parties);
     facts.extend(tokens::shared(context, witness));
     // Then the servers have done what they were asked, and their state explains nothing.
     let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
-    for party in &parties {
+    for party in parties {
         facts.extend(threads::late_storage(context, party));
         facts.extend(loss::fact(context, party));
         if let Some(lost) = party.lost {
@@ -141,7 +142,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
             facts.extend(beliefs::late_notice(context, party, lost));
             facts.extend(threads::at_loss(context, party, lost));
             facts.extend(threads::long_work(context, party, lost));
-        } else if let Some(fact) = beliefs::never_asks(context, party, &parties) {
+        } else if let Some(fact) = beliefs::never_asks(context, party, parties) {
             facts.push(fact);
         } else if let Some(hold) = beliefs::without_grant(context, party) {
             facts.extend(hold);
@@ -152,10 +153,10 @@ fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
         }
     }
     if !is_clients_mistake {
-        facts.extend(data::unreplicated(context, &parties));
-        facts.splice(0..0, data::race(context, &parties));
-        facts.extend(checks::facts(context, witness, &parties));
-        facts.extend(data::origins(context, witness, &parties));
+        facts.extend(data::unreplicated(context, parties));
+        facts.splice(0..0, data::race(context, parties));
+        facts.extend(checks::facts(context, witness, parties));
+        facts.extend(data::origins(context, witness, parties));
     }
     facts
 }

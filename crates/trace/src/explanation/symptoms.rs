@@ -7,8 +7,8 @@ use fencepost_semantics::interpreter::{ClearedBy, Observation};
 use super::conditions::Test;
 use super::context::Context;
 use super::facts::{Fact, Subject};
-use super::parties::{self, Party};
-use super::{tokens, waiting};
+use super::parties::Party;
+use super::tokens;
 use crate::leases::lease_of;
 
 /// A defect that has one usual repair.
@@ -51,10 +51,14 @@ pub enum Symptom {
 }
 
 /// `facts` are the candidates for the explanation of the witness.
-pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Vec<Symptom> {
-    let parties = parties::of(context, witness);
+pub(super) fn of(
+    context: &Context<'_>,
+    witness: &Witness,
+    parties: &[Party],
+    facts: &[Fact],
+) -> Vec<Symptom> {
     let mut symptoms = Vec::new();
-    if tokens::shared(context, witness).is_some() {
+    if shows(facts, Subject::SameToken) {
         symptoms.push(Symptom::UnorderedTokens);
     }
     let has_loss = parties.iter().any(|party| party.lost.is_some());
@@ -92,7 +96,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Ve
                 .then_some(Symptom::ForeignRelease)
         }
         Witness::BeliefWithoutEnd(_) => Some(Symptom::EndlessHold),
-        _ if waiting::split_vote(context, witness).is_some() => Some(Symptom::SplitVote),
+        _ if shows(facts, Subject::SplitVote) => Some(Symptom::SplitVote),
         Witness::LeakedLock(leak) if is_renewed_in_loop(context, leak) => {
             Some(Symptom::EndlessRenewal)
         }
@@ -102,8 +106,8 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Ve
             Some(Symptom::NoExpiry)
         }
         Witness::NoWorkDone(stalled) => {
-            let is_too_slow = expires_in_loop(context, stalled.lock)
-                && !facts.iter().any(|fact| fact.is_about(Subject::Pause));
+            let is_too_slow =
+                expires_in_loop(context, stalled.lock) && !shows(facts, Subject::Pause);
             is_too_slow.then_some(Symptom::LongHold)
         }
         Witness::Starvation(starved) => {
@@ -112,6 +116,10 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness, facts: &[Fact]) -> Ve
         _ => None,
     });
     symptoms
+}
+
+fn shows(facts: &[Fact], subject: Subject) -> bool {
+    facts.iter().any(|fact| fact.is_about(subject))
 }
 
 /// Whether an operation executes the action at once, and tests nothing.
@@ -144,18 +152,17 @@ fn starts_timer(context: &Context<'_>, client: ClientId) -> bool {
 /// Why a party of an overlap has lost its lease.
 fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Symptom> {
     let (lock, step) = (party.lock?, &context.trace.steps[party.lost?]);
-    let shows = |subject| facts.iter().any(|fact| fact.is_about(subject));
     let service = Some(context.program.locks[usize::from(lock)].service);
     let end = step.seen.iter().find(|seen| {
         lease_of(seen).is_some_and(|(of, _, client)| (of, client) == (lock, party.client))
     });
     match end {
         Some(Observation::Expired { .. }) => {
-            if shows(Subject::ClockJump) || shows(Subject::ClockSkew) {
+            if shows(facts, Subject::ClockJump) || shows(facts, Subject::ClockSkew) {
                 party.is_promised.then_some(Symptom::EarlyExpiry)
             } else if party.is_promised {
                 None
-            } else if shows(Subject::Pause) {
+            } else if shows(facts, Subject::Pause) {
                 let has_data = !context.program.data.is_empty();
                 (!has_data).then_some(Symptom::LongPause)
             } else {
@@ -163,7 +170,8 @@ fn of_loss(context: &Context<'_>, party: &Party, facts: &[Fact]) -> Option<Sympt
             }
         }
         Some(Observation::Cleared { by, .. }) => {
-            let has_restarted = shows(Subject::Crash(service)) || shows(Subject::Restart(service));
+            let has_restarted =
+                shows(facts, Subject::Crash(service)) || shows(facts, Subject::Restart(service));
             (*by == ClearedBy::Nobody && has_restarted).then_some(Symptom::ForgottenLease)
         }
         Some(_) => None,

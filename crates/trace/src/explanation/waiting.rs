@@ -66,7 +66,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
 }
 
 /// That waiters keep sharing the servers among them, so that none gets a quorum.
-pub(super) fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
+fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     let (Witness::StuckLock(stuck) | Witness::NoWorkDone(stuck)) = witness else {
         return None;
     };
