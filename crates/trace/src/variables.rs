@@ -89,6 +89,19 @@ pub(super) fn has_acted(now: &Frame, thread: ThreadId) -> bool {
     thread.running && thread.acted
 }
 
+/// Whether a thread of a client stands at a call to a service.
+pub(crate) fn is_calling(
+    program: &Program,
+    now: &Frame,
+    client: ClientId,
+    service: ServiceId,
+) -> bool {
+    let mut threads = program.clients[usize::from(client)].threads.clone();
+    threads.any(|thread| {
+        matches!(line(program, now, thread), Some(Instruction::Call(call)) if call.service == service)
+    })
+}
+
 /// The remaining ticks of a pause; `Some(None)` if it is unbounded.
 pub(super) fn pause_left(program: &Program, now: &Frame, thread: ThreadId) -> Option<Option<u64>> {
     let left = now.node.state.pause_of(program, thread)?;

@@ -71,8 +71,8 @@ pub(super) fn late_storage(context: &Context<'_>, party: &Party) -> Option<Fact>
     let store = library_work::storage(program)?;
     let waits = |position: &usize| {
         let now = trace.before(*position);
-        let calls_store = |thread| matches!(variables::line(program, now, thread), Some(Instruction::Call(call)) if call.service == store);
-        !now.is_paused(program, party.client) && context.threads(party.client).any(calls_store)
+        !now.is_paused(program, party.client)
+            && variables::is_calling(program, now, party.client, store)
     };
     let waiting = (0..context.slice.length).filter(waits);
     let length = waiting

@@ -94,8 +94,7 @@ impl Outline<'_> {
             return None;
         }
         let line = |thread: ThreadId| variables::line(program, now, thread);
-        let calls_store = |thread| matches!(line(thread), Some(Instruction::Call(call)) if call.service == self.store);
-        if known.threads.clone().any(calls_store) {
+        if variables::is_calling(program, now, client, self.store) {
             return Some(Reason::AwaitsStorage);
         }
         let is_own = |request: &&Tracked| {
