@@ -8,7 +8,7 @@ use fencepost::report::catalogue as report;
 use fencepost_loader::{ModelFile, VariantKind};
 
 use super::catalogue_claims::{rows, text};
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{fencepost, run, stderr, stdout};
 
 const MODELS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/models");
 
@@ -50,6 +50,44 @@ fn a_system_page_starts_with_causes_and_fixes_and_reads_as_plain_text() {
         for line in page.lines().filter(|it| !it.contains("`fencepost ")) {
             assert!(line.chars().count() <= 120, "{line}");
         }
+    }
+}
+
+/// `storage.rs` verifies `passing_rules`, which `lease` lacks.
+#[test]
+#[ignore = "slow"]
+fn the_rules_of_the_front_page_pass_with_every_lock() {
+    let page = fs::read_to_string(format!("{MODELS}/README.md")).unwrap();
+    for (storage, rule) in [
+        ("sql", "cas"),
+        ("sql", "issued"),
+        ("s3", "if-match"),
+        ("api", "idempotency-key"),
+    ] {
+        assert!(page.contains(&format!("`{rule}`")), "{rule}");
+        for row in rows() {
+            let passing = row["passing_rules"].as_array();
+            assert!(passing.is_none_or(|rules| rules.contains(&rule.into())));
+        }
+        let output = run(&format!("check lease --storage {storage} --fencing {rule}"));
+        assert!(output.status.success(), "{}", stdout(&output));
+    }
+}
+
+#[test]
+fn a_page_lists_what_each_variant_violates() {
+    let page = fs::read_to_string(format!("{MODELS}/study-guide.md")).unwrap();
+    for (variant, violated) in [
+        ("unfenced", "belief-overlap, stale-overwrite, lost-update"),
+        ("fenced", "belief-overlap, lost-update"),
+        ("fenced-reads", "belief-overlap"),
+    ] {
+        let (_, rest) = page.split_once(&format!("- `{variant}`")).unwrap();
+        let (entry, _) = rest.split_once("\n- ").unwrap();
+        assert!(
+            entry.ends_with(&format!("**violated**: {violated}")),
+            "{entry}"
+        );
     }
 }
 

@@ -1,28 +1,30 @@
-//! The lists that compare the systems. Their text is in `models/comparison.json`, where every claim names the variant
+//! The claims that compare the systems. Their text is in `models/comparison.json`, where every claim names the variant
 //! that shows it. `tests/cli/catalogue_claims.rs` verifies the claims.
 
 use std::fmt::Write as _;
 
 use fencepost_catalogue::COMPARISON;
 use fencepost_document::wording::for_a_shell;
-use fencepost_loader::{ModelFile, Storage};
+use fencepost_loader::ModelFile;
 use serde::Deserialize;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
 
-const INTRODUCTION: &str = "## Choosing a lock\n\n\
-    Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
-    entry names another harm. Only the causes that a model includes are listed; its file's header says what it leaves out.\n\n\
-    A *tolerated* pause is the longest single pause of a client that loses no update, rounded down to 100 ms. Clocks \
-    are exact and requests instant, unless the entry says otherwise.\n\n\
-    Each entry names a variant, and the system's page has the command that checks it. Most variants have two clients; \
-    see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n";
+const FIXES: &str = "What fixes it";
 
 const STORAGES: &str = "## Your lock with your storage\n\n\
-    ```sh\nfencepost check LOCK --storage sql --fencing cas\n```\n\n\
-    These are the [rules](../docs/guides/storage.md) with which a check passes: the client as it \
-    ships, with one pause and its model's other faults. Every other rule fails, `off` included, \
-    or needs a token that the lock lacks.\n\n| Lock | `sql` | `s3` | `api` |\n|---|---|---|---|\n";
+    ```sh\nfencepost check redlock --storage sql --fencing cas\n```\n\n\
+    This passes, because a version column protects a row whatever the lock does. The \
+    [rules](../docs/guides/storage.md#storages-and-their-rules) `cas`, `issued`, `if-match` and `idempotency-key` \
+    pass with every lock that takes a storage. If your lock is missing below, use [`lease`](lease.md).\n";
+
+const CHOOSING: &str = "## Choosing a lock\n\n\
+    Without such a rule, a holder that pauses for too long can lose an update. The table has the longest single pause \
+    that is harmless, with exact clocks and instant requests unless stated. A system's page has the pauses for \
+    other settings, what else breaks the lock, and the commands that check each claim. Most claims are for two \
+    clients; see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n\n\
+    The last column says whether the lock's own token protects a row, with `--storage sql --fencing reads`.\n\n\
+    | Model | System | Tolerated pause | Token |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -84,7 +86,7 @@ struct Claim {
 }
 
 impl Row {
-    /// Its lists of claims, each with a heading and the sentence that introduces it on the system's page.
+    /// Its lists of claims, each with a heading and the sentence that introduces it.
     fn lists(&self) -> [(&str, &str, &[Claim]); 3] {
         [
             (
@@ -93,7 +95,7 @@ impl Row {
                 &self.breaks,
             ),
             (
-                "What fixes it",
+                FIXES,
                 "A fix is proved only for the faults and bounds of its variant, which the command prints.",
                 &self.fixes,
             ),
@@ -106,44 +108,46 @@ impl Row {
     }
 }
 
-pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error> {
-    let (mut table, mut text) = (wrapped(STORAGES, "", ""), wrapped(INTRODUCTION, "", ""));
+/// The first sections of the front page, and the models that their table leaves out.
+pub(super) fn section<'a>(
+    systems: &[&'a ModelFile],
+) -> Result<(String, Vec<&'a ModelFile>), serde_json::Error> {
+    let mut text = wrapped(STORAGES, "", "") + "\n" + &wrapped(CHOOSING, "", "");
+    let mut others = systems.to_vec();
     for row in serde_json::from_str::<Vec<Row>>(COMPARISON)? {
-        let Some(model) = models.iter().find(|it| it.name == row.model) else {
+        let Some(position) = others.iter().position(|model| model.name == row.model) else {
             continue;
         };
-        if let Some(passing) = &row.passing_rules {
-            let cells = Storage::ALL.map(|storage| {
-                let own = passing
-                    .iter()
-                    .filter(|rule| storage.rules().contains(&rule.as_str()));
-                Vec::from_iter(own.map(String::as_str)).join(", ")
-            });
-            let _ = writeln!(
-                table,
-                "| [{0}]({0}.md) | {1} |",
-                row.model,
-                cells.join(" | ")
-            );
-        }
-        let _ = write!(text, "\n### [{}]({}.md)\n\n", row.system, row.model);
-        for (heading, _, claims) in row.lists() {
-            let _ = writeln!(text, "- {heading}:");
-            text.extend(claims.iter().map(|it| item(1, &entry(model, it).0)));
-        }
+        let model = others.remove(position);
+        let pause = row.pauses.first().map(|claim| entry(model, claim).0);
+        let token = match &row.passing_rules {
+            Some(rules) if rules.iter().any(|rule| rule == "reads") => "Yes",
+            Some(_) => "No",
+            None => "Takes no storage",
+        };
+        let _ = writeln!(
+            text,
+            "| [`{0}`]({0}.md) | {1} | {2} | {token} |",
+            row.model,
+            cell(&row.system),
+            cell(&pause.unwrap_or_default())
+        );
     }
-    Ok(table + "\n" + &text)
+    Ok((text, others))
 }
 
-/// The first sections of a system's page. Empty for a model that is not compared.
-pub(super) fn claims(model: &ModelFile) -> Result<String, serde_json::Error> {
+/// The first sections of a system's page, unless the model is not compared.
+pub(super) fn claims(model: &ModelFile) -> Result<Option<String>, serde_json::Error> {
     let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
     let mut text = String::new();
     let Some(row) = rows.iter().find(|it| it.model == model.name) else {
-        return Ok(text);
+        return Ok(None);
     };
     for (heading, introduction, claims) in row.lists() {
         let _ = write!(text, "## {heading}\n\n{introduction}\n\n");
+        if heading == FIXES && row.passing_rules.is_some() {
+            text += &version_column(model);
+        }
         for (claim, command) in claims.iter().map(|it| entry(model, it)) {
             let _ = writeln!(text, "{}  `{command}`", item(0, &(claim + ":")));
         }
@@ -158,7 +162,16 @@ pub(super) fn claims(model: &ModelFile) -> Result<String, serde_json::Error> {
         }
         text.push('\n');
     }
-    Ok(text)
+    Ok(Some(text))
+}
+
+/// The list item for the fix that works with every lock.
+pub(super) fn version_column(model: &ModelFile) -> String {
+    format!(
+        "- A version column in [your storage](../docs/guides/storage.md), whatever this lock does:\n  \
+         `fencepost check {} --storage sql --fencing cas`\n",
+        model.name
+    )
 }
 
 /// A system's inequality and what delay and drift break, or why it has no real durations.

@@ -3,8 +3,9 @@
 use std::fmt::Write as _;
 
 use fencepost_loader::{ModelFile, Variant, described, path_of};
+use indexmap::IndexMap;
 
-use super::cell::{item, line, paragraph, wrapped};
+use super::cell::{cell, item, line, paragraph, wrapped};
 use super::{comparison, overview, replayed};
 use crate::symbol_table::{self, legend, symbol};
 
@@ -21,7 +22,7 @@ const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\
 const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
 
 const LEGEND: &str = "\n## Reading the verdicts\n\n\
-    The tables have the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
+    These are the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
     executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
     variant. A property without an expectation is not checked, except that `leaked-lock` must then hold. \
     This command prints a counterexample:\n\n\
@@ -30,7 +31,14 @@ const LEGEND: &str = "\n## Reading the verdicts\n\n\
     | as-shipped | The system as released, with no option beyond what turns the lock on |\n\
     | configurable | The system as released, with other options or added application code |\n\
     | historical | An earlier release |\n\
-    | hypothetical | A repair or a defect that no release has |\n\n\
+    | hypothetical | A repair or a defect that no release has |\n";
+
+/// Explains the lists of `variant_list`, which the pages have in place of tables.
+const LIST_LEGEND: &str = "\nA variant lists only the properties that fail or stay unknown. \
+    `fencepost check MODEL --verbose` prints all verdicts.\n";
+
+/// Explains the lists of `overview`, which only the single document has.
+const OVERVIEW_LEGEND: &str = "\n\
     A system's results by fault summarise its as-shipped and configurable variants. Each line has the worst \
     verdict among the variants with the same faults and kind.\n\n\
     - *Prevented by* names one setting with which another variant proves the property, within that variant's bounds.\n";
@@ -49,6 +57,7 @@ pub fn markdown(models: &[ModelFile]) -> String {
         }
     }
     text.push_str(LEGEND);
+    text.push_str(OVERVIEW_LEGEND);
     text.push_str("\n## Verdicts\n");
     for model in models {
         let path = directory(model);
@@ -73,13 +82,12 @@ pub fn markdown(models: &[ModelFile]) -> String {
 /// # Errors
 /// If the built-in data of the comparison is malformed, which the tests exclude.
 pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::Error> {
-    let [(path, heading), others @ ..] = GROUPS;
+    let [(path, _), others @ ..] = GROUPS;
     let systems = group(models, path);
+    let (comparison, uncompared) = comparison::section(&systems)?;
     let mut front = format!(
-        "{GENERATED}# Model catalogue\n\n{}\n## {heading}\n\n\
-         Run a model with `fencepost check NAME`, or follow its link for all verdicts.\n\n{}\n## Other models\n\n",
-        comparison::section(models)?,
-        index(&systems, |name| format!("{name}.md"))
+        "{GENERATED}# Model catalogue\n\n{comparison}\n## Other models\n\n{}",
+        index(&uncompared, |name| format!("{name}.md"))
     );
     let mut pages = Vec::new();
     for model in systems {
@@ -93,41 +101,49 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
             group.len()
         );
         let mut text = format!(
-            "{GENERATED}# {heading}\n\n[How to read these tables](../README.md#reading-the-verdicts)\n\n{}",
+            "{GENERATED}# {heading}\n\n[How to read the verdicts](../README.md#reading-the-verdicts)\n\n{}",
             index(&group, anchor)
         );
         for model in group {
             let _ = write!(text, "\n## {}\n\n{}", model.name, introduction(model, ""));
-            text += &verdicts(model);
+            text += &variant_list(model);
         }
         pages.push((format!("{path}README.md"), text));
     }
-    pages.push(("README.md".to_string(), front + &wrapped(LEGEND, "", "")));
+    pages.push((
+        "README.md".to_string(),
+        front + &wrapped(LEGEND, "", "") + LIST_LEGEND,
+    ));
     Ok(pages)
 }
 
-fn with_storage(model: &ModelFile) -> String {
+/// The first sections for a lock that stands for no particular system. Empty if it takes no storage.
+fn general_lock(model: &ModelFile) -> String {
     if !fencepost_loader::takes_storage(model) {
         return String::new();
     }
-    let command = format!("fencepost check {} --storage sql", model.name);
-    format!(
-        "Check it with [your storage](../docs/guides/storage.md): `{command}`\n\n\
-         A [version column](README.md#your-lock-with-your-storage) in the storage\n\
-         protects the data whatever this lock does.\n\n"
-    )
+    let mut text = format!(
+        "## What fixes it\n\n{}\n## Your own settings\n\n| `--set` | Default | Meaning |\n|---|---|---|\n",
+        comparison::version_column(model)
+    );
+    for parameter in described(model, None, &[]) {
+        if !parameter.is_rule {
+            let (key, value, meaning) = (parameter.key, parameter.value, cell(&parameter.summary));
+            let _ = writeln!(text, "| `{key}` | {value} | {meaning} |");
+        }
+    }
+    text + "\n"
 }
 
 fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
     Ok(format!(
-        "{GENERATED}# {}\n\n{}{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
+        "{GENERATED}# {}\n\n{}{}{}## Variants\n\n{}\n{}\
          [How to read the verdicts](README.md#reading-the-verdicts)\n",
         model.name,
-        introduction(model, "") + &with_storage(model),
-        comparison::claims(model)?,
+        introduction(model, ""),
+        comparison::claims(model)?.unwrap_or_else(|| general_lock(model)),
         instructions(model),
-        overview::list(model),
-        verdicts(model),
+        variant_list(model),
         replayed::paragraphs(&model.name)
     ))
 }
@@ -189,11 +205,33 @@ fn verdicts(model: &ModelFile) -> String {
         symbol + " "
     });
     let legend = legend(&used, &[NO_EXPECTATION]);
-    format!("```text\n{table}{legend}\n```\n\n{}", descriptions(model))
+    format!(
+        "```text\n{table}{legend}\n```\n\n{}",
+        descriptions(model, |_| String::new())
+    )
 }
 
-/// Each variant's kind, summary and bounds. The bounds that all variants share are stated once.
-fn descriptions(model: &ModelFile) -> String {
+/// A description of each variant, followed by the verdicts that are neither a proof nor a reached goal.
+fn variant_list(model: &ModelFile) -> String {
+    descriptions(model, |variant| {
+        let mut by_verdict = IndexMap::<_, Vec<_>>::new();
+        for (property, verdict) in &variant.expectations {
+            if !verdict.word.starts_with("proved") && verdict.word != "reached" {
+                by_verdict
+                    .entry(verdict.word)
+                    .or_default()
+                    .push(property.name());
+            }
+        }
+        let items = by_verdict.iter();
+        items
+            .map(|(word, names)| item(1, &format!("**{word}**: {}", names.join(", "))))
+            .collect()
+    })
+}
+
+/// Each variant's kind, summary, bounds and `details`. The bounds that all variants share are stated once.
+fn descriptions(model: &ModelFile, details: impl Fn(&Variant) -> String) -> String {
     let bounds_of = |variant: &Variant| {
         let loaded = model.model(Some(&variant.name), &[]);
         loaded.map_or_else(|_| Vec::new(), |it| it.bounds())
@@ -217,6 +255,7 @@ fn descriptions(model: &ModelFile) -> String {
             let _ = write!(entry, ". Bounds: {}", own.join("; "));
         }
         text += &item(0, &entry);
+        text += &details(variant);
     }
     text
 }
