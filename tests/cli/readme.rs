@@ -1,4 +1,4 @@
-//! Checks the README's output and commands, and the manual's table of fencing rules.
+//! Checks the README's output and commands, and the manual's tables of checks and of fencing rules.
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -31,21 +31,42 @@ fn the_answer_for_a_storage_is_quoted_exactly() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn the_ways_in_exit_as_stated() {
+fn the_table_of_fences_has_the_verdicts_and_exit_codes() {
     let lines = manual::page("README.md").lines();
-    let rows = Vec::from_iter(lines.filter_map(|row| row.split_once("| `cargo run -- check ")));
-    assert_eq!(rows.len(), 2);
-    for (_, row) in rows {
-        let (arguments, claim) = row.split_once('`').unwrap();
-        let code = run(&format!("check {arguments}")).status.code().unwrap();
-        assert!(claim.contains(&format!("exits with {code} ")), "{row}");
+    let rows = Vec::from_iter(lines.filter(|line| line.starts_with("| `--fencing ")));
+    assert_eq!(rows.len(), 3);
+    for row in rows {
+        let cells = Vec::from_iter(
+            row.split('|')
+                .map(|cell| cell.trim_matches([' ', '`', '*'])),
+        );
+        let ["", option, _, grants, overwrites, updates, code, ""] = cells[..] else {
+            panic!("{row}");
+        };
+        let output = run(&format!("check {option} --format json"));
+        assert_eq!(output.status.code(), code.parse().ok(), "{row}");
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let properties = report["runs"][0]["properties"].as_array().unwrap();
+        for (name, claim) in [
+            ("grant-overlap", grants),
+            ("double-grant", grants),
+            ("stale-overwrite", overwrites),
+            ("lost-update", updates),
+        ] {
+            let property = properties.iter().find(|entry| entry["name"] == name);
+            let verdict = match claim {
+                "never" => "proved",
+                "possible" => "violated",
+                other => panic!("{other} in {row}"),
+            };
+            assert_eq!(property.expect(name)["verdict"], verdict, "{name}: {row}");
+        }
     }
 }
 
 const LOST: Option<&str> = Some("lost-update");
 
-/// For each suggested check: its exit code, the harm that the README claims, and its fix.
+/// For each suggested check: its exit code, the harm that the guide claims, and its fix.
 const CLAIMS: [(i32, Option<&str>, Option<&str>); 4] = [
     (1, LOST, Some("--fencing if-match")),
     (
@@ -60,7 +81,7 @@ const CLAIMS: [(i32, Option<&str>, Option<&str>); 4] = [
 #[test]
 #[ignore = "slow"]
 fn the_suggested_checks_run() {
-    let rows: Vec<_> = manual::page("README.md")
+    let rows: Vec<_> = manual::page("docs/guides/storage.md")
         .lines()
         .filter(|it| it.starts_with("| `check"))
         .collect();

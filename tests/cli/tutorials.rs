@@ -84,10 +84,12 @@ fn the_pages_without_servers_print_what_they_quote() {
     for (path, expected) in [
         ("guides/ci", &[0, 0, 1][..]),
         ("guides/data", &[1]),
-        ("guides/storage", &[1, 1, 0, 1, 0]),
+        ("guides/storage", &[1, 0, 1, 0, 1]),
+        ("guides/study", &[1]),
         ("guides/threads", &[1, 0, 0, 2]),
         ("reference/audit", &[1, 1, 3, 0]),
         ("reference/defects", &[0]),
+        ("reference/faults", &[1]),
         ("reference/properties", &[1]),
         ("start/proved", &[0]),
         ("start/start", &[1, 0, 0]),

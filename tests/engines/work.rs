@@ -258,7 +258,11 @@ fn the_readme_and_each_claim_for_any_number_of_clients_have_rows() {
         .filter(|path| path.ends_with(".md"))
         .flat_map(|path| commands(&path))
         .filter(|command| command.contains("--clients any"));
-    let (all, rows) = (Vec::from_iter(commands("README.md").chain(claims)), table());
+    let guide = manual::page("docs/guides/storage.md").lines();
+    let suggested = guide.filter_map(|line| line.strip_prefix("| `")?.split('`').next());
+    let suggested = suggested.filter(|command| command.starts_with("check "));
+    let all = Vec::from_iter(commands("README.md").chain(suggested).chain(claims));
+    let rows = table();
     assert!(all.len() >= 25, "{all:?}");
     for command in all {
         assert!(rows.iter().any(|row| row.command == command), "{command}");

@@ -49,7 +49,8 @@ fn manual() -> Vec<(PathBuf, String)> {
 }
 
 fn pages() -> Vec<(PathBuf, String)> {
-    [files(entries(""), "md"), manual()].concat()
+    let others = ["", ".github", "models"].map(|directory| files(entries(directory), "md"));
+    [others.concat(), manual()].concat()
 }
 
 /// The manual's code blocks with this info string.
