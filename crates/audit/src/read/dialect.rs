@@ -116,7 +116,9 @@ impl Dialect {
     }
 
     pub(super) fn is_op(&self, key: &str) -> bool {
-        self.fields(key).any(|it| it == OP)
+        // Every key of every line is asked, and few end like `op`.
+        let may_be_op = !self.aliases.is_empty() || key.ends_with(['p', 'P', '-', '_', ' ']);
+        may_be_op && self.fields(key).any(|it| it == OP)
     }
 
     pub(super) fn op(&self, word: &str) -> Option<Op> {

@@ -5,7 +5,7 @@ use super::dialect::Dialect;
 use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::listed::Listed;
-use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, START, TTL};
+use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, RESULT, START, TTL};
 use super::profile::import::Import;
 use super::profile::{self, Line, Profile};
 use super::unwrap::{self, Batch};
@@ -105,6 +105,13 @@ impl Events {
             && unwrap::flatten(&mut entries, dialect).map_err(|it| (line, it))?
             || is_in_batch;
         let may_import = dialect.profile.is_some() || !self.has_events && !dialect.has_own_events();
+        // Most lines of a library's log have no field of an event, and no error will list their names.
+        if may_import && flattens && self.import.has_lines() && !may_be_event(&entries, dialect) {
+            if !self.import_line(&entries, text, line, dialect)? {
+                self.other.add(line);
+            }
+            return Ok(());
+        }
         let copy = may_import.then(|| entries.clone());
         let fields = Fields::of(entries, flattens, dialect);
         let [has_op, has_client, has_start] =
@@ -125,21 +132,10 @@ impl Events {
                 )
             });
         }
-        // Text that is copied from a web page has no-break spaces.
-        let text = if may_import && !text.is_ascii() {
-            &text.replace('\u{a0}', " ")
-        } else {
-            text
-        };
-        if let Some(entries) = &copy {
-            let matches =
-                self.import
-                    .add(&Line::new(text, entries), line, &mut self.history, dialect);
-            // The import defers its errors, but this one must end the reading.
-            self.history.memory.require(0).map_err(|it| (line, it))?;
-            if matches {
-                return Ok(());
-            }
+        if let Some(entries) = &copy
+            && self.import_line(entries, text, line, dialect)?
+        {
+            return Ok(());
         }
         if has_op && has_start && !has_client && !dialect.has_own_events() {
             self.other.first_without_client.get_or_insert(line);
@@ -155,6 +151,29 @@ impl Events {
             None => fields.ignored.iter().for_each(|it| self.other.keys.add(it)),
         }
         Ok(())
+    }
+
+    /// Returns whether a rule of the profile fits the line.
+    fn import_line(
+        &mut self,
+        entries: &Entries<'_>,
+        text: &str,
+        line: u32,
+        dialect: &Dialect,
+    ) -> Result<bool, BadLine> {
+        // Text that is copied from a web page has no-break spaces.
+        let text = if text.is_ascii() {
+            text
+        } else {
+            &text.replace('\u{a0}', " ")
+        };
+        let history = &mut self.history;
+        let matches = self
+            .import
+            .add(&Line::new(text, entries), line, history, dialect);
+        // The import defers its errors, but this one must end the reading.
+        history.memory.require(0).map_err(|why| (line, why))?;
+        Ok(matches)
     }
 
     fn add_event(
@@ -336,6 +355,18 @@ None => {}
         history.warnings.extend(warnings);
         history
     }
+}
+
+/// Whether a line has an `op` at any depth, or a `result`. No other line is taken for an event.
+fn may_be_event(entries: &Entries<'_>, dialect: &Dialect) -> bool {
+    entries.0.iter().any(|(path, _)| {
+        dialect
+            .fields(path)
+            .any(|field| matches!(field, OP | RESULT))
+            || path
+                .rsplit_once('.')
+                .is_some_and(|(_, key)| dialect.is_op(key))
+    })
 }
 
 /// Advice for a line that `--map` has failed on.

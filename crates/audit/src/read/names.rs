@@ -55,9 +55,12 @@ pub(super) const TIMES: [&str; 8] = [
 
 /// Whether the last part of a path is one of the names, as `a.@Message` is `message`.
 pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
-    let key = path.rsplit('.').next().unwrap_or(path);
+    // Paths are short, and this is much faster for them than `rsplit`.
+    let dot = path.bytes().rposition(|byte| byte == b'.');
+    let key = &path[dot.map_or(0, |dot| dot + 1)..];
     let bare = key.trim_start_matches(['@', '_']);
+    let has_mark = bare.len() < key.len();
     names
         .iter()
-        .any(|name| name.eq_ignore_ascii_case(bare) || *name == key)
+        .any(|name| name.eq_ignore_ascii_case(bare) || has_mark && *name == key)
 }

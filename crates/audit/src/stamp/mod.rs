@@ -79,8 +79,10 @@ pub(crate) fn in_text(
 ) -> impl Iterator<Item = (Range<usize>, Reading)> {
     let mut end = 0;
     std::iter::from_fn(move || {
-        // This is faster than a search that fails.
-        text[end..].find(':')?;
+        // Looking for the colons of `:00:` is faster than a search that fails.
+        let rest = &text[end..];
+        rest.match_indices(':')
+            .find(|(at, _)| rest.as_bytes().get(at + 3) == Some(&b':'))?;
         let found = STAMP.find_at(text, end)?;
         let before = &text[end..found.start()];
         let (day, clock) = split(found.as_str());
