@@ -53,6 +53,14 @@ fn periods(audit: &Audit, terms: &[Term]) -> Vec<Period> {
     let mut held = Vec::new();
     for term in terms {
         let client = printable(&audit.history.event(term.event).client);
+        if term.is_only_possible {
+            held.push(Period {
+                from: term.possibly_from,
+                until: term.possibly_until,
+                holder: format!("possibly {client}"),
+            });
+            continue;
+        }
         let remark = if term.has_end { "" } else { " (no end logged)" };
         held.push(Period {
             from: term.from,

@@ -62,8 +62,21 @@ pub(crate) struct Extent {
     pub(crate) wait: Option<Wait>,
     /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
     pub(crate) is_acquired_again: bool,
-    /// Whether only a `drop` hints at the hold.
+    /// Whether no line shows the hold at a certain time.
     pub(crate) is_only_possible: bool,
+    /// Whether that is because the log does not show the role of its process.
+    pub(crate) has_unknown_role: bool,
+    /// Whether `until` is a line that was written after the end.
+    pub(crate) has_late_end: bool,
+    /// Why `until` is only the latest time that an announced release can mean.
+    pub(crate) release_lacks: Option<Lacks>,
+}
+
+/// What a line's own time lacks, so that it cannot be compared with a time in its message.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Lacks {
+    Zone,
+    Date,
 }
 
 /// The line that limits an [`Extent`].
@@ -294,6 +307,40 @@ impl History {
     pub(crate) fn push_copy(&mut self, original: usize, copy: Record) -> usize {
         self.begin_file(&self.place(original).file.unwrap_or_default());
         self.records.push(copy);
+        self.len() - 1
+    }
+
+    /// Adds a `hold` for a line that is no event, and returns its index. It is on the host of the first event.
+    pub(crate) fn push_hold(
+        &mut self,
+        client: Name,
+        lock: Option<Name>,
+        time: Nanos,
+        file: &str,
+        line: u32,
+    ) -> usize {
+        self.begin_file(file);
+        self.records.push(Record {
+            op: Op::Hold,
+            result: Outcome::Ok,
+            client,
+            host: self.records.first().and_then(|first| first.host),
+            lock,
+            data: None,
+            version: None,
+            based_on: None,
+            owner: None,
+            start: time,
+            end: time,
+            begins: Begins::Nothing,
+            has_end: true,
+            ttl: 0,
+            token: 0,
+            has_token: false,
+            seq: 0,
+            has_seq: false,
+            line,
+        });
         self.len() - 1
     }
 

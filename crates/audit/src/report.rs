@@ -94,6 +94,8 @@ pub struct Term {
     pub possibly_until: Nanos,
     /// Whether its end is logged.
     pub has_end: bool,
+    /// Whether it has no certain extent. `from` and `until` are then the time of the line that hints at it.
+    pub is_only_possible: bool,
 }
 
 /// The result of an audit.

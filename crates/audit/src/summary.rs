@@ -51,6 +51,7 @@ impl Summary {
         let bounds = history
             .extents
             .values()
+            .filter(|extent| extent.release_lacks.is_none())
             .flat_map(|it| it.from.iter().chain(&it.until))
             .map(|it| it.time);
         let start = history

@@ -143,6 +143,12 @@ impl<'a> Timeline<'a> {
         &self.history.records[id as usize]
     }
 
+    /// Whether the event stands for a process that may be a holder, although no line shows that.
+    pub(super) fn has_unknown_role(&self, id: Id) -> bool {
+        let extent = self.history.extents.get(&(id as usize));
+        extent.is_some_and(|extent| extent.has_unknown_role)
+    }
+
     pub(super) fn client(&self, id: Id) -> &'a str {
         self.history.text(self.client_name(id))
     }

@@ -50,7 +50,14 @@ impl Span {
         self.last.is_some_and(|it| match timeline.record(it).op {
             Op::Drop | Op::Lost => true,
             op => op == Op::Release && !timeline.history.logs_only_holds,
-        })
+        }) || self
+            .extent(timeline)
+            .is_some_and(|extent| extent.has_late_end)
+    }
+
+    pub(super) fn is_only_possible(&self, timeline: &Timeline<'_>) -> bool {
+        self.extent(timeline)
+            .is_some_and(|extent| extent.is_only_possible)
     }
 
     pub(super) fn extent<'a>(&self, timeline: &Timeline<'a>) -> Option<&'a Extent> {
@@ -245,6 +252,11 @@ impl Client<'_, '_> {
             Begins::NewHold => {
                 self.abandon_belief();
                 self.hold(id);
+            }
+            // A process without a known role may have no grant.
+            Begins::EarlierHold if self.timeline.has_unknown_role(id) => {
+                self.begin_belief(id);
+                return self.lock.beliefs.extend(self.belief.take());
             }
             Begins::EarlierHold => {
                 self.found.unmatched(Unmatched::EarlierHold, id);

@@ -139,6 +139,7 @@ fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {
         possibly_from: possible.from.min(belief.until).time,
         possibly_until: possible.until.time.saturating_add(lease.unwrap_or(0)),
         has_end: belief.has_end(timeline),
+        is_only_possible: belief.is_only_possible(timeline),
     }
 }
 

@@ -7,7 +7,7 @@ use super::collector::{Collector, Evidence};
 use super::lease::Lease;
 use super::lock::{Lock, Span};
 use crate::event::Op;
-use crate::history::{Begins, Id, Name};
+use crate::history::{Begins, Id, Lacks, Name};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::{FOREVER, Nanos, show};
@@ -138,11 +138,7 @@ pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>
 
 fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
     let (timeline, property) = (found.timeline, Property::BeliefOverlap);
-    let is_doubtful = |span: &mut Span| {
-        span.extent(timeline)
-            .is_some_and(|extent| extent.is_only_possible)
-    };
-    let doubtful = Vec::from_iter(spans.extract_if(.., is_doubtful));
+    let doubtful = Vec::from_iter(spans.extract_if(.., |span| span.is_only_possible(timeline)));
     find(
         &mut spans,
         property,
@@ -196,10 +192,14 @@ fn shared_names(spans: &[Span], found: &mut Collector<'_>) {
 fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<Evidence> {
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
     if timeline.record(new.first).begins == Begins::EarlierHold && !old.has_end(timeline) {
-        return Some(Evidence {
-            message: format!(
+        let message = match missing_role(timeline, new).or_else(|| missing_role(timeline, old)) {
+            Some(reason) => format!("{first} and {second} may both act as holder. {reason}"),
+            None => format!(
                 "{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"
             ),
+        };
+        return Some(Evidence {
+            message,
             events: [old.first].into_iter().chain(new.last).collect(),
             skew: None,
         });
@@ -208,6 +208,13 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
     let extent = old.extent(timeline).filter(|_| is_one_client)?;
     let until = extent.until.as_ref();
     let may_still_run = until.is_some_and(|it| it.time >= new.from.time);
+    if may_still_run && let Some(reason) = unplaced_release(timeline, old) {
+        return Some(Evidence {
+            message: format!("{first} may get the lock again before its release. {reason}"),
+            events: [old.first].into_iter().chain(old.last).collect(),
+            skew: None,
+        });
+    }
     let reason = if may_still_run && !timeline.history.is_election {
         "may run two tasks at once: it starts one, and logs no end of the one before"
     } else if extent.is_acquired_again {
@@ -221,6 +228,27 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
         events: vec![old.first],
         skew: None,
     })
+}
+
+/// Why a process may be a holder although no line shows that, with the way out.
+fn missing_role(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
+    let client = timeline.client(hold.first);
+    timeline.has_unknown_role(hold.first).then(|| {
+        format!("The log does not show whether {client} holds the lock; add its earlier lines")
+    })
+}
+
+/// Why the end of a hold is not known although a line announces it, with the way out.
+fn unplaced_release(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
+    let extent = hold.extent(timeline)?;
+    let advice = match extent.release_lacks? {
+        Lacks::Zone => "zone. Give that of the hosts with `--time-zone=ZONE`",
+        Lacks::Date => "date. Export the log with dates",
+    };
+    Some(format!(
+        "The release that {} announces cannot be placed, because the line's own time has no {advice}",
+        extent.until.as_ref()?.place
+    ))
 }
 
 /// How to state that the lines which extend a hold are from a new process.
@@ -307,7 +335,8 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
     let (from, until) = (old.from.max(new.from), old.until.min(new.until));
     let mut message = format!("{first} and {second} may both act as holder");
-    if from.time < until.time {
+    let unplaced = unplaced_release(timeline, old);
+    if from.time < until.time && unplaced.is_none() {
         message += &format!(" for {}", show(until.since(from)));
     }
     message.extend(
@@ -315,7 +344,9 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             .calendar_time(from.time)
             .map(|it| format!(", from {it}")),
     );
-    if let Some(bound) = old.extent(timeline).and_then(|it| it.until.as_ref()) {
+    if let Some(reason) = unplaced.or_else(|| missing_role(timeline, old)) {
+        message += &format!(". {reason}");
+    } else if let Some(bound) = old.extent(timeline).and_then(|it| it.until.as_ref()) {
         let reason = match old.has_end(timeline) {
             true => "may still be stepping down",
             false => "logs no end of its hold, and is still running",
@@ -323,7 +354,9 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
         message += &format!(". {first} {reason} at {}", bound.place);
         message += restart_advice(timeline, old);
     }
-    if let Some(bound) = new.extent(timeline).and_then(|it| it.from.as_ref()) {
+    if let Some(reason) = missing_role(timeline, new) {
+        message += &format!(". {reason}");
+    } else if let Some(bound) = new.extent(timeline).and_then(|it| it.from.as_ref()) {
         message += &format!(
             ". {second} logs no start of its hold, which may reach back to {}",
             bound.place

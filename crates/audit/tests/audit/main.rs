@@ -4,9 +4,11 @@
 
 mod collectors;
 mod elections;
+mod ends;
 mod formats;
 mod jepsen;
 mod leases;
+mod mid_term;
 mod profiles;
 mod random;
 mod reading;

@@ -42,6 +42,18 @@ pub(crate) fn files_with(profile: Option<&Profile>, files: &[(&str, &str)]) -> H
     reader.finish()
 }
 
+/// The files `NAME-a.log` and `NAME-b.log` of `tests/logs`.
+pub(crate) fn samples(name: &str, zone: Option<&str>) -> History {
+    let mut dialect = Dialect::default();
+    dialect.zone = zone.map(|zone| zone.parse().unwrap());
+    let mut reader = Reader::with_dialect(None, dialect);
+    for file in [format!("{name}-a.log"), format!("{name}-b.log")] {
+        let text = std::fs::read(format!("tests/logs/{file}")).unwrap();
+        reader.read(&file, &text[..]).unwrap();
+    }
+    reader.finish()
+}
+
 pub(crate) fn two_logs(layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
     let [a, b] =
         [a, b].map(|log| String::from_iter(log.iter().map(|it| layout(it.0, it.1) + "\n")));
@@ -353,7 +365,12 @@ fn shedlock_keeps_its_lock_until_the_announced_release() {
     let locked = "Locked 'job', lock will be held at most until 2026-03-04T09:00:50Z";
     let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:00:10.000900Z";
     let last = "Task finished, lock 'job' released";
-    for (zone, date) in [("+01:00", "2026-03-04T"), ("", "2026-03-04T"), ("", "")] {
+    for (zone, date) in [
+        ("+01:00", "2026-03-04T"),
+        ("+01:00", ""),
+        ("", "2026-03-04T"),
+        ("", ""),
+    ] {
         let log = |lines: [(u8, &str); 2]| {
             let text = lines.map(|(second, line)| spring(second, line)).join("\n");
             text.replace("+01:00", zone)
@@ -365,51 +382,8 @@ fn shedlock_keeps_its_lock_until_the_announced_release() {
                 log([(second, locked), (13, last)]),
             );
             let logs = files(&[("a", &first), ("b", &next)]);
+            let expected = if zone.is_empty() { Possible } else { expected };
             assert_eq!(verdict(&logs), expected, "{first}\n{next}");
-        }
-    }
-}
-
-#[test]
-fn a_log_without_a_zone_shows_a_long_minimum_in_each_zone() {
-    let locked = "Locked 'job', lock will be held at most until";
-    let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:30:00Z";
-    for hour in [4, 9, 10] {
-        let line = |minute: u8, second: u8, text: &str| {
-            let time = format!("T{hour:02}:{minute:02}:");
-            spring(second, text)
-                .replace("+01:00", "")
-                .replacen("T10:00:", &time, 1)
-                + "\n"
-        };
-        let first = line(0, 0, locked) + &line(0, 1, finished);
-        for (minute, expected) in [(20, Violated), (31, NotSeen)] {
-            let next =
-                line(minute, 0, locked) + &line(minute, 2, "Task finished, lock 'job' released");
-            assert_eq!(
-                verdict(&files(&[("a", &first), ("b", &next)])),
-                expected,
-                "{first}{next}"
-            );
-        }
-    }
-}
-
-#[test]
-fn a_log_without_a_zone_can_be_from_a_zone_at_a_quarter_hour() {
-    let locked = "Locked 'job', lock will be held at most until";
-    let finished = "Task finished, lock 'job' will be released at 2026-03-04T09:00:10Z";
-    // Nepal, and the Chatham Islands in winter and in summer.
-    for minute in ["T14:45:", "T21:45:", "T22:45:"] {
-        let line = |second: u8, text: &str| {
-            let line = spring(second, text).replace("+01:00", "");
-            line.replacen("T10:00:", minute, 1) + "\n"
-        };
-        let first = line(0, locked) + &line(1, finished);
-        for (second, expected) in [(5, Violated), (12, NotSeen)] {
-            let next = line(second, locked) + &line(13, "Task finished, lock 'job' released");
-            let logs = files(&[("a", &first), ("b", &next)]);
-            assert_eq!(verdict(&logs), expected, "{first}{next}");
         }
     }
 }

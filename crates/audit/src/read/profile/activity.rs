@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::Meaning;
 use super::calendar::{nearest, zone_of};
 use super::log::{Activity, Log, Mark, Stamps};
 use crate::date::Missing;
@@ -90,6 +91,7 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
             pid: mark.pid,
             line: record.line,
             shows: mark.shows,
+            is_skipped: mark.meaning == Meaning::Skip,
         });
         references[mark.log] = history.calendar.map(|calendar| Reference {
             time: record.start,
@@ -124,6 +126,7 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
             pid,
             line,
             shows,
+            is_skipped,
         } in std::mem::take(&mut log.other_lines)
         {
             match reference.and_then(|reference| reference.time_of(time)) {
@@ -132,6 +135,7 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
                     pid,
                     line,
                     shows,
+                    is_skipped,
                 }),
                 None => log.untimed_lines.push(line),
             }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::Match;
 use super::calendar::DAY;
-use super::log::Mark;
+use super::log::{Log, Mark};
 use super::times::{clear_part, of_field, since_1970};
 use crate::history::History;
 use crate::stamp::{self, Stamp};
@@ -67,16 +67,16 @@ pub(super) fn lead(found: &Match<'_>, used: Stamp, zone: Option<Zone>) -> Option
     leads.max()
 }
 
-pub(super) fn report(history: &mut History, marks: &[Mark]) {
-    let mut logs: BTreeMap<usize, Vec<&Mark>> = BTreeMap::new();
-    for mark in marks {
-        logs.entry(mark.log).or_default().push(mark);
+pub(super) fn report(history: &mut History, marks: &[Mark], logs: &[Log]) {
+    let mut by_log: BTreeMap<usize, Vec<&Mark>> = BTreeMap::new();
+    for mark in marks.iter().filter(|mark| !logs[mark.log].lacks_lead) {
+        by_log.entry(mark.log).or_default().push(mark);
     }
-    let doubtful = logs.values().filter(|events| has_own_times(events));
+    let doubtful = by_log.values().filter(|events| has_own_times(events));
     // Within a second, one time may be a rounded copy of the other.
     let late = doubtful.flatten().filter(|mark| mark.lead >= Some(SECOND));
     let late = Vec::from_iter(late.map(|mark| mark.record));
-    if late.is_empty() && marks.iter().any(|mark| mark.has_unread_number) {
+    if late.is_empty() && logs.iter().any(|log| log.has_unread_number) {
         history.assume("no number in a line's message, or in another field, is the event's time");
     }
     history.warn(
@@ -87,9 +87,8 @@ pub(super) fn report(history: &mut History, marks: &[Mark]) {
     );
 }
 
-/// Whether every event has an earlier time, and that is no constant, such as the process's start.
+/// Whether the earlier time of the events is no constant, such as the process's start.
 fn has_own_times(events: &[&Mark]) -> bool {
     let time = |mark: &Mark| mark.stamp?.local.checked_sub(mark.lead?);
-    let varies = || events.iter().any(|mark| time(mark) != time(events[0]));
-    events.iter().all(|mark| mark.lead.is_some()) && (events.len() == 1 || varies())
+    events.len() == 1 || events.iter().any(|mark| time(mark) != time(events[0]))
 }

@@ -187,6 +187,7 @@ impl Import {
             pid,
             line: number,
             shows,
+            is_skipped: has_rule,
         }) {
             history.memory.charge(3 * size_of::<Activity<Stamps>>())?;
         }
@@ -241,7 +242,7 @@ impl Import {
         }
         let (log, pid) = self.origin(found.line, found.prefix, history, dialect)?;
         self.logs[log].has_matches = true;
-        let (mut fields, meaning) = (fields(profile, found, dialect)?, found.rule.meaning);
+        let (mut fields, mut meaning) = (fields(profile, found, dialect)?, found.rule.meaning);
         let has_client = fields.values[CLIENT].is_present();
         let op = match meaning {
             Meaning::Skip if !has_client => {
@@ -263,7 +264,9 @@ impl Import {
         let first = times.leading().find_map(clear_part);
         self.file.prefix_words = self.file.prefix_words.max(times.prefix_words);
         let doubt = times.doubt().filter(|_| !start.is_present());
-        let has_unread_number = !start.is_present() && earlier::has_unread_number(found);
+        if !self.logs[log].has_unread_number && !start.is_present() {
+            self.logs[log].has_unread_number = earlier::has_unread_number(found);
+        }
         let may_be_collectors = !start.is_present() && !times.has_loggers_time();
         let (start, stamp) = match start.is_present() {
             true => self.given_time(&start.text(), found, line, history, dialect)?,
@@ -309,22 +312,29 @@ impl Import {
             ttl => StoredTtl::Replaced(history.ttl_unit().duration(&ttl.text()).ok()),
         };
         history.has_plain_ttl |= fields.is_plain_number(TTL);
-        let event = Event {
+        let mut event = Event {
             start,
             end: Some(end),
             ..fields.event(history.unit, dialect)?
         };
+        // A refused renewal has no effect on the lock, so it only shows a role.
+        if (event.op, event.result) == (Op::Renew, Outcome::Refused)
+            && profile.0.kind.is_some()
+            && !profile.0.is_server
+            && profile.0.has_holds()
+            && !profile.0.has_rule(Meaning::Event(Op::Acquire))
+        {
+            (event.op, meaning) = (Op::Hold, Meaning::Renewing);
+        }
         history.push(&event, line)?;
         let expiry = found.captures.as_ref().and_then(|it| it.name(EXPIRY));
-        let expiry = expiry.and_then(|it| {
-            times::of_value(it.as_str(), found, dialect.zone)?
-                .ok()?
-                .absolute()
-        });
+        let expiry =
+            expiry.and_then(|group| times::of_value(group.as_str(), found, dialect.zone)?.ok());
         let sign = (meaning == Meaning::Skip).then(|| self.sign(found.line));
         let lead = stamp
-            .filter(|_| may_be_collectors)
+            .filter(|_| may_be_collectors && !self.logs[log].lacks_lead)
             .and_then(|used| earlier::lead(found, used, dialect.zone));
+        self.logs[log].lacks_lead |= lead.is_none();
         self.marks.push(Mark {
             record: history.len() - 1,
             log,
@@ -332,7 +342,6 @@ impl Import {
             has_client,
             doubt,
             lead,
-            has_unread_number,
             stamp,
             zone: self.logs[log].zone,
             pid,
@@ -472,12 +481,8 @@ impl Import {
             "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`, or name \
              their field with `--map start=NAME`",
         );
-        earlier::report(history, &self.marks);
+        earlier::report(history, &self.marks, &self.logs);
         calendar::complete(history, &self.marks, &self.logs);
-        let has_holds = profile
-            .rules
-            .iter()
-            .any(|it| matches!(it.meaning, Meaning::NewHold | Meaning::Event(Op::Hold)));
         if profile.is_server {
             grants::follow(history, &mut self.marks);
         } else {
@@ -486,7 +491,7 @@ impl Import {
             }
             activity::complete(history, &self.marks, &mut self.logs);
             let clients = processes::name(history, &self.marks, &self.logs, has_kind);
-            if has_holds {
+            if profile.has_holds() {
                 holds::follow(history, &mut self.marks, &profile, &self.logs, &clients);
             }
         }

@@ -1,25 +1,37 @@
 //! A line can end a hold at a later time that it states, as in "will be released at".
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use super::Meaning;
 use super::calendar::{self, DAY};
 use super::log::{Log, Mark};
 use crate::date::Missing;
 use crate::event::Op;
-use crate::history::History;
+use crate::history::{History, Lacks};
+use crate::stamp::Stamp;
 use crate::time::{MINUTE, Nanos, SECOND};
+use crate::zone::Offset;
 
-/// The minutes by which some zones are ahead of UTC. All others differ from it by whole hours.
-const ODD_ZONES: [Nanos; 13] = [
-    -570, -210, -150, 210, 270, 330, 345, 390, 525, 570, 630, 765, 825,
-];
-/// A line can be logged this long after the time that it announces.
-const LONGEST_LAG: Nanos = SECOND / 100;
+/// How far a zone can be behind UTC, and ahead of it.
+const MOST_BEHIND: Nanos = 12 * 60 * MINUTE;
+const MOST_AHEAD: Nanos = 14 * 60 * MINUTE;
 
-/// Moves each `drop` with an expiry to that time.
-pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
-    let mut unit = None;
+/// An announced release that cannot be placed on the clock of its log.
+#[derive(Clone, Copy)]
+pub(super) struct Unplaced {
+    pub(super) latest: Nanos,
+    pub(super) lacks: Lacks,
+}
+
+/// Moves each `drop` with an expiry to the earliest time that it can mean. Returns those that can mean a later one, by
+/// their records.
+pub(super) fn apply(
+    history: &mut History,
+    marks: &[Mark],
+    logs: &[Log],
+) -> BTreeMap<usize, Unplaced> {
+    let (mut unit, mut unplaced) = (None, BTreeMap::new());
     let drops = marks
         .iter()
         .filter(|mark| mark.meaning == Meaning::Event(Op::Drop));
@@ -27,37 +39,60 @@ pub(super) fn apply(history: &mut History, marks: &[Mark], logs: &[Log]) {
         let Some(expiry) = mark.expiry else {
             continue;
         };
-        let logged = history.records[mark.record].start;
-        let mut rest = expiry.saturating_sub(logged);
-        let has_zone = calendar::zone_of(mark, &logs[mark.log]).is_some();
-        if !has_zone
-            || mark
-                .stamp
-                .is_none_or(|stamp| stamp.missing != Missing::Nothing)
-        {
-            // Only the shortest wait that fits some date and zone is certain.
-            let difference = rest;
-            let in_zone = |minutes: Nanos| {
-                let wait = difference.saturating_add(minutes * MINUTE + LONGEST_LAG);
-                wait.rem_euclid(DAY) - LONGEST_LAG
-            };
-            let zones = (0..24)
-                .map(|hour| 60 * hour)
-                .chain(ODD_ZONES)
-                .filter(|_| !has_zone);
-            rest = zones.map(in_zone).fold(in_zone(0), Nanos::min);
-            history.assume(if has_zone {
-                "an announced release follows within a day"
-            } else {
-                "an announced release follows as soon as any time zone allows, which is within an \
-                 hour (or give `--time-zone`)"
-            });
-        }
+        let (wait, lacks) = wait(history, mark, expiry, &logs[mark.log]);
         let unit = *unit.get_or_insert_with(|| coarsest_unit(history, marks));
         let record = &mut history.records[mark.record];
-        let end = logged.saturating_add(rest);
-        record.start = logged.max(end - end.rem_euclid(unit));
-        record.end = record.end.max(record.start);
+        let logged = record.start;
+        let [earliest, latest] = [wait.start(), wait.end()].map(|wait| {
+            let end = logged.saturating_add(*wait);
+            logged.max(end.saturating_sub(end.rem_euclid(unit)))
+        });
+        (record.start, record.end) = (earliest, record.end.max(earliest));
+        if let Some(lacks) = lacks.filter(|_| earliest < latest) {
+            unplaced.insert(mark.record, Unplaced { latest, lacks });
+        }
+    }
+    unplaced
+}
+
+/// The time from a line to the release that it announces, and why that is not exact.
+fn wait(
+    history: &mut History,
+    mark: &Mark,
+    expiry: Stamp,
+    log: &Log,
+) -> (RangeInclusive<Nanos>, Option<Lacks>) {
+    let Some(stamp) = mark.stamp else {
+        return (0..=Nanos::MAX, Some(Lacks::Date));
+    };
+    let zone = calendar::zone_of(mark, log);
+    let (coarse, fine, sign) = if stamp.missing >= expiry.missing {
+        (stamp, expiry, 1)
+    } else {
+        (expiry, stamp, -1)
+    };
+    let dated = coarse.after(coarse.periods_to(fine.local));
+    let difference = sign * fine.local.saturating_sub(dated);
+    let local = expiry.local.saturating_sub(difference);
+    let offset_at = |local| zone.map(|zone| zone.offsets_of(local)[0].nanos());
+    // An expiry without a zone is in that of its line.
+    let stated = expiry.zone.map(Offset::nanos);
+    let (least, most) = match (offset_at(local), stated.or(offset_at(expiry.local))) {
+        (None, Some(other)) => (-MOST_BEHIND - other, MOST_AHEAD - other),
+        (Some(own), Some(other)) => (own - other, own - other),
+        (_, None) => (0, 0),
+    };
+    let wait = difference.saturating_add(least)..=difference.saturating_add(most);
+    let lacks = (least < most).then_some(Lacks::Zone);
+    if coarse.missing != Missing::Date {
+        return (wait, lacks);
+    }
+    history.assume("an announced release follows within a day");
+    match wait.start().rem_euclid(DAY) {
+        _ if lacks.is_some() => (0..=DAY, lacks),
+        // The line may as well have been written just after the release.
+        wait if wait > DAY - MINUTE => (0..=wait, Some(Lacks::Date)),
+        wait => (wait..=wait, None),
     }
 }
 

@@ -20,7 +20,6 @@ pub(super) struct Mark {
     pub(super) doubt: Option<Doubt>,
     /// See [`super::earlier::lead`].
     pub(super) lead: Option<Nanos>,
-    pub(super) has_unread_number: bool,
     /// Its start, unless that is a plain number.
     pub(super) stamp: Option<Stamp>,
     /// The zone that follows from the collector's time of this line, or else of an earlier one.
@@ -28,8 +27,8 @@ pub(super) struct Mark {
     pub(super) pid: Option<u32>,
     pub(super) shows: Shows,
     pub(super) ttl: StoredTtl,
-    /// When its lease expires, if the line states that with a zone.
-    pub(super) expiry: Option<Nanos>,
+    /// When its lease expires, if the line states that.
+    pub(super) expiry: Option<Stamp>,
 }
 
 /// What a request does to the duration that the server stores with a lock.
@@ -46,6 +45,8 @@ pub(super) struct Activity<Time = Nanos> {
     pub(super) pid: Option<u32>,
     pub(super) line: u32,
     pub(super) shows: Shows,
+    /// Whether a `skip` rule fits it, whatever else it shows.
+    pub(super) is_skipped: bool,
 }
 
 /// The first timestamp of a line, and a later one that may be closer to its message.
@@ -82,6 +83,10 @@ pub(super) struct Log {
     pub(super) source: Option<Source<Name>>,
     /// Whether a rule fits any of its lines.
     pub(super) has_matches: bool,
+    /// See [`super::earlier::has_unread_number`]. One such event is enough.
+    pub(super) has_unread_number: bool,
+    /// Whether an event has no [`Mark::lead`]. Those of the others then do not matter.
+    pub(super) lacks_lead: bool,
     /// The zone that the user has given for its file.
     pub(super) given_zone: Option<Zone>,
     /// The latest zone that follows from the collector's times, and the latest of those times.
@@ -102,7 +107,14 @@ pub(super) struct Log {
 impl Log {
     /// Returns whether it needs more memory.
     pub(super) fn add_other_line(&mut self, new: Activity<Stamps>) -> bool {
-        let key = |it: &Activity<Stamps>| (it.time.first.local / SECOND, it.pid, it.shows);
+        let key = |it: &Activity<Stamps>| {
+            (
+                it.time.first.local / SECOND,
+                it.pid,
+                it.shows,
+                it.is_skipped,
+            )
+        };
         if let [.., first, last] = &mut self.other_lines[..]
             && key(first) == key(&new)
             && key(last) == key(&new)

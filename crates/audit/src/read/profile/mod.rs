@@ -94,10 +94,29 @@ enum Meaning {
     NewHold,
     /// If it was a holder, it still is.
     Alive,
+    /// It has tried to renew. It is a holder, unless its log shows that it is a candidate.
+    Renewing,
     /// It has held until now, and may go on until a line shows the end.
     Demoting,
     #[default]
     Skip,
+}
+
+impl Meaning {
+    /// Whether a candidate can log such a line too.
+    fn continues_hold(self) -> bool {
+        matches!(self, Meaning::Alive | Meaning::Renewing)
+    }
+}
+
+impl Definition {
+    fn has_rule(&self, meaning: Meaning) -> bool {
+        self.rules.iter().any(|rule| rule.meaning == meaning)
+    }
+
+    fn has_holds(&self) -> bool {
+        self.has_rule(Meaning::NewHold) || self.has_rule(Meaning::Event(Op::Hold))
+    }
 }
 
 /// Text and the names of values, in turn.

@@ -1,14 +1,18 @@
 //! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
 
+mod mid_term;
+
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::later_ends::{self, Unplaced};
 use super::log::{Activity, Log, Mark, Shows};
 use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
-use super::{Definition, Kind, Meaning, calendar, later_ends, threads};
+use super::{Definition, Kind, Meaning, calendar, threads};
 use crate::event::Op;
-use crate::history::{Begins, Bound, Extent, History, Name, Wait};
+use crate::history::{Begins, Bound, Extent, History, Name, Record, Wait};
 use crate::place::Place;
+use crate::stamp::Stamp;
 use crate::time::Nanos;
 
 const HOLD: Meaning = Meaning::Event(Op::Hold);
@@ -35,11 +39,14 @@ enum State {
     },
 }
 
-/// An `alive` line that names no lock proves nothing if its log has several.
+/// A line that continues a hold and names no lock proves nothing if its log has several.
 pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
     let lock = |it: &Mark| history.records[it.record].lock;
     let locks = grouped(marks.iter().filter_map(|it| Some((it.log, lock(it)?))));
-    for mark in marks.iter_mut().filter(|it| it.meaning == Meaning::Alive) {
+    for mark in marks
+        .iter_mut()
+        .filter(|mark| mark.meaning.continues_hold())
+    {
         if lock(mark).is_none() && locks.get(&mark.log).is_some_and(|it| it.len() > 1) {
             mark.meaning = Meaning::Skip;
         }
@@ -49,20 +56,22 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
 /// Turns the lines that begin, continue or end a hold into events.
 pub(super) fn follow(
     history: &mut History,
-    marks: &mut [Mark],
+    marks: &mut Vec<Mark>,
     profile: &Definition,
     logs: &[Log],
     clients: &Clients,
 ) {
     let kind = profile.kind;
-    let has_idle_rule = profile
-        .rules
-        .iter()
-        .any(|rule| rule.meaning == Meaning::Idle);
+    let has_idle_rule = profile.has_rule(Meaning::Idle);
+    let logs_ends_late = kind == Some(Kind::Election) && profile.has_rule(Meaning::Demoting);
     history.logs_only_holds = true;
     history.has_possible_extents = kind.is_some();
     history.is_election = kind == Some(Kind::Election);
-    later_ends::apply(history, marks, logs);
+    // Without an `idle` rule, a follower has no way to show its role.
+    if history.is_election && has_idle_rule {
+        mid_term::add_marks(history, marks, logs, clients);
+    }
+    let unplaced = later_ends::apply(history, marks, logs);
     if kind == Some(Kind::Task) {
         for_each_holder(history, marks, threads::separate);
     }
@@ -103,7 +112,9 @@ pub(super) fn follow(
             resignations: &mut resignations,
             untimed: &mut untimed,
             is_task: kind == Some(Kind::Task),
+            unplaced: &unplaced,
             has_idle_rule,
+            logs_ends_late,
             logs_roles: false,
         };
         holder.follow();
@@ -179,28 +190,34 @@ struct Holder<'a> {
     resignations: &'a mut BTreeSet<(String, u32)>,
     /// The same for each line without a time that may lengthen a hold.
     untimed: &'a mut BTreeSet<(String, u32)>,
+    unplaced: &'a BTreeMap<usize, Unplaced>,
     is_task: bool,
     /// Whether the profile has another line than `drop` for a process that does not hold.
     has_idle_rule: bool,
+    /// Whether the profile has a line for the start of a demotion. The line for its end is then written after that.
+    logs_ends_late: bool,
     /// Whether it has logged `drop` as a follower. Its `hold` is then a change of role too.
     logs_roles: bool,
 }
 
 impl<'a> Holder<'a> {
     fn follow(mut self) {
-        let state =
-            (0..self.marks.len()).fold(State::Unknown, |state, index| self.step(state, index));
+        let start = self.before_first_role();
+        let state = (0..self.marks.len()).fold(start, |state, index| self.step(state, index));
         self.abandon(state, None);
         // One is enough to compare the zones of two clients.
-        let has_expiry = |it: &Mark| it.meaning == HOLD && it.expiry.is_some();
+        let expiry = |mark: &Mark| mark.expiry.and_then(Stamp::absolute);
+        let has_expiry = |mark: &Mark| mark.meaning == HOLD && expiry(mark).is_some();
         if let Some(last) = self.marks.iter().rposition(has_expiry) {
-            self.extent(last).expiry = self.marks[last].expiry;
+            self.extent(last).expiry = expiry(&self.marks[last]);
         }
     }
 
     fn step(&mut self, state: State, index: usize) -> State {
         match (self.marks[index].meaning, state) {
-            (HOLD | Meaning::Alive, State::Holding { first, .. }) => {
+            // `before_first_role` has followed this possible hold to its end.
+            (HOLD, State::Unknown) if self.record(index).begins == Begins::EarlierHold => state,
+            (HOLD | Meaning::Alive | Meaning::Renewing, State::Holding { first, .. }) => {
                 self.marks[index].meaning = HOLD;
                 State::Holding { first, last: index }
             }
@@ -246,7 +263,7 @@ impl<'a> Holder<'a> {
             State::Holding { .. } => true,
             State::Ended {
                 last, is_complete, ..
-            } => !is_complete || self.history.records[self.marks[last].record].op == Op::Lost,
+            } => !is_complete || self.record(last).op != Op::Drop,
             // A follower would have stated its role at its start.
             State::Unknown => {
                 let start = self.time(index).saturating_sub(restart::TRANSITION);
@@ -285,6 +302,9 @@ impl<'a> Holder<'a> {
     }
 
     fn end(&mut self, state: State, index: usize, is_complete: bool) -> State {
+        let is_late = is_complete && self.logs_ends_late && !matches!(state, State::Ended { .. });
+        let upper_bound = is_late.then(|| self.bound(index));
+        let is_certain = !is_late || self.move_before_demotion(index);
         let first = match state {
             State::Holding { first, .. } => first,
             State::Unknown => {
@@ -311,11 +331,52 @@ impl<'a> Holder<'a> {
                 index
             }
         };
+        if upper_bound.is_some() {
+            let extent = self.extent(first);
+            (extent.until, extent.has_late_end) = (upper_bound, true);
+        }
+        if !is_certain && first == index {
+            self.extent(first).is_only_possible = true;
+        } else if !is_certain {
+            self.marks[index].meaning = Meaning::Skip;
+        }
+        if let Some(&Unplaced { latest, lacks }) = self.unplaced.get(&self.marks[index].record) {
+            let until = Bound {
+                time: latest,
+                ..self.bound(index)
+            };
+            let extent = self.extent(first);
+            (extent.until, extent.release_lacks) = (Some(until), Some(lacks));
+        }
         State::Ended {
             first,
             last: index,
             is_complete,
         }
+    }
+
+    /// A line such as `demoted self` shows that its process still held at its last check of the lock, or at its restart.
+    /// Turns the mark into a `hold` there, and returns whether the log has such a line since the previous mark.
+    fn move_before_demotion(&mut self, index: usize) -> bool {
+        let Bound { time, place } = self.bound(index);
+        let previous = index.checked_sub(1).map(|mark| self.record(mark));
+        // A coarse clock can give the next check the same time, and a file can be in either order.
+        let is_earlier = |line: &Activity| {
+            line.time < time
+                || previous.is_some_and(|mark| (mark.line < line.line) == (line.line < place.line))
+        };
+        let lines = self.lines_in(previous.map_or(Nanos::MIN, |mark| mark.start), time);
+        let check = lines.iter().rfind(|(line, log)| {
+            (line.is_skipped || restart::is_start(line, None))
+                && place.file.as_ref() == Some(&log.file)
+                && is_earlier(line)
+        });
+        let record = &mut self.history.records[self.marks[index].record];
+        record.op = Op::Hold;
+        if let Some((line, _)) = check {
+            (record.start, record.end, record.line) = (line.time, line.time, line.line);
+        }
+        check.is_some()
     }
 
     fn begin(&mut self, index: usize, begins: Begins) {
@@ -431,8 +492,12 @@ impl<'a> Holder<'a> {
             .or_default()
     }
 
+    fn record(&self, index: usize) -> &Record {
+        &self.history.records[self.marks[index].record]
+    }
+
     fn time(&self, index: usize) -> Nanos {
-        self.history.records[self.marks[index].record].start
+        self.record(index).start
     }
 
     fn bound(&self, index: usize) -> Bound {

@@ -1,0 +1,128 @@
+//! A log can begin while its process holds the lock. Until it shows a role, that process is a possible holder.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Holder, State};
+use crate::history::{Begins, History, Name};
+use crate::read::profile::log::{Log, Mark, Shows, StoredTtl};
+use crate::read::profile::processes::Clients;
+use crate::read::profile::{Meaning, restart};
+use crate::time::{Nanos, SECOND};
+
+/// Gives each client that shows no role for any lock an `alive` mark for each, at its first line that a rule fits.
+pub(super) fn add_marks(
+    history: &mut History,
+    marks: &mut Vec<Mark>,
+    logs: &[Log],
+    clients: &Clients,
+) {
+    let (mut locks, mut known) = (BTreeSet::new(), BTreeSet::new());
+    let mut without_lock = Vec::new();
+    for mark in marks.iter().filter(|mark| mark.meaning != Meaning::Skip) {
+        let record = &history.records[mark.record];
+        let client = *clients.by_pid.get(&record.client).unwrap_or(&record.client);
+        locks.extend(record.lock);
+        if record.lock.is_none() && mark.meaning.continues_hold() {
+            without_lock.push(client);
+        } else {
+            known.insert(client);
+        }
+    }
+    // The only lock is that of all lines.
+    if locks.len() <= 1 {
+        known.extend(without_lock);
+    }
+    let mut first_lines = BTreeMap::<Name, _>::new();
+    for (index, (log, client)) in logs.iter().zip(&clients.of_logs).enumerate() {
+        let Some(client) = client.filter(|client| !known.contains(client)) else {
+            continue;
+        };
+        let lines = log.activity.iter();
+        for line in lines.filter(|line| line.is_skipped || line.shows == Shows::LockUse) {
+            let new = (line.time, index, line.line, line.pid);
+            let first = first_lines.entry(client).or_insert(new);
+            *first = new.min(*first);
+        }
+    }
+    // Without any role, the report says that nothing was checked.
+    if known.is_empty() && locks.is_empty() {
+        return;
+    }
+    let mut locks = Vec::from_iter(locks.into_iter().map(Some));
+    if locks.is_empty() {
+        locks.push(None);
+    }
+    for (client, (time, log, line, pid)) in first_lines {
+        for &lock in &locks {
+            marks.push(Mark {
+                record: history.push_hold(client, lock, time, &logs[log].file, line),
+                log,
+                meaning: Meaning::Alive,
+                has_client: false,
+                doubt: None,
+                lead: None,
+                stamp: None,
+                zone: None,
+                pid,
+                shows: Shows::LockUse,
+                ttl: StoredTtl::Unchanged,
+                expiry: None,
+            });
+        }
+    }
+}
+
+impl Holder<'_> {
+    /// Follows the first marks that a holder and a candidate can both log. Returns the state before the first mark.
+    pub(super) fn before_first_role(&mut self) -> State {
+        let marks = self.marks.iter().map(|mark| mark.meaning);
+        let count = marks
+            .clone()
+            .take_while(|meaning| meaning.continues_hold())
+            .count();
+        if count == 0 || !self.history.has_possible_extents || self.is_candidate_until(count) {
+            return State::Unknown;
+        }
+        let is_certain = marks
+            .clone()
+            .take(count)
+            .any(|meaning| meaning == Meaning::Renewing);
+        let next = (count < self.marks.len()).then_some(count);
+        let is_open = marks
+            .clone()
+            .nth(count)
+            .is_none_or(|meaning| matches!(meaning, Meaning::Idle | Meaning::NewHold));
+        // A process logs each hold that begins after its start.
+        let earlier = self.lines_in(Nanos::MIN, self.time(0));
+        let has_start = earlier
+            .iter()
+            .any(|(line, _)| restart::is_start(line, None));
+        if !is_certain && (has_start || !is_open) {
+            return State::Unknown;
+        }
+        self.begin(0, Begins::EarlierHold);
+        self.may_begin_earlier(0, State::Unknown);
+        if is_certain {
+            return State::Holding { first: 0, last: 0 };
+        }
+        let (last, until) = (count - 1, self.bound(count - 1));
+        let extent = self.extent(0);
+        (extent.until, extent.is_only_possible) = (Some(until), true);
+        extent.has_unknown_role = true;
+        self.abandon(State::Holding { first: 0, last }, next);
+        State::Unknown
+    }
+
+    /// Whether a mark shows that the lines before it are a candidate's: their process acquires the lock, or is idle at once.
+    fn is_candidate_until(&self, index: usize) -> bool {
+        let is_candidate = match self.marks.get(index).map(|mark| mark.meaning) {
+            Some(Meaning::NewHold) => self.history.is_election,
+            Some(Meaning::Idle) => self.time_between(index - 1, index) < SECOND,
+            _ => false,
+        };
+        is_candidate && {
+            let lines = self.lines_in(self.time(index - 1), self.time(index));
+            restart::find(lines, self.marks[index - 1].pid, None, None).is_none()
+        }
+    }
+}
