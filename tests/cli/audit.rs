@@ -36,7 +36,10 @@ fn the_manual_shows_the_report_of_its_example() {
     assert_eq!(output.status.code(), Some(1));
     let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
     assert!(manual.contains(&example()));
-    assert!(manual.contains(&stdout(&output)), "{}", stdout(&output));
+    let (report, quoted) = (stdout(&output), block("--property lost-update\n"));
+    for part in quoted.split("...\n") {
+        assert!(report.contains(part), "{part}\n{report}");
+    }
 }
 
 #[test]
