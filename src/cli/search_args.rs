@@ -39,10 +39,9 @@ pub(super) struct SearchArgs {
     #[arg(long)]
     no_reductions: bool,
 
-    /// Stop a search beyond N states, less those that earlier results report; undecided
-    /// properties are unknown
+    /// Stop a search once the report counts N states; undecided properties are unknown
     ///
-    /// Probes and repeated searches are not deducted, so the total work can be several times N.
+    /// A check may also run searches that it discards, so its total work can be several times N.
     #[arg(long, value_name = "N", value_parser = at_least_one)]
     max_states: Option<u64>,
 

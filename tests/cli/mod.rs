@@ -34,6 +34,7 @@ mod format_5;
 mod format_6;
 mod format_8;
 mod format_9;
+mod hidden_defects;
 mod hints;
 mod informational;
 mod laws;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_language::actions::is_optional;
+use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -29,12 +30,22 @@ pub fn acceptable(check: &CheckResult) -> Vec<PropertyId> {
 /// Whether one client alone is refused without a fault, judged by the cheapest counterexample.
 pub fn is_lone_refusal(row: &PropertyResult) -> bool {
     let needs_fault_or_rival = row.trace().is_some_and(|trace| {
+        let program = trace.program();
         let seen = trace.steps.iter().flat_map(|step| &step.seen);
-        let holders = BTreeSet::from_iter(seen.filter_map(|seen| match seen {
+        let clients = BTreeSet::from_iter(seen.filter_map(|seen| match *seen {
             Observation::Granted { client, .. } => Some(client),
+            Observation::Wrote { thread, .. } => Some(program.client_of(thread)),
             _ => None,
         }));
-        trace.faults().total() > 0 || holders.len() > 1
+        // An `action` stands for the world outside the model, such as another writer.
+        let has_action = trace.steps.iter().any(|step| match step.event {
+            Event::Serve { service, act, .. } => is_optional(
+                program,
+                &program.services[usize::from(service)].acts[usize::from(act)],
+            ),
+            _ => false,
+        });
+        trace.faults().total() > 0 || clients.len() > 1 || has_action
     });
     row.id == Property::FalseRejection.into() && !needs_fault_or_rival
 }

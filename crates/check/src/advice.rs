@@ -1,8 +1,9 @@
-//! The result of the search for a fix.
+//! The results of the searches for a fix, and for what an acceptance hides.
 
 use std::sync::Arc;
 
 use fencepost_document::wording::for_a_shell;
+use fencepost_language::program::DataId;
 use fencepost_loader::{Change, Override};
 use fencepost_semantics::property::PropertyId;
 
@@ -120,4 +121,15 @@ pub enum Assessment {
     /// Unknown because of a limit.
     Unfinished,
     Inapplicable,
+}
+
+/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
+#[derive(Debug)]
+pub struct BlindWrite {
+    /// All values of the field.
+    pub values: Vec<DataId>,
+    /// Whether some call writes it without any condition.
+    pub is_unconditional: bool,
+    /// Whether a search has found the stale write. Otherwise none could rule it out.
+    pub is_certain: bool,
 }

@@ -13,7 +13,7 @@ pub fn fencing_rules() -> IndexSet<&'static str> {
 }
 
 /// "--fencing reads", or "--set ttl=4".
-pub(super) fn option(set: &Override) -> String {
+pub fn option(set: &Override) -> String {
     let [flag, value] = override_arguments(set);
     let is_plain = value
         .chars()

@@ -5,12 +5,13 @@
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
 //! 4. `order` adds the further searches: a storage without the lock, any number of clients, and older formats.
-//! 5. [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the result, and change no verdict.
-//!    `derived` runs their checks of changed models.
+//! 5. [`examine_acceptance`], [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the result,
+//!    and change no verdict. `derived` runs their checks of changed models.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 
 mod acceptable;
+mod acceptance;
 mod advice;
 mod any_clients;
 pub mod arguments;
@@ -43,11 +44,13 @@ mod session;
 mod status;
 mod storage;
 mod try_faults;
+mod unrun_writes;
 pub mod verdict_words;
 mod warnings;
 
 pub use acceptable::{acceptable, is_lone_refusal};
-pub use advice::{Advice, Assessment, Candidate, CheckedFix};
+pub use acceptance::examine_acceptance;
+pub use advice::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use budget::Budget;
 pub use clients::{AbstractionFailure, ClientScope};
 pub use compared::check_compared;
@@ -68,6 +71,7 @@ pub use status::{Conclusion, Status, Waiver};
 pub use storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use storage::table::{announce_storage_table, ask_of_storage, prove_rule_first};
 pub use try_faults::{can_try_faults, try_faults};
+pub use unrun_writes::unrun_writes;
 pub use warnings::Warning;
 
 /// The internal methods of released types. As inherent methods, they would be public in `fencepost` too.

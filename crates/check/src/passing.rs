@@ -4,7 +4,7 @@
 //! 2. A [`Waiver`] may turn a failure into a note.
 //! 3. The worst status is the [`Conclusion`], unless nothing was checked or a warning is denied.
 
-use fencepost_loader::{Expected, ExpectedVerdict, Model};
+use fencepost_loader::{Expected, ExpectedVerdict, Model, shows_harm_of_overlap};
 use fencepost_search::{Verdict, missing_background};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::blind_writes::Unfenced;
@@ -147,7 +147,7 @@ impl<'a> Evidence<'a> {
         let mut others = Model::HARM
             .into_iter()
             .filter(|it| *it != Property::StaleOverwrite);
-        (why == Unfenced::WithoutGrant || others.all(|it| model.not_asked(it).is_some()))
+        (why == Unfenced::WithoutGrant || !others.any(|harm| shows_harm_of_overlap(model, harm)))
             .then_some(why)
     }
 

@@ -7,8 +7,8 @@ use fencepost_document::SpecError;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, Settings, SingleFault,
-    VariantKind, accepted_by, described, storage_faults, storage_of,
+    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, PartialOption, Settings,
+    SingleFault, VariantKind, accepted_by, described, storage_faults, storage_of,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -275,6 +275,18 @@ pub impl CheckPlan {
 
     fn ignored_options(&self) -> &[IgnoredOption] {
         &self.ignored_options
+    }
+
+    /// The options that a narrower key replaces for some targets, but not for all.
+    fn partial_options(&self) -> Vec<PartialOption> {
+        let of_file = |file| PartialOption::all(file, self.variant.as_deref(), &self.overrides);
+        let mut all = self.file().map(of_file).unwrap_or_default();
+        all.retain(|option| {
+            self.ignored_options
+                .iter()
+                .all(|ignored| ignored.key != option.key)
+        });
+        all
     }
 
     fn compare(&self) -> Option<&str> {

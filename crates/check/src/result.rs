@@ -12,7 +12,7 @@ use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
-use crate::advice::Advice;
+use crate::advice::{Advice, BlindWrite};
 use crate::clients::ClientScope;
 use crate::evidence::Evidence;
 use crate::fault_table::FaultTable;
@@ -39,6 +39,9 @@ pub struct CheckResult {
     pub(crate) any_clients: Option<AnyClients>,
     /// A model error that only warns, because the format of the file promised lockstep.
     pub(crate) error_with_fast_steps: Option<RuntimeError>,
+    /// An accepted `false-rejection` that needs no rival and no fault. Its plan may have fewer clients.
+    pub(crate) lone_refusal: Option<Box<PropertyResult>>,
+    pub(crate) blind_writes: Vec<BlindWrite>,
     /// Empty unless a fix was searched for.
     pub(crate) advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
@@ -104,6 +107,8 @@ impl CheckResult {
             error: None,
             any_clients: None,
             error_with_fast_steps: None,
+            lone_refusal: None,
+            blind_writes: Vec::new(),
             advice: Advice::default(),
             compared: None,
             fault_table: None,
@@ -189,6 +194,14 @@ impl CheckResult {
 
 #[easy_ext::ext(CheckResultExt)]
 pub impl CheckResult {
+    fn lone_refusal(&self) -> Option<&PropertyResult> {
+        self.lone_refusal.as_deref()
+    }
+
+    fn blind_writes(&self) -> &[BlindWrite] {
+        &self.blind_writes
+    }
+
     fn advice(&self) -> &Advice {
         &self.advice
     }

@@ -13,6 +13,8 @@ pub enum Warning<'a> {
     Waived(&'a PropertyResult),
     /// A vacuous proof that the variant does not expect to be vacuous.
     Vacuous(&'a PropertyResult),
+    /// An accepted `false-rejection` that needs no rival and no fault.
+    LoneRefusal(&'a PropertyResult),
 }
 
 impl<'a> Warning<'a> {
@@ -20,7 +22,7 @@ impl<'a> Warning<'a> {
     pub fn row(self) -> Option<&'a PropertyResult> {
         match self {
             Warning::Code(_) => None,
-            Warning::Waived(row) | Warning::Vacuous(row) => Some(row),
+            Warning::Waived(row) | Warning::Vacuous(row) | Warning::LoneRefusal(row) => Some(row),
         }
     }
 }
@@ -61,7 +63,8 @@ pub impl CheckResult {
                 .then_some(Warning::Vacuous(row))
         });
         let of_code = self.plan.model.warnings().iter().map(Warning::Code);
-        of_code.chain(of_rows)
+        let of_accepted = self.lone_refusal().map(Warning::LoneRefusal);
+        of_code.chain(of_rows).chain(of_accepted)
     }
 
     /// Whether it fails, and its verdicts alone would not.

@@ -6,7 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::program::{Call, Code, DataId, Instruction, LossKind, Machine, Program};
+use crate::program::control_flow::reach_from;
+use crate::program::{
+    Call, ClientKind, Code, DataId, Instruction, LossKind, Machine, Program, ServiceId,
+};
 
 /// Applies the rule of formats up to 7: a lost call fails at once on the instant network, and
 /// otherwise exactly at its timeout.
@@ -24,7 +27,7 @@ pub fn pool_values(program: &mut Program) {
     program.properties.annotations.pools_values = true;
 }
 
-/// The groups of a lock's values for which a holder's calls must not all fail: all together, and
+/// The groups of a lock's values for which calls must not all fail: all together, and
 /// each by itself. Values with the same operations stay together, as the rows of a table do,
 /// because a call is refused as a whole.
 #[must_use]
@@ -40,6 +43,56 @@ pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> 
         groups.clear();
     }
     [values].into_iter().chain(groups.into_values()).collect()
+}
+
+/// How to tell that the calls of an operation fail, while none of some values is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FailedWrite {
+    /// Every positive answer follows a write, so each call has failed.
+    AnyCall,
+    /// The operation can find nothing to write. Its calls fail if none gets a positive answer.
+    Unacknowledged,
+    /// Likewise, but a `send` takes no answer, so only a refusal tells.
+    Refused,
+}
+
+/// The operations that can write one of these values.
+#[must_use]
+pub fn writing_operations(
+    program: &Program,
+    values: &[DataId],
+) -> BTreeMap<(ServiceId, u8), FailedWrite> {
+    let failure = |(service, operation): (ServiceId, u8)| {
+        let code = program.services[usize::from(service)].operations[usize::from(operation)].code;
+        let lines = &program.codes[usize::from(code)].lines;
+        let writes = |at: usize| match &lines[at] {
+            Instruction::Write(place, _) => {
+                let written = place.values(&program.data);
+                written.iter().all(|data| values.contains(data))
+            }
+            _ => false,
+        };
+        let mut unwritten = lines.iter().zip(reach_from(lines, vec![0], &writes));
+        let can_skip = unwritten.any(|(line, is_reached)| {
+            is_reached && matches!(line, Instruction::Return(_) | Instruction::End)
+        });
+        let sends = |line: &Instruction| matches!(line, Instruction::Send(call) if program.callee(call).code == code);
+        let codes = program.kinds.iter().flat_map(ClientKind::codes);
+        let mut of_clients = codes.flat_map(|code| &program.codes[usize::from(code)].lines);
+        if !can_skip {
+            FailedWrite::AnyCall
+        } else if of_clients.any(sends) {
+            FailedWrite::Refused
+        } else {
+            FailedWrite::Unacknowledged
+        }
+    };
+    let all = values
+        .iter()
+        .flat_map(|data| program.operations_with(*data));
+    all.filter(|(_, writes)| *writes)
+        .map(|(called, _)| (called, failure(called)))
+        .collect()
 }
 
 /// Whether a leader's failing calls violate `work-done` even if they keep it from its mark.

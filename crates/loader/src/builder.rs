@@ -248,6 +248,7 @@ impl ModelBuilder {
                 storage_faults: StorageFaults::default(),
                 work,
                 accepted: Vec::new(),
+                shared_data: std::sync::OnceLock::new(),
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),

@@ -1,7 +1,8 @@
 //! [`Model`], one resolved configuration of a model file.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
+use fencepost_language::analysis::shared_data::SharedData;
 use fencepost_language::pace;
 use fencepost_language::program::{ClientId, Program};
 use fencepost_semantics::property::{Property, PropertyId, PropertySet};
@@ -34,6 +35,8 @@ pub struct Model {
     pub(super) required: Required,
     /// The `accept` key, as far as it applies to this configuration.
     pub(super) accepted: Vec<PropertyId>,
+    /// Computed when it is first needed.
+    pub(super) shared_data: OnceLock<SharedData>,
     pub(super) line: String,
     /// The phrases of that line that describe crashes, clocks and the network.
     pub(super) environment: Vec<String>,

@@ -76,17 +76,11 @@ impl Model {
         reason: &str,
         remedy: &str,
     ) -> Result<(), SpecError> {
-        let error = SpecError::at(place, title, reason);
         if self.format.number >= 8 {
-            return Err(error.help([remedy]));
+            return Err(SpecError::at(place, title, reason).help([remedy]));
         }
-        let (line, column) = error.line_and_column().unwrap_or((1, 1));
-        self.warnings.push(Warning {
-            origin: place.text().origin.clone(),
-            line,
-            column,
-            message: format!("{title}: {reason}; {remedy}. Since format 8, this is an error"),
-        });
+        let message = format!("{title}: {reason}; {remedy}. Since format 8, this is an error");
+        self.warnings.push(Warning::at(place, message));
         Ok(())
     }
 }

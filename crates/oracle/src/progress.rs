@@ -2,12 +2,10 @@
 
 mod minorities;
 mod starvation;
+mod work_done;
 
-use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads, value_groups};
 use fencepost_language::program::work::Change;
-use fencepost_language::program::{
-    ClientId, DataField, DataId, Instruction, LockId, Pc, ServiceId, ThreadId,
-};
+use fencepost_language::program::{ClientId, Instruction, LockId, Pc, ThreadId};
 use fencepost_semantics::fairness::idle_handlers_fact;
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
@@ -123,125 +121,6 @@ impl<'a> Cycle<'a> {
         stuck
             .find_map(|it| self.contention(it))
             .map(Witness::StuckLock)
-    }
-
-    /// A client keeps asking and is not excused, and no write is accepted to the data that the lock guards.
-    pub(super) fn no_work_done(&self) -> Option<Witness> {
-        let program = self.history.program;
-        let is_idle = |values: &Vec<DataId>| {
-            let mut seen = self.steps.iter().flat_map(|step| &step.seen);
-            !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if values.contains(data)))
-        };
-        let mut locks = self
-            .locks()
-            .filter(|lock| !program.sharing.is_read_lock(*lock));
-        locks.find_map(|lock| {
-            let all = Vec::from_iter(
-                (0..)
-                    .take(program.data.len())
-                    .filter(|data| self.is_work(lock, *data)),
-            );
-            if is_idle(&all)
-                && let Some(contention) = self.contention(lock)
-            {
-                return Some(Witness::NoWorkDone(contention));
-            }
-            let mut idle = value_groups(program, all.clone())
-                .into_iter()
-                .filter(is_idle);
-            idle.find_map(|values| self.failing_leader(lock, &values, &all))
-        })
-    }
-
-    fn is_work(&self, lock: LockId, data: DataId) -> bool {
-        let all = &self.history.program.data;
-        let guards = |data: &DataField| self.family(lock).any(|it| data.guard == Some(it));
-        guards(&all[usize::from(data)]) || !all.iter().any(guards)
-    }
-
-    /// A leader issues a write to some of `all` its values or waits for it, or its reads are refused.
-    fn failing_leader(&self, lock: LockId, values: &[DataId], all: &[DataId]) -> Option<Witness> {
-        let (history, program) = (self.history, self.history.program);
-        let stays = history
-            .clients()
-            .any(|it| self.at_mark(it, lock).next().is_some());
-        if !(stays || counts_refusals(program)) || program.annotations().assumes_idle_leaders {
-            return None;
-        }
-        let operations = Vec::from_iter(
-            values
-                .iter()
-                .flat_map(|data| program.operations_with(*data)),
-        );
-        let others = all.iter().filter(|data| !values.contains(data));
-        let writes_another =
-            others
-                .flat_map(|data| program.operations_with(*data))
-                .any(|(called, writes)| {
-                    writes && operations.contains(&(called, true)) && self.succeeds(lock, called)
-                });
-        let writes = |service, operation| operations.contains(&((service, operation), true));
-        let client = history.clients().find(|client| {
-            let issues = self.signals().filter(|it| match *it.1 {
-                Signal::Calls(agent, service, operation) => {
-                    agent.client(program) == *client && writes(service, operation)
-                }
-                _ => false,
-            });
-            let waits = self.suspensions(*client).filter(|it| {
-                match program.thread_code(it.1).lines.get(usize::from(it.2)) {
-                    Some(Instruction::Call(call)) => writes(call.service, call.operation),
-                    _ => false,
-                }
-            });
-            let mut instants = issues.map(|it| it.0).chain(waits.map(|it| it.0));
-            instants.any(|at| {
-                history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
-            })
-        });
-        let client = client
-            .filter(|_| !writes_another)
-            .or_else(|| self.refused_reader(lock, values))?;
-        let belief = |at| history.last_belief(client, lock, at);
-        belief(self.begin)
-            .or_else(|| belief(history.records.len()))
-            .map(Witness::FailingLeader)
-    }
-
-    /// The thread's client, if that acts as holder with a quorum.
-    fn holder(&self, lock: LockId, thread: ThreadId, at: usize) -> Option<ClientId> {
-        Some(self.history.program.client_of(thread)).filter(|client| {
-            self.history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
-        })
-    }
-
-    /// Whether a holder's call of this operation succeeds.
-    fn succeeds(&self, lock: LockId, called: (ServiceId, u8)) -> bool {
-        self.signals().any(|(at, signal)| match signal {
-            Signal::Acknowledged(call) => {
-                (call.service, call.operation) == called
-                    && self.holder(lock, call.thread, at).is_some()
-            }
-            _ => false,
-        })
-    }
-
-    /// A holder whose read is refused, while no holder's call to these values succeeds.
-    fn refused_reader(&self, lock: LockId, values: &[DataId]) -> Option<ClientId> {
-        let (history, program) = (self.history, self.history.program);
-        let mut operations = values
-            .iter()
-            .flat_map(|data| program.operations_with(*data).into_keys());
-        if operations.any(|called| self.succeeds(lock, called)) || !counts_refused_reads(program) {
-            return None;
-        }
-        let mut repeated = history.seen().filter(|(at, _)| *at >= self.begin);
-        repeated.find_map(|(at, seen)| match *seen {
-            Observation::ReadRefused(thread, data) if values.contains(&data) => {
-                self.holder(lock, thread, at)
-            }
-            _ => None,
-        })
     }
 
     /// Whether delayed releases end a client's promises at so many servers that the others are no

@@ -1,6 +1,6 @@
 //! Witnesses: the events of a history that make a predicate true. A step is an index into the execution.
 
-use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::signal::Agent;
 
 /// A client's lease, grant or belief.
@@ -135,6 +135,8 @@ pub enum Witness {
     LeakedMinorities(Contention),
     /// The writes of a holder fail or hang for ever.
     FailingLeader(Claim),
+    /// A client that does not stay holder calls this operation for ever, and every call fails.
+    FailingWrite(ClientId, ServiceId, u8),
     /// The call of a thread, and the lease of its rival that it cleared.
     RivalRelease(ThreadId, Action, Claim),
     /// A release, and the work of another thread of its client.

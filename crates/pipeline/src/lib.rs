@@ -10,7 +10,8 @@ use std::sync::Arc;
 use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckPlan, CheckResult, Conclusion, Options, RequestError, SearchError, Session, WantedFixes,
-    advise, announce_storage_table, ask_of_storage, check_compared, prove_rule_first, try_faults,
+    advise, announce_storage_table, ask_of_storage, check_compared, examine_acceptance,
+    prove_rule_first, try_faults,
 };
 use fencepost_loader::ModelFile;
 
@@ -76,6 +77,9 @@ pub fn check<E>(
     for model in plans.all.chunk_by(|plan, next| plan.origin == next.origin) {
         // Search, confirm, decide, and pass or fail. The later steps change no verdict.
         let mut checks = session.check(model).map_err(Error::Search)?;
+        for check in &mut checks {
+            examine_acceptance(check, &mut session).map_err(Error::Search)?;
+        }
         let has_table = has_advice && announce_storage_table(&mut checks[0]);
         // The first line of a pass names the harm that the table finds.
         let has_passed = checks[0].conclusion() == Conclusion::Holds;

@@ -1,7 +1,8 @@
 //! Words a failure that a correct conditional write has too, and the line that accepts it.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Status, acceptable};
+use fencepost_check::{BlindWrite, CheckResult, Status, acceptable};
+use fencepost_document::wording::quoted;
 use fencepost_loader::accepted_by;
 use fencepost_loader::origin::is_built_in;
 use fencepost_semantics::property::{Property, PropertyId};
@@ -61,4 +62,24 @@ pub(super) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
             line,
         ],
     ))
+}
+
+/// The values that an accepted `stale-overwrite` can hit, and that `lost-update` does not check.
+pub(super) fn blind_values(check: &CheckResult) -> Option<String> {
+    let sentence = |write: &BlindWrite| {
+        let name = &check.plan().model.program.data[usize::from(write.values[0])].name;
+        let (field, _index) = name.split_once('[').unwrap_or((name, ""));
+        format!(
+            "The accepted stale-overwrite {} hit {}, which is written blind{}, so lost-update does not check it.",
+            if write.is_certain { "can" } else { "may" },
+            quoted(field),
+            if write.is_unconditional {
+                " and never refused"
+            } else {
+                ""
+            }
+        )
+    };
+    let all = Vec::from_iter(check.blind_writes().iter().map(sentence));
+    (!all.is_empty()).then(|| all.join(" "))
 }

@@ -178,7 +178,7 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
 }
 
 fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
-    const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or leave `work-done` out of `require`";
+    const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or accept `work-done`";
     let program = &model.program;
     if matches!(
         property.built_in(),

@@ -11,8 +11,8 @@ use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
 use crate::property_table::violation_in_brief;
 use crate::{
-    accept, assumptions, conclusion, explanation, finding, fix, harm, outcome, pace, pass,
-    semantic_rules, storage, verdict, warning,
+    accept, assumptions, conclusion, coverage, explanation, finding, fix, harm, outcome, pace,
+    pass, semantic_rules, storage, verdict, warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -87,6 +87,12 @@ fn without_commands(
         *cause += " `bar` is the highest token that the store has seen.";
     }
     storage::closing::rewrite(&mut block, check, medium != Medium::Text);
+    for sentence in [coverage::unrun_in_full(check), accept::blind_values(check)]
+        .iter()
+        .flatten()
+    {
+        block.result += &format!(" {sentence}");
+    }
     if medium == Medium::Page {
         let rows = storage::table::cells(check).into_iter().skip(1);
         block.scope.extend(storage::assumptions::text(check));

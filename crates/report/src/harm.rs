@@ -1,7 +1,8 @@
 //! What the verdicts of a check say about the protected data.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult};
+use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_loader::lacks_shared_data;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -76,6 +77,19 @@ pub(super) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
 
 /// Why the checks of the data do not excuse two holders, and the way out.
 pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
+    let (plan, overlap) = (check.plan(), PropertyId::from(Property::BeliefOverlap));
+    let fails = |row: &PropertyResult| row.id == overlap && row.status == Status::Violated;
+    if check.rows().any(fails)
+        && !plan.asked_by_name
+        && plan.model.listed_requirements().is_empty()
+        && lacks_shared_data(&plan.model)
+    {
+        return Some(
+            "The checks of the data do not show that two holders are harmless: no two clients write the same \
+             value or do the same job. If they are harmless, use --accept belief-overlap."
+                .to_owned(),
+        );
+    }
     let reason = match check.rows().find_map(PropertyResult::unfenced)? {
         Unfenced::NeverRefused => "the store never refuses an earlier holder's write",
         Unfenced::WithoutGrant => "the store accepts a blind write without a grant",

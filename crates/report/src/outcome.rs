@@ -7,8 +7,8 @@ use fencepost_language::program::Program;
 use fencepost_search::Verdict;
 
 use crate::colour::Tone;
-use crate::harm;
 use crate::verdict::names_by;
+use crate::{coverage, harm};
 
 /// How bad the verdicts of a check are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -191,12 +191,16 @@ fn with(faults: Vec<String>, program: &Program) -> String {
 }
 
 fn other_verdicts(check: &CheckResult, worst: Option<&PropertyResult>) -> Vec<String> {
-    names_by(check, |row| match row.verdict {
+    let mut all = names_by(check, |row| match row.verdict {
         _ if worst.is_some_and(|it| it.id == row.id) => None,
         Verdict::Violated(_) if worst.is_some() => Some("also violated"),
         Verdict::Violated(_) => Some("tolerated"),
         _ => lack_of_proof(row),
-    })
+    });
+    if worst.is_none() {
+        all.extend(coverage::unrun_in_brief(&[check]));
+    }
+    all
 }
 
 /// "unknown", "unreachable" or "vacuous".

@@ -49,7 +49,7 @@ fn amount(count: u64, noun: &str) -> String {
 fn is_for_advice(entry: &Entry) -> bool {
     matches!(
         entry.purposes.first(),
-        Some(Purpose::Fix | Purpose::Comparison | Purpose::Fault(_))
+        Some(Purpose::Acceptance | Purpose::Fix | Purpose::Comparison | Purpose::Fault(_))
     )
 }
 
@@ -96,6 +96,7 @@ fn context(purpose: &Purpose) -> String {
         Purpose::ThreadAtWork => "to find the thread at work",
         Purpose::KeptLocals => "with the locals of ended threads",
         Purpose::WorkAlone => "without the lock",
+        Purpose::Acceptance => "for an accepted violation",
         Purpose::Fix => "for a fix",
         Purpose::Comparison => "for the comparison",
         Purpose::Fault(name) => &format!("to try {name}"),

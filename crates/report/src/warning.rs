@@ -1,7 +1,7 @@
 //! Words and locates the warnings of a check.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning};
+use fencepost_check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver, Warning, arguments};
 use fencepost_document::wording::counted;
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
@@ -20,6 +20,16 @@ pub(crate) impl<'a> Warning<'a> {
         match self {
             Warning::Code(it) => it.message.clone(),
             Warning::Waived(row) => of_row(row).unwrap_or_default(),
+            Warning::LoneRefusal(row) => format!(
+                "the accepted false-rejection also happens to one client alone, without a fault, so the design refuses \
+                 its own write; `--property false-rejection{}` shows it",
+                String::from_iter(
+                    row.plan
+                        .overrides
+                        .iter()
+                        .map(|set| format!(" {}", arguments::option(set)))
+                )
+            ),
             Warning::Vacuous(row) => format!(
                 "the check of {0} is vacuous: {1}; if that is intended, expect {0} = \"{2}\" in {3}",
                 row.name(),
@@ -39,7 +49,7 @@ pub(crate) impl<'a> Warning<'a> {
         let (plan, place) = match self {
             Warning::Code(it) => return (&it.origin, it.line, it.column),
             Warning::Waived(row) => (&row.plan, threads::place_of(row)),
-            Warning::Vacuous(row) => {
+            Warning::Vacuous(row) | Warning::LoneRefusal(row) => {
                 let expected = row.plan.expectation(row.id);
                 (
                     &row.plan,
@@ -190,6 +200,9 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
             }
             (None, _) => {}
         }
+    }
+    if let Some(row) = check.lone_refusal() {
+        text += &paragraph(&printable(&Warning::LoneRefusal(row).message()));
     }
     if let [only] = check
         .rows()

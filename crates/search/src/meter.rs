@@ -91,6 +91,8 @@ pub enum Purpose {
     KeptLocals,
     /// It is a storage's work without the lock.
     WorkAlone,
+    /// It shows what else an accepted violation covers.
+    Acceptance,
     /// It is a candidate for a fix.
     Fix,
     /// It is the variant of `--compare`.

@@ -3,7 +3,7 @@
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, Status};
 use fencepost_document::wording::counted;
-use fencepost_loader::broken_limits;
+use fencepost_loader::{PartialOption, broken_limits};
 use fencepost_report::block::{Block, MEASURED};
 use fencepost_report::{
     InvocationExt, Paint, ReportOptions, brief, explanation, ruled, warning, wrapped,
@@ -33,8 +33,14 @@ pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -
         .variant
         .map(|name| format!(", variant {name}"))
         .unwrap_or_default();
+    let partial = PartialOption::varied(plan.file, plan.variant, plan.overrides, &plan.tunable.key);
+    let mut others = PartialOption::all(plan.file, plan.variant, plan.overrides);
+    others.retain(|option| option.key != plan.tunable.key);
+    let exceptions = partial.iter().map(PartialOption::exception);
+    let exceptions = exceptions.chain(others.iter().map(PartialOption::summary));
+    let exceptions = String::from_iter(exceptions.map(|text| format!(" ({text})")));
     let title = format!(
-        "Margin of {} in {}{variant}:",
+        "Margin of {} in {}{variant}{exceptions}:",
         plan.tunable.key, plan.file.name
     );
     let mut text = format!(

@@ -3,6 +3,7 @@
 mod assumptions;
 pub(crate) mod capacity;
 mod comparisons;
+pub mod constants;
 pub mod contenders;
 mod grants;
 mod holding;
@@ -16,6 +17,7 @@ mod reachable;
 mod released;
 pub mod repeated_writes;
 mod sections;
+pub mod shared_data;
 pub mod steps;
 mod threads;
 pub mod types;

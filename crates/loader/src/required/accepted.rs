@@ -6,7 +6,7 @@ use fencepost_document::{Errors, SpecError};
 use fencepost_semantics::property::PropertyId;
 
 use crate::common_keys::{ACCEPT_WHEN, FENCING};
-use crate::{Fencing, Model, Settings, form};
+use crate::{Fencing, Model, Settings, Warning, form};
 
 const NAMES: &str = "properties such as `\"stale-overwrite\"`";
 
@@ -45,6 +45,14 @@ impl Model {
                     && (item.table().is_some() || layer("require") > layer("accept"));
                 if applies && !is_required && of_storage.all(|required| id != required.into()) {
                     self.accepted.push(id);
+                    if self.listed_requirements().contains(&id)
+                        && layer("require") == layer("accept")
+                    {
+                        let message = format!(
+                            "`{id}` is in both `require` and `accept`, so its violation passes; remove it from one of them"
+                        );
+                        self.warnings.push(Warning::at(&name.place, message));
+                    }
                 }
             }
         }

@@ -2,6 +2,7 @@
 
 pub(crate) mod accepted;
 mod older_files;
+pub(crate) mod overlap;
 mod released;
 
 use fencepost_document::SpecError;
@@ -38,7 +39,7 @@ impl Model {
     #[must_use]
     pub fn is_note(&self, id: PropertyId) -> bool {
         let by_default = || match id.built_in() {
-            Some(Property::BeliefOverlap) => self.checks_harm() && !self.has_unchecked_overlap(),
+            Some(Property::BeliefOverlap) => self.excuses_overlap(),
             property => property.is_some_and(Property::is_note),
         };
         match &self.required {
@@ -65,24 +66,6 @@ impl Model {
         self.required = Required::Listed(properties.iter().copied().filter(can_decide).collect());
         self.accepted.clear();
         self
-    }
-
-    fn checks_harm(&self) -> bool {
-        Model::HARM.iter().any(|it| self.not_asked(*it).is_none())
-    }
-
-    /// Whether an overlap can do harm that no property shows: one of several locks guards no data, as a read lock usually does, or all writes are
-    /// blind and none is ever refused.
-    fn has_unchecked_overlap(&self) -> bool {
-        let program = &self.program;
-        let guards = |lock| program.data.iter().any(|it| it.guard == Some(lock));
-        let is_idle = |lock| program.reachable_lines().any(|it| it.holds(lock)) && !guards(lock);
-        let mut checks = Model::HARM
-            .into_iter()
-            .filter(|it| *it != Property::StaleOverwrite)
-            .chain([Property::FalseRejection]);
-        program.locks.len() > 1 && (0..).take(program.locks.len()).any(is_idle)
-            || checks.all(|it| self.not_asked(it).is_some())
     }
 
     /// The lists that keep the meaning of a short form when it is expanded.

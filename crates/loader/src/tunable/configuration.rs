@@ -12,6 +12,7 @@ use fencepost_language::settings::Override;
 use fencepost_language::settings::amount::Amount;
 
 use super::Kind;
+use crate::narrower_keys::narrower_keys;
 use crate::{Model, ModelFile, evaluate, settings};
 
 /// A valid variant of a file, with overrides.
@@ -20,6 +21,7 @@ pub(super) struct Configuration<'a> {
     variant: Option<&'a str>,
     pub(super) overrides: &'a [Override],
     pub(super) model: Model,
+    document: Node,
     /// Every value that is set, by its dotted key.
     nodes: BTreeMap<String, Node>,
 }
@@ -42,6 +44,7 @@ impl<'a> Configuration<'a> {
             variant,
             overrides,
             model,
+            document,
             nodes,
         })
     }
@@ -81,21 +84,9 @@ impl<'a> Configuration<'a> {
 
     /// The settings that name a client or service within `key`, as `network.lock.delay` does for `network.delay`.
     pub(super) fn more_specific(&self, key: &str) -> Vec<String> {
-        let (table, rules) = match key.trim_end_matches(".length").rsplit_once('.') {
-            Some((table, "drift")) => (table, vec!["drift", "rate"]),
-            Some((table, rule @ ("pauses" | "delay" | "offset"))) => (table, vec![rule]),
-            _ => return Vec::new(),
-        };
-        let with_owner = |known: &String| {
-            let rest = known.strip_prefix(table)?.strip_prefix('.')?;
-            rules.iter().find_map(|rule| {
-                let (owner, _) = rest.split_once(&format!(".{rule}"))?;
-                Some(format!("{table}.{owner}.{rule}"))
-            })
-        };
-        let mut keys: Vec<_> = self.nodes.keys().filter_map(with_owner).collect();
-        keys.dedup();
-        keys
+        narrower_keys(&self.document, key, true)
+            .into_keys()
+            .collect()
     }
 
     /// Classifies a key by its path.

@@ -114,7 +114,7 @@ fn of_warning<'a>(
         command: None,
     };
     let mut annotation = match warning {
-        Warning::Code(_) => plain("a warning about the model"),
+        Warning::Code(_) | Warning::LoneRefusal(_) => plain("a warning about the model"),
         Warning::Vacuous(row) => plain(&format!("the check of {} is vacuous", row.name())),
         Warning::Waived(row) => of_row(check, row, warning.place(), invocation),
     };

@@ -236,7 +236,7 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
     let (file, line, column) = it.place();
     serde_json::json!({
         "kind": match it {
-            Warning::Code(_) => "code",
+            Warning::Code(_) | Warning::LoneRefusal(_) => "code",
             Warning::Waived(_) => "older-format",
             Warning::Vacuous(_) => "vacuous",
         },

@@ -7,8 +7,7 @@ use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver, describe_path,
 };
 use fencepost_document::wording::{counted, grouped};
-use fencepost_loader::IgnoredOption;
-use fencepost_loader::Model;
+use fencepost_loader::{IgnoredOption, Model, PartialOption};
 use fencepost_search::{Failure, INTERNAL_ERROR, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
@@ -135,8 +134,11 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
     let (tone, expectations) = expectations(variants);
     let mut lines = Vec::new();
-    let older = changed_meaning::summary(variants);
-    let older = older.map(|text| format!(" ({text})")).unwrap_or_default();
+    let remarks = [
+        coverage::unrun_in_brief(variants),
+        changed_meaning::summary(variants),
+    ];
+    let remarks = String::from_iter(remarks.iter().flatten().map(|text| format!(" ({text})")));
     let summary = (!plan.summary.is_empty()).then(|| paragraph(&plan.summary));
     if variants
         .iter()
@@ -144,7 +146,7 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     {
         lines.push(painted(
             answer.tone,
-            &format!("{}: {}{older}", plan.name, answer.headline),
+            &format!("{}: {}{remarks}", plan.name, answer.headline),
         ));
         // The list of variants has the other faults, but the table of `--verbose` does not.
         let others = answer.other_triggers.iter().filter(|_| verbose);
@@ -155,7 +157,7 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     } else {
         lines.push(painted(
             tone,
-            &format!("{}: {expectations}{older}", plan.name),
+            &format!("{}: {expectations}{remarks}", plan.name),
         ));
         lines.extend(summary);
     }
@@ -181,7 +183,8 @@ fn variants(
     let table_end = text.len();
     text += &warning::about_code(variants, options);
     for variant in variants {
-        let has_warning = variant.rows().any(PropertyResult::passes_by_format);
+        let has_warning = variant.rows().any(PropertyResult::passes_by_format)
+            || variant.lone_refusal().is_some();
         if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
             text += &configuration(variant, options, verbose);
         }
@@ -231,13 +234,12 @@ pub(crate) fn result(check: &CheckResult) -> String {
         _ => row.vacuity().map(|_| "vacuous"),
     });
     reasons.splice(..0, changed_meaning::summary(&[check]));
+    reasons.splice(..0, coverage::unrun_in_brief(&[check]));
+    let (plan, partial) = (check.plan(), check.plan().partial_options());
+    let ignored = plan.ignored_options().iter().map(IgnoredOption::summary);
     reasons.splice(
         ..0,
-        check
-            .plan()
-            .ignored_options()
-            .iter()
-            .map(IgnoredOption::summary),
+        ignored.chain(partial.iter().map(PartialOption::summary)),
     );
     reasons.extend(verdict::stopped(check));
     if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {

@@ -203,6 +203,7 @@ impl Liveness {
         let own = match (input.seen, belief_change(input.seen)) {
             (Observation::Ticked, _) => marks::TICK,
             (Observation::Wrote { data, .. }, _) => marks::WROTE | self.mark(Event::Wrote(*data)),
+            (Observation::WriteRefused(_, data), _) => self.mark(Event::WriteRefused(*data)),
             (Observation::Wanted(..), _) => marks::WANTED,
             (Observation::ReadRefused(..), _) => self
                 .refused_reads(ghost, input.seen)
@@ -280,10 +281,12 @@ impl Liveness {
                 (Event::IsRefused(party, lock), &Signal::Answered(agent, false)) => {
                     is_own(party, agent, lock)
                 }
-                (
-                    Event::TriesWrite(party, _, service, operation),
-                    &Signal::Calls(agent, to, called),
-                ) => party.client == ghost.client_of(agent) && (service, operation) == (to, called),
+                (Event::TriesWrite(service, operation), &Signal::Calls(_, to, called)) => {
+                    (service, operation) == (to, called)
+                }
+                (Event::Acknowledged(service, operation), Signal::Acknowledged(call)) => {
+                    (service, operation) == (call.service, call.operation)
+                }
                 (Event::Succeeds(party, _, service, operation), Signal::Acknowledged(call)) => {
                     party.client == ghost.client(call.thread)
                         && (service, operation) == (call.service, call.operation)
@@ -303,11 +306,9 @@ impl Liveness {
             (Event::PassesMark(party, lock), &Signal::PassesMark(thread, pc)) => {
                 self.codes[usize::from(thread)].is_at_mark(ghost, memory, (thread, pc), party, lock)
             }
-            (
-                Event::TriesWrite(Party { client, .. }, lock, ..)
-                | Event::Succeeds(Party { client, .. }, lock, ..),
-                _,
-            ) => believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client),
+            (Event::Succeeds(Party { client, .. }, lock, ..), _) => {
+                believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client)
+            }
             (Event::HoldsWithoutQuorum(Party { client, .. }, lock), _) => {
                 !ghost.ledger.holds_quorum(memory, lock, client)
             }
@@ -334,12 +335,7 @@ impl Liveness {
                 (Event::BeginsOrAsksAsHolder(Party { client, .. }, lock), _) => {
                     ghost.beliefs.add_reads(client, lock, footprint);
                 }
-                (
-                    Event::PassesMark(party, lock)
-                    | Event::TriesWrite(party, lock, ..)
-                    | Event::Succeeds(party, lock, ..),
-                    _,
-                ) => {
+                (Event::PassesMark(party, lock) | Event::Succeeds(party, lock, ..), _) => {
                     Fact::StaysAtMark.add_reads(ghost, self.locks, party.client, lock, footprint);
                 }
                 (Event::HoldsWithoutQuorum(party, lock), _) => {

@@ -238,7 +238,7 @@ impl<'a> Uses<'a> {
     }
 
     /// Whether the lock can be granted to a client, as the caller or otherwise.
-    pub(crate) fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
+    pub fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
         let can_be = |line: &Instruction, caller: bool| match line {
             Instruction::Grant { place, to, .. }
                 if self.program.locks_of(place).contains(&lock) =>

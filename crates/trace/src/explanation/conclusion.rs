@@ -149,6 +149,14 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.name(it.client),
             phrase::lock(program, it.lock)
         ),
+        Witness::FailingWrite(client, service, operation) => format!(
+            "{} {} calls `{}` again and again, and that write always fails.",
+            context.loop_start(),
+            context.name(*client),
+            plain(
+                &program.services[usize::from(*service)].operations[usize::from(*operation)].name
+            )
+        ),
         Witness::LeakedLock(it) => format!(
             "{} {} keeps {} without being a healthy holder.{}",
             context.loop_start(),

@@ -185,7 +185,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
         | Witness::LeakedMinorities(_)
         | Witness::Starvation(_)
         | Witness::FailingLeader(_) => Vec::new(),
-        Witness::UserProperty | Witness::NoWorkDone(_) => {
+        Witness::UserProperty | Witness::NoWorkDone(_) | Witness::FailingWrite(..) => {
             let deposed = |client| {
                 let (position, lock) = (1..end)
                     .rev()

@@ -176,6 +176,7 @@ fn clients(witness: &Witness) -> BTreeSet<ClientId> {
     clients.extend(witness.actions().iter().map(|it| it.client));
     match witness {
         Witness::StuckLock(it) | Witness::NoWorkDone(it) => clients.extend(&it.waiters),
+        Witness::FailingWrite(client, ..) => clients.extend([client]),
         Witness::Starvation(it) => {
             clients.extend(it.winners.iter().map(|winner| winner.0).chain([it.client]));
         }
@@ -211,8 +212,10 @@ fn standing(
         (0..)
             .take(program.locks.len())
             .any(|lock| holds(before, lock) != holds(&step.after, lock))
-            || matches!(witness, Witness::NoWorkDone(_) | Witness::FailingLeader(_))
-                && step.observes(is_refusal)
+            || matches!(
+                witness,
+                Witness::NoWorkDone(_) | Witness::FailingLeader(_) | Witness::FailingWrite(..)
+            ) && step.observes(is_refusal)
             || is_about_beliefs
                 && before.believes[usize::from(client)] != step.after.believes[usize::from(client)]
             || step.is_step_of(program, client) && Narration::of(trace, position).is_check

@@ -14,12 +14,14 @@
 //! - A waiter is **excused** from `stuck-lock` and `work-done` if a healthy holder keeps the lock for good. Any other
 //!   client that keeps a quorum must be healthy too, or keep asking.
 //! - `work-done` counts writes to the data that the lock guards. If the lock guards none, all writes count.
-//!   A holder's calls must also not fail for ever for any [one value](value_groups).
+//!   Nobody's writes, and no holder's reads, may fail for ever for any [one value](value_groups).
 
 use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
-use fencepost_language::failed_calls::{counts_refusals, counts_refused_reads, value_groups};
+use fencepost_language::failed_calls::{
+    FailedWrite, counts_refusals, counts_refused_reads, value_groups, writing_operations,
+};
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{DataId, LockId, Program, ServiceId};
 
@@ -47,12 +49,16 @@ pub(crate) enum Event {
     IsGranted(Party, LockId),
     /// It executes `hold`, or an `under` that begins work, without a quorum.
     HoldsWithoutQuorum(Party, LockId),
-    /// It acts as holder with a quorum, and issues a write that counts as work.
-    TriesWrite(Party, LockId, ServiceId, u8),
-    /// Likewise, and an operation that it has called refuses, or omits, its read of such data.
+    /// It acts as holder with a quorum, and an operation that it has called refuses, or omits, its read of data that
+    /// counts as work.
     FailsToRead(Party, LockId, DataId),
     /// Likewise, and its call of this operation on such data succeeds.
     Succeeds(Party, LockId, ServiceId, u8),
+    /// Any client issues a request for this operation.
+    TriesWrite(ServiceId, u8),
+    /// Any client's call of this operation gets a positive answer.
+    Acknowledged(ServiceId, u8),
+    WriteRefused(DataId),
     Wrote(DataId),
 }
 
@@ -121,11 +127,15 @@ pub(super) struct Conditions {
 /// Parties, each with a lock.
 type Pairs = Vec<(Party, LockId)>;
 
-fn events(event: fn(Party, LockId) -> Event, pairs: &[(Party, LockId)]) -> Any {
+fn any_of(events: impl IntoIterator<Item = Event>) -> Any {
     Any {
-        events: pairs.iter().map(|it| event(it.0, it.1)).into_set(),
+        events: events.into_iter().into_set(),
         ..Any::default()
     }
+}
+
+fn events(event: fn(Party, LockId) -> Event, pairs: &[(Party, LockId)]) -> Any {
+    any_of(pairs.iter().map(|&(party, lock)| event(party, lock)))
 }
 
 fn facts(fact: Fact, pairs: &[(Party, LockId)]) -> Any {
@@ -270,7 +280,7 @@ impl<'a> Builder<'a> {
                 all.relaxed.push(idle.again_and_again(gets.clone()));
                 self.add_unexcused(&mut all, lock, &idle.never(gets))?;
                 for values in value_groups(self.program, work_data(self.program, lock).collect()) {
-                    self.add_failing_leader(&mut all, lock, &values);
+                    self.add_failing_work(&mut all, lock, &values);
                 }
             }
         }
@@ -288,10 +298,7 @@ impl<'a> Builder<'a> {
 
     /// The writes of the data that a lock guards, or of any data if it guards none.
     fn writes(&self, lock: LockId) -> Any {
-        Any {
-            events: work_data(self.program, lock).map(Event::Wrote).into_set(),
-            ..Any::default()
-        }
+        any_of(work_data(self.program, lock).map(Event::Wrote))
     }
 
     /// Adds the ways in which a client keeps one grant without being a healthy holder.
@@ -329,9 +336,9 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// Adds that a holder stays, and writes to these values again and again or waits for a write, in
-    /// vain. Or all its reads of them are refused.
-    fn add_failing_leader(&self, all: &mut Conditions, lock: LockId, values: &[DataId]) {
+    /// Adds that these values are never written, although some client's writes fail again and again, a holder waits
+    /// for a write, or all reads of holders are refused.
+    fn add_failing_work(&self, all: &mut Conditions, lock: LockId, values: &[DataId]) {
         let program = self.program;
         let [holders, marked] =
             [&self.holders, &self.marked].map(|it| select(it, |_, it| it == lock));
@@ -339,48 +346,42 @@ impl<'a> Builder<'a> {
         if needs_mark && marked.is_empty() || program.annotations().assumes_idle_leaders {
             return;
         }
-        let others = work_data(program, lock).filter(|data| !values.contains(data));
-        let of_others = others
-            .flat_map(|data| program.operations_with(data))
-            .into_set();
-        let [
-            mut written,
-            mut tries,
-            mut refusals,
-            mut successes,
-            mut excuses,
-        ]: [Any; 5] = Default::default();
-        for &data in values {
-            written.events.insert(Event::Wrote(data));
-            let operations = program.operations_with(data);
-            for &(party, _) in &holders {
-                refusals
-                    .events
-                    .insert(Event::FailsToRead(party, lock, data));
-                for (&(service, operation), &writes) in &operations {
-                    let success = Event::Succeeds(party, lock, service, operation);
-                    successes.events.insert(success);
-                    if writes {
-                        tries
-                            .events
-                            .insert(Event::TriesWrite(party, lock, service, operation));
-                        tries
-                            .facts
-                            .insert((Fact::AwaitsWrite(service, operation), party, lock));
-                        // A call that succeeds may have been meant for another value.
-                        let is_shared = of_others.contains(&((service, operation), true));
-                        excuses.events.extend(is_shared.then_some(success));
-                    }
-                }
+        let of_values = |event: fn(DataId) -> Event| values.iter().copied().map(event);
+        let mut idle = Condition::new(Property::WorkDone).never(any_of(of_values(Event::Wrote)));
+        if needs_mark {
+            idle = idle.again_and_again(is_at_mark(&marked));
+        }
+        let (mut fails, mut certain) = (Vec::new(), Any::default());
+        for ((service, operation), failure) in writing_operations(program, values) {
+            let tries = match failure {
+                FailedWrite::Refused => any_of(of_values(Event::WriteRefused)),
+                _ => any_of([Event::TriesWrite(service, operation)]),
+            };
+            let tries = tries.or(facts(Fact::AwaitsWrite(service, operation), &holders));
+            if failure == FailedWrite::AnyCall {
+                certain = certain.or(tries);
+            } else {
+                let success = any_of([Event::Acknowledged(service, operation)]);
+                fails.push(idle.never(success).again_and_again(tries));
             }
         }
-        let mut stays = Condition::new(Property::WorkDone).never(written);
-        if needs_mark {
-            stays = stays.again_and_again(is_at_mark(&marked));
-        }
-        let mut fails = vec![stays.never(excuses).again_and_again(tries)];
+        fails.extend((certain != Any::default()).then(|| idle.again_and_again(certain)));
         if counts_refused_reads(program) {
-            fails.push(stays.never(successes).again_and_again(refusals));
+            let [mut refusals, mut successes]: [Any; 2] = Default::default();
+            for &data in values {
+                let operations = program.operations_with(data);
+                for &(party, _) in &holders {
+                    refusals
+                        .events
+                        .insert(Event::FailsToRead(party, lock, data));
+                    successes
+                        .events
+                        .extend(operations.keys().map(|&(service, operation)| {
+                            Event::Succeeds(party, lock, service, operation)
+                        }));
+                }
+            }
+            fails.push(idle.never(successes).again_and_again(refusals));
         }
         all.relaxed.extend(fails.clone());
         all.exact.extend(fails);

@@ -1,0 +1,141 @@
+//! What an accepted violation covers beyond the harmless cases of a conditional write.
+//!
+//! A check has only the cheapest counterexample, which may be such a case. A further search then looks for the others.
+
+use std::sync::Arc;
+
+use fencepost_language::analysis::constants::accesses;
+use fencepost_language::program::{Basis, DataId, Instruction};
+use fencepost_loader::CLIENT_COUNT;
+use fencepost_oracle::Witness;
+use fencepost_search::Verdict;
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::acceptable::is_lone_refusal;
+use crate::advice::BlindWrite;
+use crate::derived::limits;
+use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::result::{CheckResult, PropertyResult};
+use crate::search::{Method, SearchExt};
+use crate::session::{SearchError, Session};
+use crate::status::Conclusion;
+
+/// Adds the lone refusal and the blind writes to a check that has not failed. That changes no verdict, but may add a warning.
+pub fn examine_acceptance(
+    check: &mut CheckResult,
+    session: &mut Session,
+) -> Result<(), SearchError> {
+    if check.conclusion_of_verdicts() < Conclusion::Fails {
+        check.lone_refusal = lone_refusal(check, session)?.map(Box::new);
+        check.blind_writes = blind_writes(check, session)?;
+    }
+    Ok(())
+}
+
+fn accepted_violation(check: &CheckResult, property: Property) -> Option<&PropertyResult> {
+    let row = check.properties.get(&PropertyId::from(property))?;
+    (matches!(row.verdict, Verdict::Violated(_)) && check.plan.accepts(row.id)).then_some(row)
+}
+
+/// The property of `row` in a changed plan. `None` after a model error.
+fn search_again(
+    check: &CheckResult,
+    row: &PropertyResult,
+    changed: CheckPlan,
+    session: &mut Session,
+) -> Result<Option<PropertyResult>, SearchError> {
+    let plan = CheckPlan {
+        properties: vec![row.id],
+        method: Method::Local,
+        any_clients: None,
+        early_end: None,
+        ..changed.metered(&check.plan.meter, Some(Purpose::Acceptance))
+    };
+    let mut result = session.check_one(plan, Some(limits::of_fault(check)))?;
+    Ok(result.properties.swap_remove(&row.id))
+}
+
+fn lone_refusal(
+    check: &CheckResult,
+    session: &mut Session,
+) -> Result<Option<PropertyResult>, SearchError> {
+    let Some(row) = accepted_violation(check, Property::FalseRejection) else {
+        return Ok(None);
+    };
+    if is_lone_refusal(row) {
+        return Ok(Some(row.clone()));
+    }
+    // No counterexample has fewer faults than the cheapest.
+    let needs_fault = row.trace().is_some_and(|trace| trace.faults().total() > 0);
+    let Some(file) = check.plan.file().filter(|_| !needs_fault) else {
+        return Ok(None);
+    };
+    let with_one = |key| check.plan.with_settings(file, &[format!("{key}=1")]).ok();
+    let Some(alone) = [CLIENT_COUNT, "client.*.copies"]
+        .into_iter()
+        .find_map(with_one)
+    else {
+        return Ok(None);
+    };
+    let found = search_again(check, row, alone, session)?;
+    Ok(found.filter(|row| row.verdict.counterexample().is_some() && is_lone_refusal(row)))
+}
+
+fn blind_writes(
+    check: &CheckResult,
+    session: &mut Session,
+) -> Result<Vec<BlindWrite>, SearchError> {
+    let row = accepted_violation(check, Property::StaleOverwrite);
+    let Some(row) = row.filter(|_| !check.plan.checks_expectations()) else {
+        return Ok(Vec::new());
+    };
+    let (program, mut fields) = (&check.plan.model.program, Vec::<BlindWrite>::new());
+    for access in accesses(program) {
+        let values = access.values(program);
+        if !matches!(access.line(program), Instruction::Write(_, Basis::Blind))
+            || values
+                .iter()
+                .all(|data| program.data[usize::from(*data)].guard.is_none())
+        {
+            continue;
+        }
+        match fields.iter_mut().find(|field| field.values == values) {
+            Some(field) => field.is_unconditional |= !access.can_be_refused,
+            None => fields.push(BlindWrite {
+                values,
+                is_unconditional: !access.can_be_refused,
+                is_certain: true,
+            }),
+        }
+    }
+    let mut hit = Vec::new();
+    for mut field in fields {
+        let witness = row.search.witness(row.id);
+        if !matches!(witness, Some(Witness::StaleOverwrite(data, _)) if field.values.contains(data))
+        {
+            let alone = guarding_only(&check.plan, &field.values);
+            // Only the wording depends on this search, so it takes nothing that a later verdict may need.
+            let verdict = if session.budget.is_reserved() {
+                None
+            } else {
+                search_again(check, row, alone, session)?.map(|row| row.verdict)
+            };
+            if verdict.as_ref().is_some_and(Verdict::is_proof) {
+                continue;
+            }
+            field.is_certain = matches!(verdict, Some(Verdict::Violated(_)));
+        }
+        hit.push(field);
+    }
+    Ok(hit)
+}
+
+/// `stale-overwrite` ignores the values that no lock guards.
+fn guarding_only(plan: &CheckPlan, values: &[DataId]) -> CheckPlan {
+    let mut plan = plan.clone();
+    for (data, field) in (0..).zip(&mut Arc::make_mut(&mut plan.model.program).data) {
+        field.guard = field.guard.filter(|_| values.contains(&data));
+    }
+    plan
+}

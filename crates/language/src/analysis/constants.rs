@@ -1,0 +1,373 @@
+//! Constant propagation: which lines each client can reach with the parameters of this configuration.
+//!
+//! A parameter is followed through locals, arguments, and variables that keep their initial value. Every other
+//! condition may go either way, so the result contains every line that runs.
+
+use std::collections::{BTreeSet, HashSet};
+use std::mem::discriminant;
+
+use crate::program::control_flow::successors;
+use crate::program::{
+    Base, ClientId, CodeId, DataId, Expr, Instruction, Literal, Machine, Pc, Place, Program,
+    ServiceId, Type, Variable,
+};
+
+/// What is known of a value without a search.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Known {
+    Constant(Literal),
+    /// The result of `fresh id`.
+    Fresh,
+    Unknown,
+}
+
+impl Known {
+    /// Whether two values, which different clients have computed, can be equal.
+    pub(super) fn may_equal(&self, other: &Known) -> bool {
+        match (self, other) {
+            (Known::Constant(one), Known::Constant(other)) => {
+                one == other || discriminant(one) != discriminant(other)
+            }
+            (Known::Fresh, Known::Fresh) => false,
+            _ => true,
+        }
+    }
+}
+
+/// A `read`, `write` or `effect` that a client can reach, in its own code or by a call.
+#[derive(Clone, Debug)]
+pub struct Access {
+    /// The client.
+    pub client: ClientId,
+    /// The code that has the instruction.
+    pub code: CodeId,
+    /// The instruction.
+    pub pc: Pc,
+    /// The index of the data, or the job of the effect.
+    pub(super) key: Known,
+    /// Whether the same call can reach a `refuse` or `no answer`.
+    pub can_be_refused: bool,
+}
+
+impl Access {
+    /// Its instruction.
+    #[must_use]
+    pub fn line<'a>(&self, program: &'a Program) -> &'a Instruction {
+        &program.codes[usize::from(self.code)].lines[usize::from(self.pc)]
+    }
+
+    /// The protected values that it may refer to.
+    #[must_use]
+    pub fn values(&self, program: &Program) -> Vec<DataId> {
+        match self.line(program) {
+            Instruction::Read(place) | Instruction::Write(place, _) => place.values(&program.data),
+            _ => Vec::new(),
+        }
+    }
+}
+
+/// The accesses that no parameter turns off.
+#[must_use]
+pub fn accesses(program: &Program) -> Vec<Access> {
+    let mut analysis = Analysis {
+        program,
+        events: HashSet::new(),
+    };
+    loop {
+        let before = analysis.events.len();
+        let found = analysis.pass();
+        if analysis.events.len() == before {
+            return found;
+        }
+    }
+}
+
+/// Whose variables a code uses.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Owner {
+    Client(ClientId),
+    Service(ServiceId),
+}
+
+/// Something that a reachable line does, and that can make other lines reachable.
+#[derive(PartialEq, Eq, Hash)]
+enum Event {
+    Changes(Owner, Base),
+    Starts(Owner, u8),
+    Notifies(u8),
+}
+
+/// One way to run a code.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Run {
+    owner: Owner,
+    /// `None` for a service's own actions.
+    client: Option<ClientId>,
+    code: CodeId,
+    arguments: Vec<Known>,
+}
+
+struct Analysis<'a> {
+    program: &'a Program,
+    events: HashSet<Event>,
+}
+
+impl Analysis<'_> {
+    /// Follows all code, given the events so far, and adds those that it finds.
+    fn pass(&mut self) -> Vec<Access> {
+        let (program, mut todo) = (self.program, self.roots());
+        let (mut done, mut found) = (BTreeSet::new(), Vec::new());
+        while let Some(run) = todo.pop() {
+            if !done.insert(run.clone()) {
+                continue;
+            }
+            let lines = &program.codes[usize::from(run.code)].lines;
+            let all = (0..).zip(lines).zip(self.locals_by_line(&run));
+            let reached =
+                Vec::from_iter(all.filter_map(|((pc, line), locals)| Some((pc, line, locals?))));
+            let can_be_refused = reached
+                .iter()
+                .any(|(_, line, _)| matches!(line, Instruction::Refuse | Instruction::NoAnswer));
+            for (pc, line, locals) in reached {
+                self.record(&run, line, &locals);
+                let value = |expr: &Expr| self.value(&run, &locals, expr);
+                let key = match line {
+                    Instruction::Read(place) | Instruction::Write(place, _) => {
+                        place.index.as_deref()
+                    }
+                    Instruction::Effect(_, job) => job.as_ref(),
+                    Instruction::Call(call) | Instruction::Send(call) => {
+                        todo.push(Run {
+                            owner: Owner::Service(call.service),
+                            client: run.client,
+                            code: program.callee(call).code,
+                            arguments: call.args.iter().map(value).collect(),
+                        });
+                        continue;
+                    }
+                    _ => continue,
+                };
+                found.extend(run.client.map(|client| Access {
+                    client,
+                    code: run.code,
+                    pc,
+                    key: key.map_or(Known::Unknown, value),
+                    can_be_refused,
+                }));
+            }
+        }
+        found
+    }
+
+    /// The code that runs without a call.
+    fn roots(&self) -> Vec<Run> {
+        let (program, mut roots) = (self.program, Vec::new());
+        let run = |owner, client, code| Run {
+            owner,
+            client,
+            code,
+            arguments: Vec::new(),
+        };
+        for (id, client) in (0..).zip(&program.clients) {
+            let (owner, kind) = (Owner::Client(id), &program.kinds[usize::from(client.kind)]);
+            let threads = program.threads.iter().filter(|thread| {
+                thread.client == id
+                    && (!kind.threads[usize::from(thread.number)].stopped
+                        || self.events.contains(&Event::Starts(owner, thread.number)))
+            });
+            let handlers = kind.handlers.iter();
+            let handlers =
+                handlers.filter(|handler| self.events.contains(&Event::Notifies(handler.notice)));
+            let restarts = program.adversary.can_restart(Machine::Node(client.node));
+            let codes = threads
+                .map(|thread| thread.code)
+                .chain(handlers.map(|handler| handler.code))
+                .chain(kind.on_restart.filter(|_| restarts));
+            roots.extend(codes.map(|code| run(owner, Some(id), code)));
+        }
+        for (id, service) in (0..).zip(&program.services) {
+            let own = |code| run(Owner::Service(id), None, code);
+            let actions = service.acts.iter().filter(|action| {
+                self.truth(&own(action.code), &[], &action.condition) != Some(false)
+            });
+            let faults = service
+                .faults
+                .iter()
+                .filter(|fault| fault.budget != Some(0));
+            let restarts = (0..service.servers)
+                .any(|server| program.adversary.can_restart(Machine::Server(id, server)));
+            let codes = actions
+                .map(|action| action.code)
+                .chain(faults.map(|fault| fault.code))
+                .chain(service.on_restart.filter(|_| restarts));
+            roots.extend(codes.map(own));
+        }
+        roots
+    }
+
+    /// The locals before each line, or `None` if it cannot be reached.
+    fn locals_by_line(&self, run: &Run) -> Vec<Option<Vec<Known>>> {
+        let code = &self.program.codes[usize::from(run.code)];
+        let mut first = run.arguments.clone();
+        first.resize(code.locals.len(), Known::Unknown);
+        let mut all: Vec<Option<Vec<Known>>> = vec![None; code.lines.len()];
+        let mut todo = vec![(0, first)];
+        while let Some((at, mut locals)) = todo.pop() {
+            let Some(line) = code.lines.get(at) else {
+                continue;
+            };
+            if let Some(earlier) = &all[at] {
+                for (local, earlier) in locals.iter_mut().zip(earlier) {
+                    if local != earlier {
+                        *local = Known::Unknown;
+                    }
+                }
+                if locals == *earlier {
+                    continue;
+                }
+            }
+            all[at] = Some(locals.clone());
+            let next = match line {
+                Instruction::Branch(condition, otherwise) => {
+                    let truth = self.truth(run, &locals, condition);
+                    truth.map(|holds| {
+                        vec![if holds {
+                            at + 1
+                        } else {
+                            usize::from(*otherwise)
+                        }]
+                    })
+                }
+                _ => None,
+            };
+            let assigned = self.assigned(run, &locals, line);
+            for place in line.written_places() {
+                if let Base::Local(local) = place.base {
+                    locals[usize::from(local)] = assigned.clone();
+                }
+            }
+            let next = next.unwrap_or_else(|| successors(&code.lines, at));
+            todo.extend(next.into_iter().map(|next| (next, locals.clone())));
+        }
+        all
+    }
+
+    fn record(&mut self, run: &Run, line: &Instruction, locals: &[Known]) {
+        match line {
+            Instruction::StartThread(thread) => {
+                _ = self.events.insert(Event::Starts(run.owner, *thread));
+            }
+            Instruction::Notify { notice, .. } => _ = self.events.insert(Event::Notifies(*notice)),
+            _ => {}
+        }
+        for place in line.written_places() {
+            let initial = self.initial(run.owner, place);
+            if initial != Known::Unknown && initial != self.assigned(run, locals, line) {
+                self.events.insert(Event::Changes(run.owner, place.base));
+            }
+        }
+    }
+
+    /// The value of the variable that a line changes.
+    fn assigned(&self, run: &Run, locals: &[Known], line: &Instruction) -> Known {
+        match line {
+            Instruction::Set(place, value) if place.path.is_empty() => {
+                self.value(run, locals, value)
+            }
+            _ => Known::Unknown,
+        }
+    }
+
+    /// The value of a variable of the state, unless a reachable line changes it.
+    fn initial(&self, owner: Owner, place: &Place) -> Known {
+        let program = self.program;
+        let (variables, index): (&[Variable], _) = match (owner, place.base) {
+            (Owner::Service(id), Base::Server(index)) => {
+                (&program.services[usize::from(id)].state, index)
+            }
+            (Owner::Service(id), Base::Shared(index)) => {
+                (&program.services[usize::from(id)].shared, index)
+            }
+            (Owner::Client(id), Base::Client(index)) => {
+                let kind = program.clients[usize::from(id)].kind;
+                (&program.kinds[usize::from(kind)].state, index)
+            }
+            _ => return Known::Unknown,
+        };
+        let Variable { ty, initial, .. } = &variables[usize::from(index)];
+        let is_plain = matches!(ty, Type::YesNo | Type::Number { .. } | Type::Choice { .. });
+        if is_plain && !self.events.contains(&Event::Changes(owner, place.base)) {
+            constant(initial)
+        } else {
+            Known::Unknown
+        }
+    }
+
+    fn truth(&self, run: &Run, locals: &[Known], condition: &Expr) -> Option<bool> {
+        match self.value(run, locals, condition) {
+            Known::Constant(Literal::YesNo(holds)) => Some(holds),
+            _ => None,
+        }
+    }
+
+    fn value(&self, run: &Run, locals: &[Known], expr: &Expr) -> Known {
+        let value = |expr: &Expr| self.value(run, locals, expr);
+        let truth = |expr: &Expr| self.truth(run, locals, expr);
+        let number = |expr: &Expr| match value(expr) {
+            Known::Constant(Literal::Number(number)) => Some(number),
+            _ => None,
+        };
+        // Servers can send to each other in a cycle, so only a few sums are followed.
+        let small = |sum: i32| u8::try_from(sum).ok().map(|_| Literal::Number(sum));
+        let literal = || match expr {
+            Expr::Caller | Expr::MeClient => run.client.map(Literal::Client),
+            Expr::Not(inner) => Some(Literal::YesNo(!truth(inner)?)),
+            Expr::And(one, other) | Expr::Or(one, other) => {
+                let (decisive, both) = (matches!(expr, Expr::Or(..)), [truth(one), truth(other)]);
+                if both.contains(&Some(decisive)) {
+                    return Some(Literal::YesNo(decisive));
+                }
+                (!both.contains(&None)).then_some(Literal::YesNo(!decisive))
+            }
+            Expr::Is(one, other) => match (value(one), value(other)) {
+                (Known::Constant(one), Known::Constant(other))
+                    if discriminant(&one) == discriminant(&other) =>
+                {
+                    Some(Literal::YesNo(one == other))
+                }
+                _ => None,
+            },
+            Expr::Less(one, other) => Some(Literal::YesNo(number(one)? < number(other)?)),
+            Expr::Plus(one, other) => small(number(one)?.checked_add(number(other)?)?),
+            Expr::Minus(one, other) => small(number(one)?.checked_sub(number(other)?)?),
+            _ => None,
+        };
+        match expr {
+            Expr::Value(literal) => constant(literal),
+            Expr::FreshId => Known::Fresh,
+            Expr::Load(place) if place.path.is_empty() => match place.base {
+                Base::Local(local) => locals
+                    .get(usize::from(local))
+                    .cloned()
+                    .unwrap_or(Known::Unknown),
+                _ => self.initial(run.owner, place),
+            },
+            Expr::Choose(condition, one, other) => truth(condition)
+                .map_or(Known::Unknown, |holds| {
+                    value(if holds { one } else { other })
+                }),
+            _ => literal().map_or(Known::Unknown, Known::Constant),
+        }
+    }
+}
+
+fn constant(literal: &Literal) -> Known {
+    match literal {
+        Literal::None
+        | Literal::YesNo(_)
+        | Literal::Number(_)
+        | Literal::Choice(_)
+        | Literal::Client(_) => Known::Constant(literal.clone()),
+        _ => Known::Unknown,
+    }
+}

@@ -1,0 +1,57 @@
+//! The data and the effects on which two clients can meet. Only there can two holders do harm that a property shows.
+
+use std::collections::BTreeSet;
+
+use super::constants::accesses;
+use crate::program::{Basis, DataId, Instruction, Program};
+
+/// What two clients may both touch. Contenders count as clients.
+#[derive(Clone, Debug, Default)]
+pub struct SharedData {
+    /// The values that both may write.
+    pub written: BTreeSet<DataId>,
+    /// Whether one of those writes is not blind.
+    pub is_updated: bool,
+    /// The values that one may write and the other read.
+    pub read: BTreeSet<DataId>,
+    /// Whether both may perform an effect for the same job.
+    pub has_effect: bool,
+}
+
+impl SharedData {
+    /// An index or a job that is not known may be any.
+    #[must_use]
+    pub fn of(program: &Program) -> SharedData {
+        let has_contenders = |client| {
+            let mut locks = (0..).take(program.locks.len());
+            locks.any(|lock| program.rivals(client, lock).next().is_some())
+        };
+        let all = accesses(program).into_iter();
+        let all = Vec::from_iter(all.map(|access| (access.values(program), access)));
+        let mut shared = SharedData::default();
+        for (values, one) in &all {
+            let rivals = all.iter().filter(|(_, other)| {
+                one.key.may_equal(&other.key)
+                    && (one.client != other.client || has_contenders(one.client))
+            });
+            for (of_other, other) in rivals {
+                let mut common = values
+                    .iter()
+                    .filter(|data| of_other.contains(data))
+                    .peekable();
+                match (one.line(program), other.line(program)) {
+                    (Instruction::Write(_, basis), Instruction::Write(..)) => {
+                        shared.is_updated |= *basis != Basis::Blind && common.peek().is_some();
+                        shared.written.extend(common);
+                    }
+                    (Instruction::Write(..), Instruction::Read(_)) => shared.read.extend(common),
+                    (Instruction::Effect(one, _), Instruction::Effect(other, _)) => {
+                        shared.has_effect |= one == other;
+                    }
+                    _ => {}
+                }
+            }
+        }
+        shared
+    }
+}

@@ -1,0 +1,209 @@
+//! Finds the clients and services for which a narrower key replaces an option.
+
+use std::collections::BTreeMap;
+
+use fencepost_document::node::Node;
+use fencepost_document::wording::{joined, listed};
+
+use crate::settings::{is_fault, leaves};
+use crate::{ModelFile, Override, SingleFault};
+
+/// The faults whose rule for one name replaces the general rule.
+const REPLACED: [&str; 10] = [
+    "pauses",
+    "crash",
+    "restart",
+    "delay",
+    "under-way",
+    "reorder",
+    "offset",
+    "drift",
+    "rate",
+    "jump",
+];
+
+/// The faults whose rules add up. A narrower one wins only if the general rule turns the fault off.
+const ADDED: [&str; 3] = ["loss", "lost-answers", "duplicates"];
+
+/// An option that does not reach all of its targets.
+#[derive(Clone, Debug)]
+pub struct PartialOption {
+    /// Its key, as the user wrote it.
+    pub key: String,
+    /// Each narrower key, with the client, thread or service that it is for.
+    winners: BTreeMap<String, String>,
+}
+
+impl PartialOption {
+    /// Those among the options of a valid configuration. A narrower key with the same value does not count.
+    #[must_use]
+    pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
+        // That key is meant to replace the others.
+        if options.is_empty()
+            || options
+                .iter()
+                .any(|option| option.key() == SingleFault::KEY)
+        {
+            return Vec::new();
+        }
+        let Ok(root) = file.changed(variant, options) else {
+            return Vec::new();
+        };
+        let partial = |option: &Override| {
+            let name = option.key().trim_start_matches("parameter.");
+            let key = match name {
+                _ if root
+                    .get("parameter")
+                    .and_then(|all| all.get(name))
+                    .is_some() =>
+                {
+                    name
+                }
+                "pause" => "adversary.pauses.length",
+                "drift" => "clock.drift",
+                _ => name,
+            };
+            PartialOption::new(option.key(), narrower_keys(&root, key, false))
+        };
+        options.iter().filter_map(partial).collect()
+    }
+
+    /// For the whole dotted key that a command varies.
+    #[must_use]
+    pub fn varied(
+        file: &ModelFile,
+        variant: Option<&str>,
+        options: &[Override],
+        key: &str,
+    ) -> Option<Self> {
+        let root = file.changed(variant, options).ok()?;
+        PartialOption::new(key, narrower_keys(&root, key, true))
+    }
+
+    fn new(key: &str, winners: BTreeMap<String, String>) -> Option<Self> {
+        let key = key.to_owned();
+        (!winners.is_empty()).then_some(PartialOption { key, winners })
+    }
+
+    /// "NOT for worker, where `adversary.worker.pauses` wins".
+    #[must_use]
+    pub fn exception(&self) -> String {
+        format!(
+            "NOT for {}, where {} {}",
+            joined(self.winners.values().cloned().collect(), "and"),
+            listed(self.winners.keys(), "and"),
+            if self.winners.len() == 1 {
+                "wins"
+            } else {
+                "win"
+            }
+        )
+    }
+
+    /// The same, after the key.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        format!("`{}` is {}", self.key, self.exception())
+    }
+}
+
+/// The key of a fault, as `adversary` + `worker` + `pauses` + `length`.
+struct FaultKey<'a> {
+    table: &'a str,
+    target: Vec<&'a str>,
+    rule: &'a str,
+    field: Vec<&'a str>,
+}
+
+impl<'a> FaultKey<'a> {
+    fn parse(key: &'a str) -> Option<Self> {
+        let parts = Vec::from_iter(key.split('.'));
+        let is_rule = |part: &&str| REPLACED.contains(part) || ADDED.contains(part);
+        let at = parts.iter().rposition(is_rule).filter(|_| is_fault(key))?;
+        Some(FaultKey {
+            table: parts[0],
+            target: parts[1..at].to_vec(),
+            rule: parts[at],
+            field: parts[at + 1..].to_vec(),
+        })
+    }
+
+    fn is_same_fault(&self, other: &FaultKey<'_>) -> bool {
+        let is_rate = |rule| matches!(rule, "drift" | "rate");
+        self.table == other.table
+            && (self.rule == other.rule || is_rate(self.rule) && is_rate(other.rule))
+    }
+}
+
+/// The keys that replace this one, each with its target. Unless the key `is_varied`, they need another value.
+pub(super) fn narrower_keys(root: &Node, key: &str, is_varied: bool) -> BTreeMap<String, String> {
+    let all = leaves(root).into_iter();
+    let all = BTreeMap::from_iter(all.map(|(key, node)| (key, node.value.written())));
+    match FaultKey::parse(key) {
+        Some(fault) => of_fault(&all, &fault, is_varied),
+        None => of_parameter(&all, key, is_varied),
+    }
+}
+
+/// The copies of a client that have their own value.
+fn of_parameter(
+    all: &BTreeMap<String, String>,
+    key: &str,
+    is_varied: bool,
+) -> BTreeMap<String, String> {
+    let winner = |(other, value): (&String, &String)| {
+        let ["client", _, "copies", copy, name] = Vec::from_iter(other.split('.'))[..] else {
+            return None;
+        };
+        let wins = name == key && all.get(key).is_some_and(|own| is_varied || own != value);
+        wins.then(|| (other.clone(), copy.to_owned()))
+    };
+    all.iter().filter_map(winner).collect()
+}
+
+fn of_fault(
+    all: &BTreeMap<String, String>,
+    option: &FaultKey<'_>,
+    is_varied: bool,
+) -> BTreeMap<String, String> {
+    let rules = all
+        .iter()
+        .filter_map(|(key, value)| Some((FaultKey::parse(key)?, value.as_str())));
+    let rules = Vec::from_iter(rules.filter(|(key, _)| key.is_same_fault(option)));
+    let values = |target: &[&str]| {
+        let own = rules
+            .iter()
+            .filter(|(key, _)| key.target == target && key.field.starts_with(&option.field));
+        let value = |(key, value): &(FaultKey<'_>, &str)| match *value {
+            "0" | "\"none\"" => None,
+            value => Some(format!("{} {:?} {value}", key.rule, key.field)),
+        };
+        Vec::from_iter(own.filter_map(value))
+    };
+    let own = values(&option.target);
+    // Pauses that list their targets apply to them in any case.
+    let adds_up = ADDED.contains(&option.rule)
+        || rules
+            .iter()
+            .any(|(key, _)| key.target == option.target && key.field == ["of"]);
+    if adds_up && (is_varied || !own.is_empty()) {
+        return BTreeMap::new();
+    }
+    let mut winners = BTreeMap::new();
+    for (key, _) in &rules {
+        let is_narrower =
+            key.target.len() > option.target.len() && key.target.starts_with(&option.target);
+        if is_narrower && (is_varied || values(&key.target) != own) {
+            let target = key.target.join(".");
+            winners.insert(format!("{}.{target}.{}", key.table, key.rule), target);
+        }
+    }
+    if option.rule == "pauses" && (is_varied || !own.is_empty()) {
+        let exempt = all.iter().filter(|(_, value)| *value == "false");
+        winners.extend(exempt.filter_map(|(key, _)| {
+            let client = key.strip_prefix("client.")?.strip_suffix(".pausable")?;
+            Some((key.clone(), client.to_owned()))
+        }));
+    }
+    winners
+}

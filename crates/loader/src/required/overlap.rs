@@ -1,0 +1,72 @@
+//! When the checks of the data excuse two holders, so that `belief-overlap` needs no `accept`.
+
+use fencepost_language::analysis::shared_data::SharedData;
+use fencepost_semantics::property::Property;
+
+use crate::Model;
+
+/// Whether the model has this property of data or effects, and it is about something that two clients share.
+#[must_use]
+pub fn shows_harm_of_overlap(model: &Model, property: Property) -> bool {
+    model.shows_harm(property, model.shared_data())
+}
+
+/// Whether two holders would be excused, if two clients shared the data.
+#[must_use]
+pub fn lacks_shared_data(model: &Model) -> bool {
+    model.checks_overlap(None) && !model.excuses_overlap()
+}
+
+impl Model {
+    pub(super) fn excuses_overlap(&self) -> bool {
+        self.checks_overlap(self.shared_data())
+    }
+
+    pub(super) fn checks_harm(&self) -> bool {
+        Model::HARM.iter().any(|harm| self.shows_harm(*harm, None))
+    }
+
+    /// `None` if all data counts: in an older file, and for a single client.
+    fn shared_data(&self) -> Option<&SharedData> {
+        (self.format.number >= 9 && self.program.clients.len() > 1).then(|| {
+            self.shared_data
+                .get_or_init(|| SharedData::of(&self.program))
+        })
+    }
+
+    fn shows_harm(&self, property: Property, shared: Option<&SharedData>) -> bool {
+        let is_shared = shared.is_none_or(|shared| match property {
+            Property::LostUpdate => shared.is_updated,
+            Property::StaleRead => !shared.read.is_empty() || !shared.written.is_empty(),
+            Property::DuplicateEffect => shared.has_effect,
+            _ => !shared.written.is_empty(),
+        });
+        is_shared && self.not_asked(property).is_none()
+    }
+
+    /// Whether some property would show the harm of an overlap. None does if one of several locks guards no data, as a
+    /// read lock usually does, or if all writes are blind and none is ever refused.
+    fn checks_overlap(&self, shared: Option<&SharedData>) -> bool {
+        let (program, shows) = (&self.program, |property| self.shows_harm(property, shared));
+        let counts = |data| {
+            shared.is_none_or(|shared| {
+                shared.written.contains(&data)
+                    || shared.read.contains(&data) && shows(Property::StaleRead)
+            })
+        };
+        let guards = |lock| {
+            let mut all = (0..).zip(&program.data);
+            all.any(|(data, field)| field.guard == Some(lock) && counts(data))
+        };
+        let is_idle =
+            |lock| program.reachable_lines().any(|line| line.holds(lock)) && !guards(lock);
+        let checks = [
+            Property::LostUpdate,
+            Property::StaleRead,
+            Property::DuplicateEffect,
+            Property::FalseRejection,
+        ];
+        checks.into_iter().any(shows)
+            && !(program.locks.len() > 1 && (0..).take(program.locks.len()).any(is_idle))
+    }
+}

@@ -1,0 +1,406 @@
+//! Defects that a pass must not hide, each beside correct designs that must stay silent.
+
+use super::format_6::{in_format, model};
+use crate::process::{check_text, directory_with, run_in, shows};
+
+fn named(name: &str) -> String {
+    model(&format!("cli/models/{name}"))
+}
+
+/// The model with these replacements, each of which must apply.
+#[track_caller]
+fn edited(name: &str, edits: &[(&str, &str)]) -> String {
+    edits.iter().fold(named(name), |text, (old, new)| {
+        assert!(text.contains(old), "no {old:?} in {name}");
+        text.replace(old, new)
+    })
+}
+
+/// Asserts a pass without warnings, whose report lacks a phrase.
+#[track_caller]
+fn assert_silent(text: &str, options: &[&str], phrase: &str) {
+    let options = [options, &["--deny-warnings"]].concat();
+    let report = shows(&check_text(text, &options), 0, &[]);
+    let flat = Vec::from_iter(report.split_whitespace()).join(" ");
+    assert!(!flat.contains(phrase), "{report}");
+}
+
+#[test]
+fn a_write_that_is_refused_for_ever_is_failing_work_whoever_sends_it() {
+    let late = (
+        "  save:  db.save-result\n  free:  drop",
+        "  free:  drop\n  save:  db.save-result",
+    );
+    let sent = ("save:  db.save-result", "save:  send db.save-result");
+    for edits in [&[][..], &[late], &[sent]] {
+        let text = edited("status-first", edits);
+        let cause = "calls `save-result` again and again, and that write always fails";
+        shows(&check_text(&text, &[]), 1, &["violated: work-done", cause]);
+        assert_silent(&text, &["--set", "ttl=9"], "work-done");
+    }
+    let older = in_format(8, &named("status-first"));
+    shows(&check_text(&older, &[]), 0, &["`format = 9` enforces this"]);
+}
+
+#[test]
+fn a_client_without_a_hold_can_have_failing_work() {
+    let helper = "[client.helper]\ncode = '''\nloop\n  help: db.save-result\n'''";
+    let text = edited("status-first", &[("  save:  db.save-result\n", "")]) + helper;
+    shows(
+        &check_text(&text, &["--set", "ttl=9"]),
+        1,
+        &["helper calls `save-result`"],
+    );
+}
+
+#[test]
+fn a_positive_answer_is_never_failing_work() {
+    let early = (
+        "  if not created\n    created = yes\n    write header blind",
+        "  if created\n    return exists\n  created = yes\n  write header blind\n  return made",
+    );
+    let sent = ("setup: db.", "setup: send db.");
+    for text in [
+        named("create-if-absent"),
+        edited("create-if-absent", &[early]),
+        edited("create-if-absent", &[sent]),
+        named("reconcile"),
+        named("reconcile") + "[network]\ndb.delay = 1",
+    ] {
+        assert_silent(&text, &[], "work-done");
+    }
+}
+
+#[test]
+fn a_positive_answer_excuses_no_refusal() {
+    let refuses = (
+        "  if not created\n",
+        "  refuse if created\n  if not created\n",
+    );
+    let sent = ("setup: db.", "setup: send db.");
+    let same_value = [
+        ("  header:  data\n", ""),
+        ("write header blind", "write row blind"),
+        (
+            "operation update\n",
+            "operation update\n  refuse if created\n",
+        ),
+        (
+            "  row:     data\n",
+            "  row:     data\n  status: data\n\noperation report\n  write status blind\n",
+        ),
+        ("  free:  drop", "  tell:  db.report\n  free:  drop"),
+    ];
+    for edits in [&[refuses][..], &[refuses, sent], &same_value] {
+        let text = edited("create-if-absent", edits);
+        shows(
+            &check_text(&text, &["--property", "work-done"]),
+            1,
+            &["violated: work-done"],
+        );
+    }
+}
+
+#[test]
+fn the_first_line_names_a_write_that_never_runs() {
+    let effect = (
+        "operation save\n  write result",
+        "operation save\n  effect mail for caller",
+    );
+    let in_store = [
+        (
+            "operation save\n",
+            "operation save(in-time: yes/no)\n  if not in-time\n    return\n",
+        ),
+        (
+            "if spare is running\n           save: db.save",
+            "save: db.save(spare is running)",
+        ),
+    ];
+    for (text, statement) in [
+        (named("never-saves"), "write result"),
+        (edited("never-saves", &[effect]), "effect mail for caller"),
+        (edited("never-saves", &in_store), "write result"),
+        (named("refused-begin"), "write row blind"),
+    ] {
+        let first = format!("passed without faults (`{statement}` NEVER RUNS");
+        let block = format!("No execution reaches `{statement}` (model.toml:");
+        shows(&check_text(&text, &[]), 0, &[&first, &block]);
+    }
+    assert_silent(&named("never-saves"), &["--set", "budget=9"], "NEVER RUN");
+    assert_silent(
+        &named("refused-begin"),
+        &["--set", "fixed=true"],
+        "NEVER RUN",
+    );
+}
+
+#[test]
+fn a_check_of_all_variants_names_a_write_that_never_runs() {
+    let directory = directory_with(&[("m.toml", &named("never-saves"))]);
+    shows(&run_in(&directory, "check m.toml --save-expect"), 0, &[]);
+    let lines = [
+        "(variant default) (`write result` NEVER RUNS)",
+        "without faults; `write result` NEVER RUNS",
+    ];
+    shows(&run_in(&directory, "check m.toml"), 0, &lines);
+}
+
+#[test]
+fn a_write_that_a_parameter_turns_off_gets_no_remark() {
+    let (parameter, test) = (
+        ("budget = 3", "budget = 9\nsaves = false"),
+        "if spare is running",
+    );
+    let argument = [
+        (
+            "operation save\n  write",
+            "operation save(wanted: yes/no)\n  if wanted\n    write",
+        ),
+        ("save: db.save", "save: db.save(saves)"),
+    ];
+    let thread = [
+        (
+            "loop\n",
+            "thread job, stopped\n  db.save\n\nthread main\n loop\n",
+        ),
+        ("save: db.save", "if saves\n             start job"),
+    ];
+    for edits in [
+        &[(test, "if saves and spare is running")][..],
+        &[(
+            test,
+            "wanted = saves\n         if wanted and spare is running",
+        )],
+        &[
+            (test, "if wanted and spare is running"),
+            ("  spare: timer", "  spare: timer\n  wanted: yes/no = saves"),
+        ],
+        &[(
+            "operation save\n",
+            "operation save\n  if not saves\n    return\n",
+        )],
+        &argument,
+        &thread,
+    ] {
+        let text = edited("never-saves", &[&[parameter], edits].concat());
+        let report = shows(&check_text(&text, &[]), 0, &[]);
+        assert!(!report.contains("NEVER"), "{report}");
+    }
+}
+
+#[test]
+fn an_accepted_refusal_of_a_lone_client_gets_a_warning() {
+    let (name, warning) = ("accepted-second-write", "also happens to one client alone");
+    let line = r#"accept  = ["stale-overwrite", "false-rejection"]"#;
+    let accept = ["--accept", "stale-overwrite,false-rejection"];
+    // Two clients that outlast their leases meet a refusal sooner than one does alone.
+    let rival_first = [
+        ("ttl = 8", "ttl = 4"),
+        ("[adversary]\npauses = \"any\"", ""),
+        (
+            "  load: loaded = db.load\n",
+            "  load: loaded = db.load\n        either\n          wait 4\n        or\n          wait 1\n",
+        ),
+        (
+            "        if next is not none\n",
+            "        if jobs < 3\n          jobs = jobs + 1\n        else if next is not none\n",
+        ),
+        ("loop\n", "state\n  jobs: 0..3\n\nloop\n"),
+    ];
+    for (text, options) in [
+        (named(name), &[][..]),
+        (edited(name, &[(line, "")]), &accept),
+        (edited(name, &rival_first), &[]),
+    ] {
+        shows(&check_text(&text, options), 0, &[warning]);
+        shows(
+            &check_text(&text, &[options, &["--deny-warnings"]].concat()),
+            1,
+            &[warning],
+        );
+        assert_silent(
+            &text,
+            &[options, &["--set", "fixed=true"]].concat(),
+            warning,
+        );
+    }
+}
+
+#[test]
+fn a_refusal_after_a_writer_without_the_lock_gets_no_warning() {
+    let name = "accepted-second-write";
+    let calm = ("[adversary]\npauses = \"any\"", "");
+    let action = (
+        "operation load",
+        "action edit\n  raise version\n\noperation load",
+    );
+    let admin = "[client.admin]\ncode = '''\nload: loaded = db.load\nsave: db.save(loaded)\n'''";
+    for text in [edited(name, &[calm, action]), edited(name, &[calm]) + admin] {
+        assert_silent(
+            &text,
+            &["--set", "fixed=true", "--accept", "work-done"],
+            "alone",
+        );
+    }
+}
+
+#[test]
+fn the_closing_block_names_a_blind_value_that_an_accepted_stale_write_can_hit() {
+    let name = "accepted-cache";
+    let blind = "can hit `cache.page`, which is written blind";
+    let unconditional = format!("{blind} and never refused");
+    shows(&check_text(&named(name), &[]), 0, &[&unconditional]);
+    let table = [
+        ("page: data", "page: data per 1..2"),
+        ("write page blind", "write page[2] blind"),
+    ];
+    shows(
+        &check_text(&edited(name, &table), &[]),
+        0,
+        &[&unconditional],
+    );
+    // The stamps follow the order of the writes, and not that of the grants.
+    shows(
+        &check_text(&named(name), &["--set", "fixed=true"]),
+        0,
+        &[&format!("{blind}, so")],
+    );
+    let fenced = [
+        ("retry lock.acquire", "retry token = lock.acquire"),
+        ("publish(stamp)", "publish(token)"),
+    ];
+    assert_silent(
+        &edited(name, &fenced),
+        &["--set", "fixed=true"],
+        "cache.page",
+    );
+}
+
+#[test]
+fn data_that_no_two_clients_write_excuses_no_overlap() {
+    let name = "own-rows";
+    let argument = [
+        ("operation note", "operation note(who: client)"),
+        ("[caller]", "[who]"),
+        ("db.note", "db.note(me)"),
+    ];
+    let numbered = [
+        ("per client", "per 1..2"),
+        ("operation note", "operation note(row: 1..2)"),
+        ("[caller]", "[row]"),
+        ("db.note", "db.note(own)"),
+        (
+            "copies = 2",
+            "copies = [{ name = 'A', own = 1 }, { name = 'B', own = 2 }]",
+        ),
+    ];
+    let beside_status = [
+        ("per client", "per client\n  status: data"),
+        ("  read ", "  write status blind\n  read "),
+    ];
+    let own_jobs = [
+        ("state\n  progress: data per client\n", ""),
+        (
+            "operation note\n  read progress[caller]\n  write progress[caller]",
+            "operation note(run: id)\n  effect report for run",
+        ),
+        ("db.note", "db.note(fresh id)"),
+    ];
+    for edits in [&[][..], &argument, &numbered, &beside_status, &own_jobs] {
+        let text = edited(name, edits);
+        shows(
+            &check_text(&text, &[]),
+            1,
+            &["violated: belief-overlap", "--accept belief-overlap"],
+        );
+        shows(&check_text(&text, &["--accept", "belief-overlap"]), 0, &[]);
+        shows(&check_text(&text, &["--set", "ttl=12"]), 0, &[]);
+    }
+    shows(&check_text(&in_format(8, &named(name)), &[]), 0, &[]);
+    let one_row = edited(name, &[(" per client", ""), ("[caller]", "")]);
+    shows(
+        &check_text(&one_row, &[]),
+        0,
+        &["tolerated violations: belief-overlap"],
+    );
+}
+
+#[test]
+fn the_first_line_names_the_targets_that_an_option_misses() {
+    let text = named("bystander");
+    let own_length = edited(
+        "bystander",
+        &[
+            ("copies = 2", "copies = [{ name = 'A', work = 1 }, 'B']"),
+            ("  save: db.save", "        wait work\n  save: db.save"),
+        ],
+    ) + "[parameter]\nwork = 1";
+    for (text, option, remark) in [
+        (
+            text.clone(),
+            "pause=100",
+            "`pause` is NOT for worker, where `adversary.worker.pauses` wins",
+        ),
+        (
+            text.clone() + "[network]\ndb.delay = 'none'",
+            "network.delay=1",
+            "NOT for db, where `network.db.delay` wins",
+        ),
+        (
+            text.clone() + "[clock]\ndb.drift = '0%'",
+            "drift=25%",
+            "NOT for db, where `clock.db.drift` wins",
+        ),
+        (
+            text.clone() + "worker.restart = 0",
+            "adversary.restart=1",
+            "NOT for worker, where `adversary.worker.restart` wins",
+        ),
+        (
+            own_length,
+            "work=2",
+            "NOT for A, where `client.worker.copies.A.work` wins",
+        ),
+    ] {
+        let options = [
+            "--set",
+            option,
+            "--property",
+            "unlocked-write",
+            "--deny-warnings",
+        ];
+        shows(&check_text(&text, &options), 0, &[remark]);
+    }
+    for option in ["pause=2", "adversary.worker.pauses.length=3", "lock.ttl=9"] {
+        assert_silent(&text, &["--set", option], "NOT for");
+    }
+    let lossy = text.clone() + "[network]\ndb.loss = 1";
+    assert_silent(
+        &lossy,
+        &["--set", "network.loss=any", "--property", "grant-overlap"],
+        "NOT for",
+    );
+    let directory = directory_with(&[("m.toml", &text)]);
+    for line in [
+        "margin m.toml pause --to 3",
+        "margin m.toml lock.ttl --from 8 --to 9 --set pause=3",
+    ] {
+        let report = shows(&run_in(&directory, line), 0, &[]);
+        assert!(
+            report.lines().next().unwrap().contains("NOT for worker"),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_property_that_is_both_required_and_accepted_gets_a_warning() {
+    let lists = "require = ['lost-update', 'work-done']\naccept = ['work-done']\n";
+    let text = lists.to_owned() + &named("create-if-absent");
+    shows(
+        &check_text(&text, &["--deny-warnings"]),
+        1,
+        &["model.toml:2: `work-done` is in both"],
+    );
+}
