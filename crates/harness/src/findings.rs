@@ -227,6 +227,18 @@ pub(crate) struct Renewal {
     pub(crate) is_periodic: bool,
 }
 
+/// How long a lock without a key stays with a holder that falls silent.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Lifetime {
+    /// Assumed, unless a probe shows another.
+    #[default]
+    Lease,
+    /// The measured timeout of a lock that ends with its connection.
+    Timeout(Millis),
+    /// Longer than any run.
+    Unlimited,
+}
+
 /// What the runs without rivals and faults have shown about the workers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traits {
@@ -267,8 +279,7 @@ pub(crate) struct Traits {
     pub(crate) ends_with_connection: bool,
     /// Whether such a lock stays with an isolated holder, until TCP keepalives would end it.
     pub(crate) outlives_isolation: bool,
-    /// Or else how long it stayed with one. That need not be a lease.
-    pub(crate) session_timeout: Option<Millis>,
+    pub(crate) lifetime: Lifetime,
     /// Whether workers live on after their last round.
     pub(crate) lingers: bool,
     /// Whether a worker releases the lock before it prints `drop`.
@@ -372,6 +383,8 @@ pub(crate) struct Observations {
     pub(crate) wait: Option<Wait>,
     /// The first of each kind, with its schedule and what happened.
     pub(crate) ambiguities: BTreeMap<Ambiguity, (Schedule, String)>,
+    /// The properties for which one run is no evidence, because no rival has asked for the lock in time. Not merged.
+    pub(crate) without_rival: BTreeSet<Property>,
 }
 
 impl Observations {

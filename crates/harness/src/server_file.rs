@@ -88,7 +88,7 @@ const SAVES_DATA: &[(&str, SavesData)] = &[
     ("always", SavesData::Always),
 ];
 
-/// `docs/reference/servers.md` describes the keys.
+/// `servers/template.toml` describes the keys.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct ServerFile {
     /// As given to `--server`.

@@ -5,6 +5,7 @@ use fencepost_document::collections::IntoTree;
 use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::fault_kind::Kind;
+use crate::findings::Lifetime;
 use crate::names::{name_of, worker_name};
 use crate::policy::Policy;
 use crate::property::Property;
@@ -92,7 +93,9 @@ impl Report {
             text += ". The lock ends with its holder's connection";
         }
         Some(
-            text + if traits.has_fixed_lease {
+            text + if traits.lifetime == Lifetime::Unlimited {
+                ". The lock was not seen to expire, so no lease excuses a holder."
+            } else if traits.has_fixed_lease {
                 ". A holder never renews."
             } else if traits.renews && !traits.extends_lease {
                 ". A holder's requests were not seen to extend its lease."

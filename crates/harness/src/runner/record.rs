@@ -386,6 +386,8 @@ pub(crate) struct Conduct {
     /// When it has printed `accept cancel`, as a support file does at the start of each round.
     pub(crate) announcements: Vec<Millis>,
     pub(crate) has_second_thread: bool,
+    /// How long it was told to sleep between its rounds.
+    pub(crate) rest: Millis,
     /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
     pub(crate) reports_errors: bool,
     /// Whether that file has agreed to the rules of recovery.
@@ -428,6 +430,10 @@ pub(crate) struct Record {
     pub(crate) grants: Vec<Grant>,
     /// When each request was sent, by the moment of its step.
     pub(crate) sendings: BTreeMap<Moment, Moment>,
+    /// Likewise, the id of its connection.
+    pub(crate) request_connections: BTreeMap<Moment, usize>,
+    /// When each connection was closed, by its id.
+    pub(crate) closings: BTreeMap<usize, Moment>,
     /// The errors with which lock servers have answered workers, by the moment of their step.
     pub(crate) error_replies: BTreeMap<Moment, String>,
     /// Likewise, the commands in each request of a lone worker.
@@ -641,6 +647,13 @@ impl Record {
                 && (self.workers[worker].contacts.last().copied() < hold.until
                     || hold.grant.is_some() && self.end_of_grant(hold).is_none())
         })
+    }
+
+    /// Whether the connection of a request was closed before a moment.
+    pub(crate) fn is_closed(&self, request: Moment, before: Moment) -> bool {
+        let connection = self.request_connections.get(&request);
+        let closing = connection.and_then(|id| self.closings.get(id));
+        closing.is_some_and(|at| *at < before)
     }
 
     /// The latest grant that a worker had got by then.

@@ -20,6 +20,7 @@ mod with_servers {
     mod explanations;
     mod features;
     mod forking;
+    mod keyless;
     mod libraries;
     mod lifecycle;
     mod observed;

@@ -62,6 +62,11 @@ fn a_renewal_is_late_only_if_its_delay_ends_the_lock() {
     for (arguments, expected) in [
         ("1 1", "violated"),
         ("1 1.3", "violated"),
+        ("1 0.77", "violated"),
+        ("1 0.5 checkpoint", "violated"),
+        ("3 0.77 checkpoint", "not found"),
+        // The rival's second attempt follows the last renewal.
+        ("1 0.3", "not asked"),
         ("1 8 checkpoint", "violated"),
         ("1 8 another", "violated"),
         ("3 1 checkpoint", "not found"),

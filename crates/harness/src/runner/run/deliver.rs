@@ -94,6 +94,7 @@ impl<D: Driver> Run<'_, D> {
                     self.connections.remove(index);
                     Ok(())
                 })?;
+                self.record.closings.insert(id, self.record.moment());
                 self.observe_worker(worker)?;
                 self.observe_node(node, origin)?;
             }
@@ -177,7 +178,9 @@ impl<D: Driver> Run<'_, D> {
 
     /// Records a request and its reply.
     pub(crate) fn add_step(&mut self, index: usize, request: &Request, reply: &Reply) {
-        let Connection { worker, node, .. } = self.connections[index];
+        let Connection {
+            id, worker, node, ..
+        } = self.connections[index];
         let (name, record) = (self.server_name(node), &mut self.record);
         let step = |action, text, pattern| Step {
             action,
@@ -201,6 +204,7 @@ impl<D: Driver> Run<'_, D> {
             let pattern = request.pattern_with(node, reply);
             record.message(worker, node != STORE, step(action, text, pattern));
             record.sendings.insert(record.moment(), request.sent);
+            record.request_connections.insert(record.moment(), id);
             return;
         }
         if request.is_loose_match {

@@ -49,6 +49,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, trial: Trial) -> Result<
     // The measurements are those of one round.
     outcome.observations = Observations {
         ambiguities: outcome.observations.ambiguities,
+        without_rival: outcome.observations.without_rival,
         ..Observations::default()
     };
     let record = &outcome.record;

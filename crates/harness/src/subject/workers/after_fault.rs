@@ -37,10 +37,9 @@ pub(super) fn end_of_faults(record: &Record) -> Option<Millis> {
 /// The earliest start of a second or later round: a rest after a `drop` or a cancellation.
 pub(super) fn start_of_round(
     record: &Record,
-    schedule: &Schedule,
     worker: usize,
     round: usize,
-    lease: Millis,
+    rest: Millis,
 ) -> Option<Moment> {
     let cancels = record
         .faults()
@@ -48,9 +47,19 @@ pub(super) fn start_of_round(
     let drops = record.holds_of(worker).filter_map(|hold| hold.until);
     let ends = BTreeSet::from_iter(drops.chain(cancels.map(|applied| applied.from)));
     let end = ends.into_iter().nth(round.checked_sub(2)?)?;
-    let time = end.time + schedule.rest_of(worker, lease);
+    let time = end.time + rest;
     let step = record.steps.partition_point(|step| step.time < time);
     Some(end.max(Moment { time, step }))
+}
+
+/// The workers that a fault may have left unable to release.
+pub(super) fn struck_workers(schedule: &Schedule) -> Vec<usize> {
+    let is_struck = |worker: &usize| {
+        schedule.faults.iter().any(|fault| {
+            !fault.kind.is_order() && (fault.worker == *worker || fault.kind.strikes_server())
+        })
+    };
+    Vec::from_iter((0..schedule.workload.0.len()).filter(is_struck))
 }
 
 impl Workers {
@@ -68,8 +77,23 @@ impl Workers {
             end_of_faults(record).map(|end| end + lease)
         };
         std::array::from_fn(|worker| {
-            let start = start_of_round(record, schedule, worker, rounds, lease)?;
+            let start = start_of_round(record, worker, rounds, record.workers[worker].rest)?;
             (start.time >= earliest? && !schedule.has_threads).then_some(start)
+        })
+    }
+
+    pub(super) fn judge_of_last_round<'a>(
+        &'a self,
+        schedule: &'a Schedule,
+        record: &'a Record,
+        rounds: usize,
+    ) -> Option<Judge<'a>> {
+        let starts = self.last_rounds(schedule, record, rounds);
+        starts.iter().any(Option::is_some).then(|| Judge {
+            settings: Settings::new(&self.options, schedule).for_last_round(rounds, starts),
+            traits: &self.traits,
+            schedule,
+            record,
         })
     }
 
@@ -80,16 +104,8 @@ impl Workers {
         setup: Setup<'_>,
         record: &Record,
     ) -> Result<Vec<Violation>> {
-        let starts = self.last_rounds(schedule, record, setup.rounds);
-        if starts.iter().all(Option::is_none) {
+        let Some(judge) = self.judge_of_last_round(schedule, record, setup.rounds) else {
             return Ok(Vec::new());
-        }
-        let settings = Settings::new(&self.options, schedule).for_last_round(setup.rounds, starts);
-        let judge = Judge {
-            settings,
-            traits: &self.traits,
-            schedule,
-            record,
         };
         let mut found = judge.examine_last_round(&mut |schedule, silence| {
             self.run(lane, schedule, Setup { silence, ..setup })
@@ -98,24 +114,49 @@ impl Workers {
         Ok(found)
     }
 
+    /// The failures of the last round in a run to compare with, and in those in which a rival waits for each `struck` worker.
+    fn failures_of_control(
+        &self,
+        lane: &mut Lane,
+        schedule: &Schedule,
+        rounds: usize,
+        struck: &[usize],
+        observations: &mut Observations,
+    ) -> Result<Vec<Violation>> {
+        let setup = Setup {
+            rounds,
+            ..self.setup(schedule)
+        };
+        let record = self.run(lane, schedule, setup)?;
+        let mut found = self.failures_of_last_round(lane, schedule, setup, &record)?;
+        for worker in self.unseen_releases(schedule, &record, rounds, struck) {
+            match self.run_with_waiting_rival(lane, schedule, setup, &record, worker)? {
+                Some((setup, record)) => {
+                    found.extend(self.failures_of_last_round(lane, schedule, setup, &record)?);
+                }
+                None => observations.without_rival.extend([Property::UseAfterFault]),
+            }
+        }
+        Ok(found)
+    }
+
     /// The failures of the last round that are not `known`, and that it lacks without the faults.
     pub(super) fn failures_after_fault(
         &self,
         lane: &mut Lane,
         schedule: &Schedule,
-        record: &Record,
+        (setup, record): (Setup<'_>, &Record),
         known: &[Violation],
+        observations: &mut Observations,
     ) -> Result<Vec<Violation>> {
         if schedule.fault_count() == 0 {
             return Ok(Vec::new());
         }
-        let setup = self.setup(schedule);
         let mut found = self.failures_of_last_round(lane, schedule, setup, record)?;
         found.retain(|new| known.iter().all(|old| old.class() != new.class()));
+        let struck = struck_workers(schedule);
         let mut control = |schedule: &Schedule, rounds| {
-            let setup = Setup { rounds, ..setup };
-            let record = self.run(lane, schedule, setup)?;
-            self.failures_of_last_round(lane, schedule, setup, &record)
+            self.failures_of_control(lane, schedule, rounds, &struck, observations)
         };
         if !found.is_empty() {
             let usual = control(
@@ -190,8 +231,28 @@ impl Workers {
     /// Runs a schedule that ends with `/again`.
     pub(super) fn examine_again(&self, lane: &mut Lane, trial: Trial) -> Result<Outcome> {
         let schedule = &trial.schedule;
-        let mut record = self.run(lane, schedule, self.setup(schedule))?;
-        let mut violations = self.failures_after_fault(lane, schedule, &record, &[])?;
+        let (setup, mut observations) = (self.setup(schedule), Observations::default());
+        let mut record = self.run(lane, schedule, setup)?;
+        let mut violations =
+            self.failures_after_fault(lane, schedule, (setup, &record), &[], &mut observations)?;
+        let struck = struck_workers(schedule);
+        for worker in self.unseen_releases(schedule, &record, setup.rounds, &struck) {
+            if !violations.is_empty() {
+                break;
+            }
+            let Some((setup, other)) =
+                self.run_with_waiting_rival(lane, schedule, setup, &record, worker)?
+            else {
+                observations.without_rival.insert(Property::UseAfterFault);
+                continue;
+            };
+            violations =
+                self.failures_after_fault(lane, schedule, (setup, &other), &[], &mut observations)?;
+            // The timeline must be that of the violation.
+            if !violations.is_empty() {
+                record = other;
+            }
+        }
         if record.early_end.take().is_some() {
             violations.push(self.after_fault(unfinished(&record), &record));
         }
@@ -214,7 +275,7 @@ impl Workers {
             trial,
             record,
             violations,
-            observations: Observations::default(),
+            observations,
         })
     }
 }

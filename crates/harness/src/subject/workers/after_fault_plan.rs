@@ -47,7 +47,8 @@ impl Plan {
         // A round that began before the fault would change the numbers of the requests.
         let precedes_round = |at: Moment| {
             (0..schedule.workload.0.len()).all(|worker| {
-                start_of_round(record, &schedule, worker, 2, options.lease) > Some(at)
+                start_of_round(record, worker, 2, schedule.rest_of(worker, options.lease))
+                    > Some(at)
             })
         };
         let trial = |fault, prefix| Trial {

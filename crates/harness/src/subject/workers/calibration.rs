@@ -13,7 +13,7 @@ use super::setup::Setup;
 use super::{Workers, probes};
 use crate::error::{Error, Result};
 use crate::fault_kind::Kind;
-use crate::findings::{Action, Pattern, Renewal, Step, Traits};
+use crate::findings::{Action, Lifetime, Pattern, Renewal, Step, Traits};
 use crate::options::Options;
 use crate::runner::lane::Lane;
 use crate::runner::pool::Pool;
@@ -77,12 +77,16 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
             "no key shows who has the lock, so delete-key has nothing to delete; name one with --lock-key",
         ));
     }
-    let session = match lock_key {
-        None => pool.run(workers, probes::session)?,
-        Some(_) => probes::Session::default(),
+    let lingers = solos.iter().all(|solo| solo.lingers);
+    let probes::Ending {
+        ends_with_connection,
+        lifetime,
+    } = match lock_key {
+        None => pool.map(workers, vec![lingers], |workers, lane, lingers| {
+            probes::ending(workers, lane, *lingers)
+        })?[0],
+        Some(_) => probes::Ending::default(),
     };
-    let stated = options.server.file().and_then(|it| it.ends_with_connection);
-    let ends_with_connection = stated.unwrap_or(session.ends_with_connection);
     // On a lock that needs only its connection, a request after the first lease is the client's own health check.
     let mut renewals = solos.iter().filter_map(|it| it.first_renewal);
     let renews = renewals.any(|it| !ends_with_connection || it <= options.lease);
@@ -101,9 +105,10 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
     }
     let traits = Traits {
         ends_with_connection,
-        // A session whose end the probe has not seen may well wait for TCP.
-        outlives_isolation: ends_with_connection && session.timeout.is_none(),
-        session_timeout: session.timeout.filter(|_| ends_with_connection),
+        // A session that lasts beyond the horizon may well wait for TCP.
+        outlives_isolation: ends_with_connection
+            && !matches!(lifetime, Lifetime::Timeout(timeout) if timeout <= options.horizon * options.lease),
+        lifetime,
         renews,
         extends_lease,
         releases: solos.iter().all(|solo| solo.releases),
@@ -131,7 +136,7 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         lock_key,
         is_semaphore: options.permits() > 1,
         has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
-        lingers: solos.iter().all(|it| it.lingers),
+        lingers,
         has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
         commands: solos.iter().flat_map(|it| it.commands.clone()).into_set(),
         writers: all.filter(|it| solos[*it].writes).into_set(),

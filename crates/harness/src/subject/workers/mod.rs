@@ -18,8 +18,10 @@ mod plan;
 mod probes;
 mod renewals;
 mod setup;
+mod waiting_rival;
 
 use self::added_worker::AddedWorker;
+use self::after_fault::struck_workers;
 use self::judge::{Judge, Settings, blame_clock};
 use self::setup::Setup;
 use crate::error::Result;
@@ -78,10 +80,22 @@ impl Workers {
             schedule,
             record: &record,
         };
-        let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
+        let (mut violations, mut observations) = judge.examine(&mut |schedule, silence| {
             self.run(lane, schedule, Setup { silence, ..setup })
         })?;
-        violations.extend(self.failures_after_fault(lane, schedule, &record, &violations)?);
+        let run = (setup, &record);
+        violations.extend(self.failures_after_fault(
+            lane,
+            schedule,
+            run,
+            &violations,
+            &mut observations,
+        )?);
+        let unseen =
+            self.unseen_releases(schedule, &record, setup.rounds, &struck_workers(schedule));
+        if !unseen.is_empty() {
+            observations.without_rival.insert(Property::UseAfterFault);
+        }
         violations.retain(|it| trial.is_new(it, options.policy));
         // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
         let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
@@ -162,12 +176,18 @@ impl Subject for Workers {
         let is_again = has_fault && schedule.adds_round_after_faults();
         for property in Property::all() {
             if property == Property::UseAfterFault {
-                if !has_fault || starts.iter().all(Option::is_none) {
+                if outcome.observations.without_rival.contains(&property) {
+                    // This reason replaces the other, which a round after a fault makes untrue.
+                    let reason =
+                        "no key shows a release, and no rival has waited for one after a fault";
+                    let (count, first_reason) = findings.unjudged.entry(property).or_default();
+                    (*count, *first_reason) = (*count + 1, reason);
+                } else if !has_fault || starts.iter().all(Option::is_none) {
                     findings.count_unjudged(property, "no round has followed a fault");
                 }
             } else if property == Property::SecondUse && (is_again || !has_added_round) {
                 findings.count_unjudged(property, "no schedule has added a second round");
-            } else if let Some(reason) = judge.why_not_judged(property) {
+            } else if let Some(reason) = judge.why_not_judged(property, &outcome.observations) {
                 findings.count_unjudged(property, reason);
             }
         }

@@ -5,50 +5,161 @@ use super::judge::is_lock_request;
 use super::ledger::shortest_lease;
 use super::setup::{Setup, Silence};
 use crate::error::Result;
+use crate::fault::Fault;
 use crate::fault_kind::Kind;
-use crate::findings::Action;
+use crate::findings::{Action, Lifetime, Step};
 use crate::runner::lane::Lane;
 use crate::runner::record::{Moment, Record};
+use crate::schedule::Schedule;
 use crate::time::Millis;
-use crate::workload::Work;
+use crate::workload::{Work, Workload};
 
 #[derive(Clone, Copy, Default)]
-pub(super) struct Session {
+pub(super) struct Ending {
     pub(super) ends_with_connection: bool,
-    /// How long an isolated holder then keeps the lock, unless for ever.
-    pub(super) timeout: Option<Millis>,
+    pub(super) lifetime: Lifetime,
 }
 
-/// Whether a lock without a key ends with its connection.
+/// What becomes of the rivals that start after the first holders have got all permits.
+#[derive(Clone, Copy)]
+enum Takeover {
+    /// The time from their start until one of them holds.
+    After(Millis),
+    Never,
+    /// They have given up, or need no permit of those holders.
+    NotObserved,
+}
+
+/// Strikes the first holders, each at the first request of its hold.
+struct Probe<'a> {
+    workers: &'a Workers,
+    lingers: bool,
+    /// The worker and the number of each such request.
+    targets: Vec<(usize, u32)>,
+}
+
+impl Probe<'_> {
+    fn run(
+        &self,
+        lane: &mut Lane,
+        work: Work,
+        fault: Option<Kind>,
+        rivals_start: Millis,
+    ) -> Result<Record> {
+        let workload = Workload(vec![work; self.workers.options.most_workers()]);
+        let mut schedule = Schedule::without_faults(workload);
+        for &(worker, request) in &self.targets {
+            let fault = fault.map(|kind| Fault::new(worker, request, kind));
+            schedule.faults.extend(fault);
+        }
+        let setup = Setup {
+            lingers: self.lingers,
+            rivals_start: Some(rivals_start),
+            ..Setup::ONE_ROUND
+        };
+        self.workers.run(lane, &schedule, setup)
+    }
+
+    /// Without a fault, the holders work on.
+    fn takeover(&self, lane: &mut Lane, fault: Option<Kind>, start: Millis) -> Result<Takeover> {
+        let work = fault.map_or(Work::Endless, |_| Work::Short);
+        let record = self.run(lane, work, fault, start)?;
+        let options = &self.workers.options;
+        let mut rivals = options.permits()..options.most_workers();
+        let is_read_lock = record.holds.first().is_some_and(|hold| hold.is_shared);
+        let mut holds = record.holds.iter();
+        let next =
+            holds.find(|hold| rivals.contains(&hold.worker) && !(is_read_lock && hold.is_shared));
+        Ok(match next {
+            Some(hold) => Takeover::After(hold.from.time - start),
+            None if record.early_end.is_none()
+                && rivals.any(|rival| record.is_waiting(rival, 1)) =>
+            {
+                Takeover::Never
+            }
+            None => Takeover::NotObserved,
+        })
+    }
+
+    /// Whether a rival's `wait` for an isolated holder measures the lock, and no time limit of the
+    /// rival itself, after which it goes on without the lock. A free lock takes `free_wait`.
+    fn is_timeout(
+        &self,
+        lane: &mut Lane,
+        start: Millis,
+        wait: Millis,
+        free_wait: Millis,
+    ) -> Result<bool> {
+        let margin = wait.saturating_sub(free_wait) / 2;
+        let after_timeout = self.takeover(lane, Some(Kind::Isolate), start + wait)?;
+        if matches!(after_timeout, Takeover::After(later) if later <= free_wait + margin) {
+            return Ok(true);
+        }
+        // A rival may count the timeout itself, if it spares a holder that answers.
+        let healthy = self.takeover(lane, None, start)?;
+        Ok(!matches!(healthy, Takeover::After(other) if other <= wait + margin))
+    }
+}
+
+/// How a lock without a key ends.
 ///
-/// It does if a rival gets it within the lease of a holder that crashes, and later if that holder is only cut off.
-pub(super) fn session(workers: &Workers, lane: &mut Lane) -> Result<Session> {
-    let (lease, permits) = (workers.options.lease, workers.options.permits());
-    let record = workers.run_without_faults(lane, Work::Short, Setup::ONE_ROUND)?;
-    let Some(hold) = record.holds.first() else {
-        return Ok(Session::default());
+/// It ends with its connection if a rival gets it within the lease of a holder that crashes, and later if that holder is
+/// only cut off. The rivals start just after the fault, so that even one that polls slowly asks then.
+pub(super) fn ending(workers: &Workers, lane: &mut Lane, lingers: bool) -> Result<Ending> {
+    let options = &workers.options;
+    let mut probe = Probe {
+        workers,
+        lingers,
+        targets: Vec::new(),
     };
-    let steps = record.steps[..hold.from.step].iter();
-    let requests = steps.filter(|it| {
-        it.worker == Some(hold.worker) && matches!(it.action, Action::Call | Action::Request)
-    });
-    let request = requests.fold(1, |number, _| number + 1);
-    let mut takeover = |kind| -> Result<_> {
-        let record = workers.run_with_fault(lane, hold.worker, request, kind)?;
-        Ok(record.holds.get(permits).map(|it| it.from.time))
+    let record = probe.run(lane, Work::Short, None, options.lease)?;
+    let mut start = 0;
+    for worker in 0..options.permits() {
+        let Some(hold) = record.holds_of(worker).next() else {
+            return Ok(Ending::default());
+        };
+        let is_request = |step: &&Step| {
+            step.worker == Some(worker) && matches!(step.action, Action::Call | Action::Request)
+        };
+        let (before, after) = record.steps.split_at(hold.from.step);
+        let requests = before.iter().filter(is_request);
+        probe
+            .targets
+            .push((worker, requests.fold(1, |number, _| number + 1)));
+        let struck = after.iter().find(is_request);
+        start = start.max(struck.map_or(hold.from.time, |step| step.time) + 1);
+    }
+
+    let stated = options
+        .server
+        .file()
+        .and_then(|file| file.ends_with_connection);
+    let assumed = Ending {
+        ends_with_connection: stated == Some(true),
+        lifetime: Lifetime::Lease,
     };
-    let expiry = hold.from.time + shortest_lease(lease);
-    let Some(after_crash) = takeover(Kind::Crash)?.filter(|it| *it < expiry) else {
-        return Ok(Session::default());
+    let expiry = record.holds[0].from.time + shortest_lease(options.lease);
+    let free_wait = match probe.takeover(lane, Some(Kind::Crash), start)? {
+        Takeover::After(wait) if stated.unwrap_or(start + wait < expiry) => wait,
+        Takeover::Never => {
+            return Ok(Ending {
+                lifetime: Lifetime::Unlimited,
+                ..assumed
+            });
+        }
+        _ => return Ok(assumed),
     };
-    let after_isolation = takeover(Kind::Isolate)?;
-    let ends_with_connection = after_isolation.is_none_or(|it| it > after_crash);
-    let timeout = after_isolation
-        .filter(|_| ends_with_connection)
-        .map(|it| it - hold.from.time);
-    Ok(Session {
-        ends_with_connection,
-        timeout,
+    let lifetime = match probe.takeover(lane, Some(Kind::Isolate), start)? {
+        Takeover::After(wait) if wait <= free_wait && stated.is_none() => return Ok(assumed),
+        Takeover::After(wait) if probe.is_timeout(lane, start, wait, free_wait)? => {
+            Lifetime::Timeout(start + wait - record.holds[0].from.time)
+        }
+        Takeover::After(_) | Takeover::Never => Lifetime::Unlimited,
+        Takeover::NotObserved => Lifetime::Lease,
+    };
+    Ok(Ending {
+        ends_with_connection: true,
+        lifetime,
     })
 }
 

@@ -20,6 +20,11 @@ pub(super) enum Silence {
     },
 }
 
+/// What each worker adds to the schedule's rest between its rounds.
+/// A bare array in [`Setup`] crashes Rust 1.95 where a closure updates that struct.
+#[derive(Clone, Copy)]
+pub(super) struct ExtraRests(pub(super) [Millis; MOST_WORKERS]);
+
 #[derive(Clone, Copy)]
 pub(super) struct Setup<'a> {
     pub(super) lock_key: Option<&'a [u8]>,
@@ -30,6 +35,10 @@ pub(super) struct Setup<'a> {
     pub(super) silence: Option<Silence>,
     /// Whether the run starts within the lease of the last one, and ends at its first `hold`.
     pub(super) is_checking_reset: bool,
+    /// When the workers start that find no permit left, if not at once. Such a run waits for their
+    /// `hold`, for up to two horizons, which is longer than any schedule lets a holder be silent.
+    pub(super) rivals_start: Option<Millis>,
+    pub(super) extra_rests: ExtraRests,
 }
 
 impl Setup<'_> {
@@ -40,6 +49,8 @@ impl Setup<'_> {
         lingers: false,
         silence: None,
         is_checking_reset: false,
+        rivals_start: None,
+        extra_rests: ExtraRests([0; MOST_WORKERS]),
     };
 
     pub(super) fn alone(worker: usize) -> Self {

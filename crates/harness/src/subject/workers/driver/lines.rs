@@ -155,7 +155,8 @@ impl Run<'_, Rounds<'_>> {
             .iter()
             .filter(|fault| !fault.kind.is_permanent());
         let delay: Millis = faults.filter_map(|fault| fault.kind.duration(lease)).sum();
-        delay + self.schedule.rest_of(0, lease)
+        let rests = self.record.workers.iter().map(|conduct| conduct.rest);
+        delay + rests.max().unwrap_or(0)
     }
 
     fn read_error(&mut self, worker: usize, is_second: bool, kind: ErrorKind, text: String) {

@@ -48,6 +48,8 @@ struct Rounds<'a> {
     /// Each worker's latest hold when it sent its last such request.
     store_holds: [Option<usize>; MOST_WORKERS],
     situations: HashMap<String, usize>,
+    /// The workers that [start later](Setup::rivals_start), and have not yet.
+    late_workers: Vec<usize>,
 }
 
 impl Workers {
@@ -70,6 +72,7 @@ impl Workers {
             store_user: 0,
             store_holds: Default::default(),
             situations: HashMap::new(),
+            late_workers: Vec::new(),
         };
         Run::start(driver, lane, schedule, setup.alone)?.finish()
     }
@@ -126,7 +129,13 @@ impl Driver for Rounds<'_> {
     const BURST: usize = BURST;
 
     fn start(run: &mut Run<'_, Self>) -> Result<()> {
-        let workers = run.workers.clone();
+        let mut workers = run.workers.clone();
+        if let Some(start) = run.driver.setup.rivals_start {
+            let options = run.driver.options;
+            let permits = options.permits();
+            run.driver.late_workers = workers.split_off(permits.min(workers.len()));
+            run.extend_horizon(start + options.horizon * options.lease);
+        }
         for &worker in &workers {
             Self::start_worker(run, worker)?;
         }
@@ -136,7 +145,8 @@ impl Driver for Rounds<'_> {
     fn start_worker(run: &mut Run<'_, Self>, worker: usize) -> Result<()> {
         let (options, lease) = (run.driver.options, run.driver.options.lease);
         let work = run.schedule.workload.0[worker].duration(lease);
-        let rest = run.schedule.rest_of(worker, lease);
+        let rest = run.schedule.rest_of(worker, lease) + run.driver.setup.extra_rests.0[worker];
+        run.record.workers[worker].rest = rest;
         let second = run.schedule.second_thread_of(worker, lease);
         run.record.workers[worker].has_second_thread = second.is_some();
         let second = second.map(|it| it.to_string()).unwrap_or_default();
@@ -155,11 +165,18 @@ impl Driver for Rounds<'_> {
             ("FENCEPOST_LINGER_MS", LINGER.to_string()),
             ("FENCEPOST_PERMITS", options.permits().to_string()),
         ])?;
+        let is_late = run.driver.late_workers.contains(&worker);
+        run.driver.late_workers.retain(|late| *late != worker);
         // Workers start side by side, unless that would mix up their connections.
-        if options.server.file().is_some_and(|it| it.has_shared_port) {
+        if is_late || options.server.file().is_some_and(|it| it.has_shared_port) {
             run.observe_worker(worker)?;
         }
         Ok(())
+    }
+
+    fn next_start(run: &Run<'_, Self>) -> Option<(Millis, usize)> {
+        let worker = run.driver.late_workers.first().copied();
+        run.driver.setup.rivals_start.zip(worker)
     }
 
     fn ignored(&self, _: &ServerFile) -> IgnoredRequests {
@@ -275,7 +292,12 @@ impl Driver for Rounds<'_> {
         run.silence_for_a_while();
         let (record, setup) = (&run.record, run.driver.setup);
         let is_in_flight = |it: &Connection| !it.requests.is_empty() && !run.faults.blocks(it);
+        let has_held = |worker: &usize| record.last_hold(*worker).is_some();
+        if !run.driver.late_workers.is_empty() {
+            return run.horizon;
+        }
         if setup.is_checking_reset && !record.holds.is_empty()
+            || setup.rivals_start.is_some() && run.workers.iter().all(has_held)
             || !run.is_anyone_running() && !run.connections.iter().any(is_in_flight)
         {
             return record.now;

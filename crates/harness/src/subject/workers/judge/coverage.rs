@@ -3,11 +3,16 @@
 use fencepost_audit::Property as Audited;
 
 use super::Judge;
+use crate::findings::Observations;
 use crate::property::Property;
 
 impl Judge<'_> {
     /// `None` if the run could have shown a violation.
-    pub(crate) fn why_not_judged(&self, property: Property) -> Option<&'static str> {
+    pub(crate) fn why_not_judged(
+        &self,
+        property: Property,
+        observations: &Observations,
+    ) -> Option<&'static str> {
         use Property::{
             GrowingLease, IdleLock, RenewalMargin, SlowHandover, StuckLock, UnexpectedError,
             UnfinishedWork, WaitingCost, WorkerExit,
@@ -24,6 +29,12 @@ impl Judge<'_> {
             }
             SlowHandover | GrowingLease | RenewalMargin if !self.record.applied.is_empty() => {
                 "that needs a run in the usual order"
+            }
+            SlowHandover if !self.record.holds.iter().any(|hold| self.is_awaited(hold)) => {
+                "no rival has waited for a release"
+            }
+            RenewalMargin if observations.without_rival.contains(&property) => {
+                "no key shows the expiry, and no rival has asked for the lock at a renewal"
             }
             WorkerExit | IdleLock if self.is_fault_free() => "that needs a run with a fault",
             IdleLock if self.may_leave_lock_idle() => {

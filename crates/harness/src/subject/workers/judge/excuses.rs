@@ -7,6 +7,7 @@ use super::settings::shortest_timeout;
 use super::{Judge, evidence};
 use crate::defect::{Evidence, Excuse, Reason};
 use crate::fault_kind::Kind;
+use crate::findings::Lifetime;
 use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{Applied, End, Hold, Moment};
@@ -78,14 +79,24 @@ impl Judge<'_> {
         let acquired = faults.map(|it| it.from).min().unwrap_or(hold.from);
         let mut contacts = self.record.workers[hold.worker].contacts.iter();
         let start = contacts.rfind(|it| **it <= acquired).unwrap_or(&acquired);
-        Some(start.time + shortest_lease(self.settings.lease)).filter(|it| *it <= by.time)
+        Some(start.time + self.shortest_life()?).filter(|it| *it <= by.time)
+    }
+
+    /// Without grants, how long a holder can rely on the lock after a request. `None` if time does not end it.
+    pub(super) fn shortest_life(&self) -> Option<Millis> {
+        let lease = shortest_lease(self.settings.lease);
+        match self.traits.lifetime {
+            Lifetime::Lease => Some(lease),
+            Lifetime::Timeout(measured) => Some(shortest_timeout(measured).max(lease)),
+            Lifetime::Unlimited => None,
+        }
     }
 
     /// Whether it was stalled across the end of its lease, or for as long as ends its session.
     pub(super) fn was_stalled(&self, hold: &Hold, by: Moment) -> bool {
-        let timeout = self.traits.session_timeout.map(shortest_timeout);
         let ends_session = |stall: &Applied| {
-            timeout.is_some_and(|it| stall.from.time + it <= stall.until.min(by.time))
+            matches!(self.traits.lifetime, Lifetime::Timeout(measured)
+                if stall.from.time + shortest_timeout(measured) <= stall.until.min(by.time))
         };
         self.stalls(hold, by).any(ends_session)
             || self.expiry(hold, by).is_some_and(|expiry| {

@@ -7,7 +7,7 @@ use super::{Control, Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
 use crate::error::Result;
 use crate::fault_kind::Kind;
-use crate::findings::{Action, Ambiguity, Observations};
+use crate::findings::{Action, Ambiguity, Observations, Step};
 use crate::names::worker_name;
 use crate::property::Property;
 use crate::runner::record::{End, Hold, Moment, Record, nanos};
@@ -26,14 +26,42 @@ impl Judge<'_> {
     fn successor(&self, hold: &Hold) -> Option<&Hold> {
         let end = hold.until.filter(|it| self.holds_at(*it).is_empty())?;
         let next = self.record.holds.iter().find(|it| it.from > end)?;
-        let start = self.start_of(next.worker);
-        let was_waiting = hold.from > self.start_of(hold.worker)
-            && self.has_begun_round(next.worker, end)
-            && self
-                .record
-                .holds_of(next.worker)
-                .all(|own| own.from > end || own.from <= start);
-        was_waiting.then_some(next)
+        self.waits_for(next.worker, hold).then_some(next)
+    }
+
+    /// Whether a worker is asking for the lock when a hold ends.
+    fn waits_for(&self, worker: usize, hold: &Hold) -> bool {
+        let (start, mut own) = (self.start_of(worker), self.record.holds_of(worker));
+        hold.until.is_some_and(|end| {
+            hold.from > self.start_of(hold.worker)
+                && self.has_begun_round(worker, end)
+                && own.all(|own| own.from > end || own.from <= start)
+        })
+    }
+
+    /// Whether a rival depends on the release of a hold, and so would show that it fails.
+    pub(super) fn is_awaited(&self, hold: &Hold) -> bool {
+        self.holds_at(self.end(hold)).is_empty()
+            && self.workers().any(|rival| self.waits_for(rival, hold))
+    }
+
+    /// A worker's last hold, if it is judged and should end with a release.
+    fn hold_to_release(&self, worker: usize) -> Option<&Hold> {
+        let hold = self.record.holds_of(worker).next_back();
+        hold.filter(|hold| hold.from > self.start_of(worker) && self.should_release(hold))
+    }
+
+    pub(crate) fn has_awaited_release(&self, worker: usize) -> bool {
+        self.hold_to_release(worker)
+            .is_some_and(|hold| self.is_awaited(hold))
+    }
+
+    /// Whether neither a key nor a rival shows that a worker's last release works.
+    pub(crate) fn has_unseen_release(&self, worker: usize) -> bool {
+        !self.sees_grants()
+            && (self.traits.releases || self.traits.ends_with_connection)
+            && self.hold_to_release(worker).is_some()
+            && !self.has_awaited_release(worker)
     }
 
     /// The time from a holder's crash, if that is the only fault, to the next `hold`.
@@ -198,16 +226,23 @@ impl Judge<'_> {
             .then(|| format!("{name} keeps the lock by requests that the server file ignores")))
     }
 
-    /// Whether a waiter relies on the server to wake it: it is in a blocking request, or has subscribed.
+    /// A waiter's exchanges so far, without the requests on connections that are closed by then.
+    fn open_steps(&self, waiter: usize, at: Moment) -> impl DoubleEndedIterator<Item = &Step> {
+        self.contacts(waiter, Moment::default(), at)
+            .filter(move |contact| !self.record.is_closed(*contact, at))
+            .map(|contact| self.step(contact))
+    }
+
+    /// Whether a waiter is in a blocking request.
+    pub(super) fn is_blocked(&self, waiter: usize, at: Moment) -> bool {
+        self.open_steps(waiter, at)
+            .rfind(|step| step.action != Action::Call)
+            .is_some_and(|step| step.action == Action::Request)
+    }
+
+    /// Whether a waiter relies on the server to wake it.
     fn listens(&self, waiter: usize, at: Moment) -> bool {
-        let steps = || {
-            self.contacts(waiter, Moment::default(), at)
-                .map(|it| self.step(it))
-        };
-        steps()
-            .rfind(|it| it.action != Action::Call)
-            .is_some_and(|it| it.action == Action::Request)
-            || steps().any(is_subscription)
+        self.is_blocked(waiter, at) || self.open_steps(waiter, at).any(is_subscription)
     }
 
     /// Whether the waiter repeats a request after the release, and still has to wait. Its heartbeats do not count.
@@ -215,8 +250,7 @@ impl Judge<'_> {
         self.contacts(next.worker, release, next.from).any(|it| {
             let mut earlier = self.contacts(next.worker, Moment::default(), release);
             it.time + self.settings.reaction_time() < next.from.time
-                && self.may_concern_lock(it)
-                && !self.traits.heartbeats.contains(self.pattern(it))
+                && self.may_be_attempt(it)
                 && earlier.any(|earlier| self.is_same_request(earlier, it))
         })
     }

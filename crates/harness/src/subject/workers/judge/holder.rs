@@ -7,7 +7,6 @@ use crate::findings::Action;
 use crate::property::Property;
 use crate::runner::record::{Applied, Change, End, ErrorKind, Grant, Hold, Moment};
 use crate::server::node::{PRIMARY, STORE};
-use crate::subject::workers::ledger::shortest_lease;
 
 /// Whether a running worker's requests to a lock server get no answer while the fault lasts.
 fn withholds_answers(applied: &Applied) -> bool {
@@ -147,7 +146,7 @@ impl Judge<'_> {
         if let Some(at) = self.disconnection(hold, self.end(hold)) {
             return Some((at, End::Disconnected));
         }
-        let lease = shortest_lease(self.settings.lease);
+        let lease = self.shortest_life()?;
         let is_late = self.faults_in_round(hold, hold.from).any(|it| {
             matches!(it.fault.kind, Kind::DelayReply | Kind::PauseReply)
                 && it.until == hold.from.time

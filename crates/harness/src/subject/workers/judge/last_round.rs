@@ -34,10 +34,7 @@ impl Judge<'_> {
         let mut announcements = self.record.workers[worker].announcements.iter();
         match announcements.find(|time| **time >= start.time) {
             Some(begin) => contacts.any(|contact| contact.time >= *begin),
-            None => contacts.any(|contact| {
-                self.may_concern_lock(contact)
-                    && !self.traits.heartbeats.contains(self.pattern(contact))
-            }),
+            None => contacts.any(|contact| self.may_be_attempt(contact)),
         }
     }
 
@@ -51,7 +48,7 @@ impl Judge<'_> {
         found.extend(self.progress_violations());
         found.extend(self.slow_handovers(control, &mut Observations::default())?);
         found.retain(|violation| self.is_in_last_round(violation));
-        found.extend(self.faulty_renewals(&found, control)?);
+        found.extend(self.faulty_renewals(&found, control, &mut Observations::default())?);
         found.retain(|violation| self.traits.obstacle(violation.property).is_none());
         self.quote_errors(&mut found);
         Ok(found)

@@ -158,7 +158,7 @@ impl Judge<'_> {
             found.extend(self.slow_handovers(control, &mut observations)?);
             found.extend(self.leaked_connections(control)?);
             observations.wait = self.wait();
-            found.extend(self.faulty_renewals(&found, control)?);
+            found.extend(self.faulty_renewals(&found, control, &mut observations)?);
             if let Some(text) = self.ignored_renewal(control)? {
                 let example = (self.schedule.clone(), text);
                 observations

@@ -169,8 +169,7 @@ impl Judge<'_> {
         };
         let sendings = || {
             self.contacts(hold.worker, only.from, hold.from)
-                .filter(|it| self.may_concern_lock(*it))
-                .filter(|it| !self.traits.heartbeats.contains(self.pattern(*it)))
+                .filter(|it| self.may_be_attempt(*it))
                 .map(|it| self.record.sendings.get(&it).unwrap_or(&it).time)
         };
         // After a timeout, the request may have taken the lock for a waiter that cannot know it, and goes on asking.

@@ -93,6 +93,11 @@ impl Judge<'_> {
         is_lock_request(self.step(contact))
     }
 
+    /// Whether a contact of a waiter may ask for the lock, as a heartbeat does not.
+    pub(super) fn may_be_attempt(&self, contact: Moment) -> bool {
+        self.may_concern_lock(contact) && !self.traits.heartbeats.contains(self.pattern(contact))
+    }
+
     /// Whether a contact after a hold is a request that was sent after it, and no periodic one.
     pub(super) fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
         let dropped = self.end(hold);

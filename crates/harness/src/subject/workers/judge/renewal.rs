@@ -8,7 +8,7 @@ use super::commands::{bare_request, carries, resumes_session};
 use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
 use crate::error::Result;
-use crate::findings::Action;
+use crate::findings::{Action, Observations};
 use crate::names::{MOST_WORKERS, worker_name};
 use crate::property::Property;
 use crate::runner::record::{Hold, Moment, Record, nanos};
@@ -81,18 +81,32 @@ impl Judge<'_> {
         &self,
         known: &[Violation],
         control: &mut Control<'_>,
+        observations: &mut Observations,
     ) -> Result<Vec<Violation>> {
         let is_known = known
             .iter()
             .any(|violation| violation.defects().contains(&Defect::MissedRenewal));
         let mut found = Vec::new();
+        let mut observed = BTreeMap::new();
         for hold in &self.record.holds {
             if hold.from > self.start_of(hold.worker) {
                 found.extend(self.growing_lease(hold, control)?);
                 if !is_known {
-                    found.extend(self.late_renewal(hold, control)?);
+                    found.extend(self.late_renewal(hold, control, &mut observed)?);
                 }
             }
+        }
+        let renews = self
+            .traits
+            .renewals
+            .iter()
+            .any(|renewal| renewal.is_periodic);
+        let mut holds = self.record.holds.iter();
+        let has_renewal = holds.any(|hold| !self.periodic_requests(hold).is_empty());
+        if !self.sees_grants()
+            && (renews && !has_renewal || observed.values().any(|is_observed| !is_observed))
+        {
+            observations.without_rival.insert(Property::RenewalMargin);
         }
         Ok(found)
     }
@@ -170,7 +184,13 @@ impl Judge<'_> {
     }
 
     /// Messages take no time here, so a renewal in the last instant succeeds. No real one would.
-    fn late_renewal(&self, hold: &Hold, control: &mut Control<'_>) -> Result<Option<Violation>> {
+    /// Adds to `observed` each request that may be late without a visible expiry, and whether a rival has tested that.
+    fn late_renewal<'a>(
+        &'a self,
+        hold: &Hold,
+        control: &mut Control<'_>,
+        observed: &mut BTreeMap<&'a str, bool>,
+    ) -> Result<Option<Violation>> {
         let lives = lives(self.record, hold);
         let (mut last, mut tried) = (BTreeMap::new(), BTreeSet::new());
         for (at, series) in self.periodic_requests(hold) {
@@ -181,10 +201,12 @@ impl Judge<'_> {
                     lives.iter().any(|next| next.from.time == at.time)
                 }
                 Some(life) => life.from.time + life.length < at.time && gap >= life.length,
+                None if gap < self.settings.lease || tried.contains(&series) => false,
                 None => {
-                    gap >= self.settings.lease
-                        && tried.insert(series)
-                        && self.ends_if_delayed(hold, at.time, control)?
+                    let ends = self.ends_if_delayed(hold, at.time, control)?;
+                    tried.extend(ends.map(|_| series));
+                    *observed.entry(series.0).or_default() |= ends.is_some();
+                    ends == Some(true)
                 }
             };
             if is_late {
@@ -207,26 +229,36 @@ impl Judge<'_> {
 
     /// Where no key shows the expiry: whether a rival gets the lock if the holder's requests of
     /// that time arrive an instant later. The rival's last attempt is put off until then.
+    /// `None` if no rival asks at that time.
     fn ends_if_delayed(
         &self,
         hold: &Hold,
         time: Millis,
         control: &mut Control<'_>,
-    ) -> Result<bool> {
+    ) -> Result<Option<bool>> {
         let until = time + self.settings.instant();
         let holders = self.holds_at(Moment {
             time: until,
             step: usize::MAX,
         });
-        if holders.len() < self.settings.permits {
-            return Ok(false);
+        let is_rival = |worker: &usize| {
+            let earlier = self
+                .record
+                .holds_of(*worker)
+                .filter(|own| own.from.time <= until);
+            earlier.count() < self.settings.rounds
+                && holders.iter().all(|other| other.worker != *worker)
+        };
+        let rivals = Vec::from_iter(self.workers().filter(is_rival));
+        if holders.len() < self.settings.permits || rivals.is_empty() {
+            return Ok(None);
         }
         let mut after = [None; MOST_WORKERS];
         for worker in self.workers() {
             let contacts = self.contacts(worker, hold.from, self.record.moment());
             let last = if worker == hold.worker {
                 contacts.map(|at| at.time).rfind(|sent| *sent < time)
-            } else if holders.iter().all(|other| other.worker != worker) {
+            } else if rivals.contains(&worker) {
                 let attempts = contacts.filter(|at| at.time <= until && self.may_concern_lock(*at));
                 let times = BTreeSet::from_iter(attempts.map(|at| at.time));
                 times.into_iter().nth_back(1)
@@ -245,6 +277,16 @@ impl Judge<'_> {
             }),
         )?;
         let begun = |record: &Record| record.holds.partition_point(|hold| hold.from.time <= until);
-        Ok(begun(&delayed) > begun(self.record))
+        let has_ended = begun(&delayed) > begun(self.record);
+        let delayed = Judge {
+            record: &delayed,
+            ..*self
+        };
+        let has_asked = rivals.iter().any(|&rival| {
+            let mut contacts = delayed.contacts(rival, hold.from, delayed.record.moment());
+            self.is_blocked(rival, self.moment_at(time))
+                || contacts.any(|at| at.time == until && delayed.may_be_attempt(at))
+        });
+        Ok((has_ended || has_asked).then_some(has_ended))
     }
 }

@@ -12,7 +12,7 @@ use clap::Parser;
 
 use super::*;
 use crate::fault::Fault;
-use crate::findings::{Action, Renewal};
+use crate::findings::{Action, Lifetime, Renewal};
 use crate::names::{name_of, named};
 use crate::options::Options;
 use crate::runner::record::{Failover, Origin, ReportedError};
@@ -153,7 +153,15 @@ fn examine(setup: &str, steps: &str) -> (Vec<Violation>, Observations) {
         has_fixed_lease: setup.contains("fixed"),
         renews: !setup.contains("fixed"),
         extends_lease: setup.contains("extending"),
-        session_timeout: setup.contains("timing-out").then_some(1500),
+        lifetime: if setup.contains("timing-out") {
+            Lifetime::Timeout(1500)
+        } else if setup.contains("long-lived") {
+            Lifetime::Timeout(8000)
+        } else if setup.contains("unlimited") {
+            Lifetime::Unlimited
+        } else {
+            Lifetime::Lease
+        },
         ignores_work: !setup.contains("working"),
         lingers: setup.contains("lingering"),
         ends_with_connection: setup.contains("connection-bound"),
@@ -272,6 +280,29 @@ fn a_lease_that_is_never_renewed_excuses_long_work_only_after_its_full_length() 
         "0 A sets 1000; 0 A holds; 1001 A expires; 1100 B sets 1000; 1100 B holds; 5000 A drops";
     assert_finds("fixed", short, "belief-overlap:library short-lease:library");
     assert_finds("fixed unobserved", short, "belief-overlap:library");
+}
+
+#[test]
+fn time_excuses_no_holder_of_a_lock_that_does_not_expire() {
+    for (lifetime, event, takeover, cause) in [
+        ("unlimited", "waits", 3000, "library"),
+        ("unlimited", "pause 5000", 3000, "library"),
+        ("unlimited", "delay@0 5000", 3000, "library"),
+        ("unlimited", "reset", 100, "lease"),
+        ("long-lived", "waits", 3000, "library"),
+        ("long-lived", "pause 5000", 3000, "library"),
+        ("long-lived", "waits", 8000, "lease"),
+    ] {
+        let steps = format!(
+            "0 A asks; 0 A holds; 9 A {event}; {takeover} B asks; {takeover} B holds; {} A drops",
+            takeover + 100
+        );
+        assert_finds(
+            &format!("fixed unobserved connection-bound {lifetime}"),
+            &steps,
+            &format!("belief-overlap:{cause}"),
+        );
+    }
 }
 
 #[test]

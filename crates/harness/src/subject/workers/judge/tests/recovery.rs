@@ -80,7 +80,7 @@ fn a_run_judges_only_the_properties_whose_rules_apply_to_it() {
     let renewals = "growing-lease renewal-margin";
     let working = "unexpected-error unfinished-work slow-handover waiting-cost";
     for (step, expected) in [
-        ("9 A asks", "worker-exit idle-lock"),
+        ("9 A asks", "slow-handover worker-exit idle-lock"),
         (
             "9 A yield",
             &format!("slow-handover worker-exit idle-lock {renewals}"),
@@ -96,7 +96,11 @@ fn a_run_judges_only_the_properties_whose_rules_apply_to_it() {
             schedule: &schedule,
             record: &record,
         };
-        let unjudged = Property::all().filter(|it| judge.why_not_judged(*it).is_some());
+        let unjudged = Property::all().filter(|it| {
+            judge
+                .why_not_judged(*it, &Observations::default())
+                .is_some()
+        });
         assert_eq!(
             Vec::from_iter(unjudged.map(Property::name)).join(" "),
             expected

@@ -1,0 +1,1 @@
+../../../templates/fencepost_job.py
