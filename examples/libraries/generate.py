@@ -209,23 +209,23 @@ def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) 
 
 def row(library: Library, result: Result) -> list[str]:
     is_partial = result.stopped or result.cut_short or "--kinds" in result.options.split()
-    defects = [f"`{it}`{'' if it in result.defects_at_default_lease else '‡'}" for it in result.defects]
+    lasting = [f"`{name}`" for name in result.defects if name in result.defects_at_default_lease]
+    others = [f"`{name}`" for name in result.defects if name not in result.defects_at_default_lease]
     return [
         f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}",
-        result.fencepost,
-        f"{result.schedules}{'†' if is_partial else ''}{f' ({result.diverged} diverged)' if result.diverged else ''}",
         library.default_lease,
         "" if result.handover_ms is None else str(result.handover_ms),
         "" if result.takeover_ms is None else f"{result.takeover_ms / result.lease_ms:.2f}",
-        ", ".join(defects) or "None",
+        (", ".join(lasting) or "None") + (" (partial search)" if is_partial or result.diverged else ""),
+        ", ".join(others),
         library.note,
     ]
 
 
 def table(libraries: list[Library], results: dict[str, Result]) -> str:
     rows = [
-        ["Library", "Fencepost", "Schedules", "Default lease", "Handover, ms", "Takeover, leases", "Defects", "Notes"],
-        ["---", "---", *["--:"] * 4, "---", "---"],
+        ["Library", "Default lease", "Handover, ms", "Takeover, leases", "Defects", "With a short lease", "Notes"],
+        ["---", *["--:"] * 3, *["---"] * 3],
         *(row(it, results[it.name]) for it in libraries),
     ]
     return "".join(f"|{'|'.join(cells)}|\n" for cells in rows)
