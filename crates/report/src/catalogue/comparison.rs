@@ -13,7 +13,7 @@ use super::cell::{cell, item, line, paragraph, wrapped};
 const FIXES: &str = "What fixes it";
 
 const STORAGES: &str = "## Your lock with your storage\n\n\
-    ```sh\nfencepost check redlock --storage sql --fencing cas\n```\n\n\
+    ```sh\nfencepost check lease --storage sql --fencing cas\n```\n\n\
     This passes, because a version column protects a row whatever the lock does. The \
     [rules](../docs/guides/storage.md#storages-and-their-rules) `cas`, `issued`, `if-match` and `idempotency-key` \
     pass with every lock that takes a storage. If your lock is missing below, use [`lease`](lease.md).\n";
