@@ -260,6 +260,26 @@ fn every_entry_parses_and_is_named_like_its_file() {
     assert!(catalogue::get("no-such-model").is_none());
 }
 
+/// The catalogue builds a variant only when it is used, and leaves its validation to this test.
+#[test]
+#[ignore = "slow"]
+fn validating_an_entry_does_not_change_its_variants() {
+    for (name, text) in catalogue::entries() {
+        let unvalidated = catalogue::get(name).unwrap();
+        let validated = ModelFile::parse(&unvalidated.origin, text).unwrap();
+        let [one, other] = [&validated, &unvalidated].map(|file| {
+            let described = file.variants.iter().map(|variant| {
+                let model = file.model(Some(&variant.name), &[]).unwrap();
+                let required = Property::ALL.map(|property| model.requires(property.into()));
+                let expected = (variant.expect.clone(), variant.expectations.clone());
+                (expected, required, model.warnings().len(), model.program)
+            });
+            described.collect::<Vec<_>>()
+        });
+        assert!(one == other, "{name}");
+    }
+}
+
 /// The header gives the system, its source, the assumptions and commands to try, and every variant
 /// has a summary.
 #[test]

@@ -194,7 +194,12 @@ pub fn suggestion(word: &str) -> Option<Help> {
 
 /// Loads one of the [`entries`]. Tests ensure that each is valid.
 pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
-    ModelFile::parse(&format!("{}{BUILT_IN}", path(name)), text)
+    let origin = format!("{}{BUILT_IN}", path(name));
+    if ENTRIES.contains(&(name, text)) {
+        ModelFile::parse_validated(&origin, text)
+    } else {
+        ModelFile::parse(&origin, text)
+    }
 }
 
 /// The path of an entry in the repository.

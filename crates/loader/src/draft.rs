@@ -11,6 +11,7 @@ pub use crate::directory::Directory;
 use crate::formatted::WITH_CODE;
 use crate::library::Component;
 pub use crate::storage::procedure::work_on_storage;
+use crate::variant::Validation;
 use crate::{ModelFile, Source};
 
 /// The code that `use` names.
@@ -53,7 +54,8 @@ pub fn load(
         return Err(document.errors.clone());
     }
     let text = document.root.place.text();
-    let file = ModelFile::of_document(&text.origin, document.root.clone(), directory);
+    let root = document.root.clone();
+    let file = ModelFile::of_document(&text.origin, root, directory, Validation::Complete);
     if document.errors.is_empty() {
         return file;
     }

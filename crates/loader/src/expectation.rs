@@ -45,7 +45,7 @@ pub(super) struct Bounds<'a> {
     pub complete: bool,
 }
 
-/// `model` is absent if the variant has errors.
+/// `model` is absent if the variant has errors, or is not validated.
 pub(super) fn read(
     field: &Field<'_>,
     root: &Node,
@@ -67,7 +67,7 @@ pub(super) fn read(
         errors.take(check_name(id, names, |title| {
             SpecError::at(&entry.key_place, title, "unknown property")
         }))?;
-        if model.is_none() && matches!(id, PropertyId::Named(_)) {
+        if model.is_none() && !PropertyId::predefined().any(|known| known == id) {
             return None; // Its kind, and so its possible verdicts, are not known.
         }
         Some((id, errors.take(expectation(id, entry, model, bounds))?))
@@ -83,7 +83,13 @@ fn expectation(
 ) -> Result<Expectation, SpecError> {
     let info = model.map(|model| PropertyInfo::new(&model.program, id));
     let is_goal = info.is_some_and(PropertyInfo::is_goal);
-    let word = |verdict: ExpectedVerdict| info.map_or(verdict.word(), |it| it.word(verdict.word()));
+    let word = |verdict: ExpectedVerdict| match (info, verdict) {
+        (Some(info), _) => info.word(verdict.word()),
+        (None, ExpectedVerdict::Violated) if id.built_in().is_some_and(Property::is_note) => {
+            "reached"
+        }
+        (None, _) => verdict.word(),
+    };
     let is_written = |word: &str| {
         let text = entry.node.text();
         text.is_some_and(|it| it.eq_ignore_ascii_case(word))

@@ -22,7 +22,7 @@ use super::model::Model;
 use super::origin::{in_full, is_built_in};
 use super::settings::Settings;
 use super::storage::{self, STORAGE};
-use super::variant::{self, Variant};
+use super::variant::{self, Validation, Variant};
 use super::{client_count, form, overrides, short};
 
 /// The override layer of a schedule.
@@ -55,7 +55,13 @@ impl ModelFile {
     /// # Errors
     /// All errors in the model and its variants, in source order.
     pub fn parse(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
-        ModelFile::of_text(origin, text, None)
+        ModelFile::of_text(origin, text, None, Validation::Complete)
+    }
+
+    /// As [`ModelFile::parse`], for a built-in file that tests have validated. A variant's model is built on its first use.
+    #[doc(hidden)]
+    pub fn parse_validated(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
+        ModelFile::of_text(origin, text, None, Validation::Skipped)
     }
 
     /// Reads a model file and the code files it includes.
@@ -65,22 +71,25 @@ impl ModelFile {
     pub fn read(path: &Path) -> Result<ModelFile, Vec<SpecError>> {
         let text = read::text(path, "the model file").map_err(|error| vec![error])?;
         let directory = Directory::of(path);
-        ModelFile::of_text(&path.display().to_string(), &text, Some(directory))
+        let origin = path.display().to_string();
+        ModelFile::of_text(&origin, &text, Some(directory), Validation::Complete)
     }
 
     fn of_text(
         origin: &str,
         text: &str,
         directory: Option<Directory>,
+        validation: Validation,
     ) -> Result<ModelFile, Vec<SpecError>> {
         let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
-        ModelFile::of_document(origin, document, directory)
+        ModelFile::of_document(origin, document, directory, validation)
     }
 
     pub(super) fn of_document(
         origin: &str,
         mut document: Node,
         directory: Option<Directory>,
+        validation: Validation,
     ) -> Result<ModelFile, Vec<SpecError>> {
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
         no_file_of_another_command(origin, &document).map_err(|error| vec![error])?;
@@ -93,11 +102,19 @@ impl ModelFile {
         });
         let mut errors = Errors::default();
         storage::table::check(&document, &mut errors);
-        if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {
+        if validation == Validation::Complete
+            && let Err(failures) = with_any_step(&document, |root| builder.as_written(root))
+        {
             errors.extend(failures);
         }
         let model = |root: &Node| with_any_step(root, |root| builder.model(root));
-        let variants = variant::take_all(&mut document, builder.format, &model, &mut errors);
+        let variants = variant::take_all(
+            &mut document,
+            builder.format,
+            validation,
+            &model,
+            &mut errors,
+        );
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
             words.unwrap_or_default().to_string()
@@ -150,7 +167,7 @@ impl ModelFile {
         let variant_flag = variant.map(|it| ("--variant", it.to_string()));
         let flags = variant_flag.into_iter().chain(set_flags(overrides));
         if let (Some(name), []) = (variant, overrides)
-            && let Some(model) = &self.variant(name).map_err(|error| vec![error])?.model
+            && let Some(model) = self.model_of(self.variant(name).map_err(|error| vec![error])?)
         {
             return Ok(self.with_commands(model.clone(), flags));
         }
@@ -158,6 +175,16 @@ impl ModelFile {
         let model = self.builder.model(&document.map_err(|error| vec![error])?);
         let model = model.map_err(|errors| self.attribute_errors(errors, variant, overrides))?;
         Ok(self.with_commands(model, flags))
+    }
+
+    fn model_of<'a>(&self, variant: &'a Variant) -> Option<&'a Model> {
+        let build = || {
+            let mut changed = self.document.clone();
+            variant.apply(&mut changed).ok()?;
+            let model = with_any_step(&changed, |root| self.builder.model(root));
+            variant.completed(model.ok()?, &changed)
+        };
+        variant.model.get_or_init(build).as_ref()
     }
 
     /// Gives the sources that are not on disk the command that prints them. `flags` select the model's configuration.

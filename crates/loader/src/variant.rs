@@ -1,6 +1,7 @@
 //! Reads `[[variant]]`: named sets of overrides with expected verdicts.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_document::fields::Field;
@@ -40,8 +41,8 @@ pub struct Variant {
     /// The column of its first character in that line, from 1.
     pub column: usize,
     pub(super) settings: Vec<Entry>,
-    /// The model that was built to validate it; absent if it has errors, or needs a step.
-    pub(super) model: Option<Model>,
+    /// Its model, from its validation or its first use; `None` if it has errors, or needs a step.
+    pub(super) model: OnceLock<Option<Model>>,
 }
 
 impl Variant {
@@ -49,6 +50,52 @@ impl Variant {
         let mut settings = self.settings.iter();
         settings.try_for_each(|entry| form::apply(root, entry, LAYER))
     }
+
+    fn read_expectations(
+        &mut self,
+        expect: Option<&Field<'_>>,
+        root: &Node,
+        model: Option<&Model>,
+        errors: &mut Errors,
+    ) {
+        let Some(expect) = expect else { return };
+        let known = model.map_or_else(Vec::new, Model::bounds);
+        let bounds = Bounds {
+            known: &known,
+            complete: model.is_some() && !short::is_long(root),
+        };
+        self.expectations = expectation::read(expect, root, model, &bounds, errors);
+        self.expect = (self.expectations.iter())
+            .filter_map(|(id, expectation)| id.built_in().zip(expectation.expected))
+            .into_map();
+    }
+
+    /// Adds its expectations to the model that was built from `changed`, the document with its settings.
+    pub(super) fn completed(&self, mut model: Model, changed: &Node) -> Option<Model> {
+        model.expected = self.expect.keys().copied().collect();
+        let unknown =
+            (self.expectations.iter()).filter(|(_, expectation)| expectation.expected.is_none());
+        model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
+        if model.program.timing.is_none() || changed.entry("time").is_some() {
+            return Some(model);
+        }
+        // A variant that leaves `time.step` to the command line is validated with 1 ns. Only an older file is checked with that.
+        model.warnings.push(Warning {
+            origin: changed.place.text().origin.clone(),
+            line: self.line,
+            column: self.column,
+            message: "nothing sets `time.step`, so a step takes at most 1 ns, which can hide violations; set it, as in `\"time.step\" = \"10ms\"`".to_owned(),
+        });
+        model.format.predates_contenders().then_some(model)
+    }
+}
+
+/// Whether the models of a file are built when it is read, to find their errors.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Validation {
+    Complete,
+    /// For a file that is known to be valid.
+    Skipped,
 }
 
 /// Reads all variants and validates each by building its model. Removes them from the document, which is copied for
@@ -56,6 +103,7 @@ impl Variant {
 pub(super) fn take_all(
     root: &mut Node,
     format: FileFormat,
+    validation: Validation,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
 ) -> Vec<Variant> {
@@ -73,7 +121,7 @@ pub(super) fn take_all(
     let nodes = errors.take(client::tables(&field, "variant"));
     let mut variants: Vec<Variant> = Vec::new();
     for node in nodes.unwrap_or_default() {
-        let Some((variant, name)) = read(node, root, format, model, errors) else {
+        let Some((variant, name)) = read(node, root, format, validation, model, errors) else {
             continue;
         };
         if variants.iter().any(|other| other.name == variant.name) {
@@ -94,6 +142,7 @@ fn read<'a>(
     node: &'a Node,
     root: &Node,
     format: FileFormat,
+    validation: Validation,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
 ) -> Option<(Variant, &'a Node)> {
@@ -111,7 +160,7 @@ fn read<'a>(
         line,
         column,
         settings: Vec::new(),
-        model: None,
+        model: OnceLock::new(),
     };
     if let Some(summary) = fields.optional("summary") {
         variant.summary = errors.take(summary.text()).map(ToString::to_string);
@@ -125,52 +174,22 @@ fn read<'a>(
         is_known = settings.is_some();
         variant.settings = settings.unwrap_or_default();
     }
+    let expect = fields.optional("expect");
+    // Only its model knows the kind of a user's property, and so the verdicts that can be expected.
+    if validation == Validation::Skipped && root.entry("property").is_none() {
+        variant.read_expectations(expect.as_ref(), root, None, errors);
+        return Some((variant, field.node));
+    }
     let mut changed = root.clone();
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
     let found = model(&changed).map_err(|failures| errors.extend(failures));
     // Expectations cannot be validated if the overrides failed to apply.
-    let mut found = found.ok().filter(|_| is_applied);
-    if let Some(expect) = fields.optional("expect") {
-        let known = found.as_ref().map_or_else(Vec::new, Model::bounds);
-        let bounds = Bounds {
-            known: &known,
-            complete: found.is_some() && !short::is_long(&changed),
-        };
-        variant.expectations =
-            expectation::read(&expect, &changed, found.as_ref(), &bounds, errors);
-        variant.expect = variant
-            .expectations
-            .iter()
-            .filter_map(|(id, it)| id.built_in().zip(it.expected))
-            .into_map();
-    }
-    if let Some(model) = &mut found {
-        model.expected = variant.expect.keys().copied().collect();
-        let unknown = variant
-            .expectations
-            .iter()
-            .filter(|(_, it)| it.expected.is_none());
-        model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
-    }
-    variant.model = match found {
-        Some(model) if model.program.timing.is_some() && changed.entry("time").is_none() => {
-            with_assumed_step(model, node)
-        }
-        found => found,
-    };
+    let found = found.ok().filter(|_| is_applied);
+    variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
+    variant.model = found
+        .and_then(|model| variant.completed(model, &changed))
+        .into();
     Some((variant, field.node))
-}
-
-/// A variant that leaves `time.step` to the command line is validated with 1 ns. Only an older file is checked with that.
-fn with_assumed_step(mut model: Model, variant: &Node) -> Option<Model> {
-    let (line, column) = variant.place.line_and_column();
-    model.warnings.push(Warning {
-        origin: variant.place.text().origin.clone(),
-        line,
-        column,
-        message: "nothing sets `time.step`, so a step takes at most 1 ns, which can hide violations; set it, as in `\"time.step\" = \"10ms\"`".to_owned(),
-    });
-    model.format.predates_contenders().then_some(model)
 }
 
 fn kind(field: &Field<'_>, format: FileFormat) -> Result<VariantKind, SpecError> {
