@@ -37,6 +37,46 @@ impl Columns {
         }
     }
 
+    /// As [`Columns::load`], from the words of one state after the other.
+    pub(super) fn load_concatenated(&mut self, states: &[u64]) {
+        let words = self.words.len();
+        self.len = states.len() / words;
+        for (word, column) in self.words.iter_mut().enumerate() {
+            for (own, state) in column.iter_mut().zip(states.chunks_exact(words)) {
+                *own = state[word];
+            }
+        }
+    }
+
+    /// The inverse of [`Columns::load_concatenated`].
+    pub(super) fn store_concatenated(&self, states: &mut [u64]) {
+        let words = self.words.len();
+        for (word, column) in self.words.iter().enumerate() {
+            for (own, state) in column.iter().zip(states.chunks_exact_mut(words)) {
+                state[word] = *own;
+            }
+        }
+    }
+
+    /// Replaces the states by the selected ones of another batch.
+    pub(super) fn gather(&mut self, from: &Columns, selection: &[u8]) {
+        self.len = selection.len();
+        for (own, all) in self.words.iter_mut().zip(&from.words) {
+            for (word, index) in own.iter_mut().zip(selection) {
+                *word = all[usize::from(*index)];
+            }
+        }
+    }
+
+    /// The inverse of [`Columns::gather`].
+    pub(super) fn scatter(&self, to: &mut Columns, selection: &[u8]) {
+        for (own, all) in self.words.iter().zip(&mut to.words) {
+            for (word, index) in own.iter().zip(selection) {
+                all[usize::from(*index)] = *word;
+            }
+        }
+    }
+
     #[inline]
     pub(super) fn state(&self, index: u8) -> impl Iterator<Item = u64> {
         self.words.iter().map(move |it| it[usize::from(index)])
@@ -69,6 +109,15 @@ impl StateSet {
             set.0[usize::from(index / 64)] |= 1 << (index % 64);
         }
         set
+    }
+
+    pub(super) fn first(self) -> Option<u8> {
+        Selection::from(self).first().copied()
+    }
+
+    pub(super) fn contains(self, index: u8) -> bool {
+        let StateSet(words) = self;
+        words[usize::from(index / 64)] >> (index % 64) & 1 == 1
     }
 
     #[inline]
@@ -106,6 +155,14 @@ const ASCENDING: Column<u8> = {
 impl Default for Selection {
     fn default() -> Selection {
         Selection::first(0)
+    }
+}
+
+impl From<StateSet> for Selection {
+    fn from(set: StateSet) -> Selection {
+        let mut selection = Selection::default();
+        selection.assign(set);
+        selection
     }
 }
 

@@ -12,30 +12,37 @@ use foldhash::fast::FixedState;
 
 use crate::parallel::pack::{Field, Packing};
 
-/// Adjacent fields in one word.
+/// Adjacent fields in one word, or some of them.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Span {
-    word: usize,
-    shift: u32,
-    /// All its bits, from bit 0.
+    pub(super) word: usize,
+    pub(super) shift: u32,
+    /// Its bits, from bit 0.
     mask: u64,
-    /// Those of them that refer to no client or symmetric server.
-    pub(super) plain: u64,
 }
 
 impl Span {
     #[inline]
-    pub(super) fn of(self, state: &[u64]) -> u64 {
-        state[self.word] >> self.shift & self.mask
+    pub(super) fn in_word(self, word: u64) -> u64 {
+        word >> self.shift & self.mask
     }
 
-    #[inline]
-    pub(super) fn put(self, value: u64, state: &mut [u64]) {
-        let word = &mut state[self.word];
-        *word = *word & !(self.mask << self.shift) | value << self.shift;
+    pub(super) fn width(self) -> u32 {
+        u64::BITS - self.mask.leading_zeros()
     }
 }
 
+impl From<Field> for Span {
+    fn from(field: Field) -> Span {
+        Span {
+            word: field.word.into(),
+            shift: field.shift.into(),
+            mask: field.mask() >> field.shift,
+        }
+    }
+}
+
+/// The fields of a cell that refer to no client or symmetric server.
 #[derive(Debug)]
 pub(super) struct Cell {
     pub(super) owner: Owner,
@@ -56,6 +63,8 @@ pub(super) struct Reference {
 /// The servers of a symmetric service.
 #[derive(Debug, Default)]
 pub(super) struct Service {
+    /// Their numbers.
+    pub(super) servers: Vec<usize>,
     /// The spans of each server.
     pub(super) columns: Vec<Vec<Span>>,
     pub(super) references: Vec<Reference>,
@@ -120,8 +129,14 @@ impl Layout {
         for (orbit, cells) in &orbits {
             let members: Vec<&[u16]> = cells.values().map(Vec::as_slice).collect();
             let salt = FixedState::with_seed(0).hash_one(orbit);
-            for ((owner, cell), spans) in cells.iter().zip(spans(packing, &members, is_plain)?) {
-                all.insert(*owner, (salt, spans));
+            for ((owner, cell), spans) in cells.iter().zip(spans(packing, &members)?) {
+                let plain = packing.mask(cell.iter().filter(|slot| is_plain(**slot)));
+                let plain = Cell {
+                    owner: *owner,
+                    salt,
+                    spans: restricted(&spans, &plain),
+                };
+                all.insert(*owner, (plain, spans));
                 for (index, slot) in cell.iter().enumerate() {
                     // Sorting can exchange the members of a list.
                     let list = system.lists().iter().find(|list| list.contains(slot));
@@ -134,28 +149,31 @@ impl Layout {
                 }
             }
         }
-        for (owner, (salt, spans)) in all {
-            layout.add_cell(Cell { owner, salt, spans }, service_at);
+        for (cell, spans) in all.into_values() {
+            layout.add_cell(cell, &spans, service_at);
+        }
+        for service in &mut layout.services {
+            service.servers = (0..service.columns.len()).collect();
         }
         Some(layout)
     }
 
     /// Cells must be added in the order of their owners, so that rows and columns correspond.
-    fn add_cell(&mut self, cell: Cell, service_at: impl Fn(u8) -> Option<usize>) {
+    fn add_cell(&mut self, cell: Cell, spans: &[Span], service_at: impl Fn(u8) -> Option<usize>) {
         if let Owner::Server(service, server) | Owner::ServerOfClient(service, server, _) =
             cell.owner
             && let Some(at) = service_at(service)
         {
-            get_or_extend(&mut self.services[at].columns, server.into()).extend(&cell.spans);
+            get_or_extend(&mut self.services[at].columns, server.into()).extend(spans);
         }
         match cell.owner {
             Owner::Client(client) | Owner::ServerOfClient(_, _, client) => {
-                get_or_extend(&mut self.rows, client.into()).extend(&cell.spans);
+                get_or_extend(&mut self.rows, client.into()).extend(spans);
             }
             Owner::Clients(one, other) => {
                 get_or_extend(&mut self.rows, one.max(other).into());
                 let row = get_or_extend(&mut self.pairs, one.into());
-                get_or_extend(row, other.into()).extend(&cell.spans);
+                get_or_extend(row, other.into()).extend(spans);
             }
             Owner::World | Owner::Server(..) => return,
         }
@@ -213,11 +231,7 @@ fn orbit(owner: Owner, classes: &[Vec<u8>], services: &[u8]) -> (Owner, bool) {
 }
 
 /// Cuts the cells of an orbit into spans. Two fields share a span if they are adjacent in every cell.
-fn spans(
-    packing: &Packing,
-    cells: &[&[u16]],
-    is_plain: impl Fn(u16) -> bool,
-) -> Option<Vec<Vec<Span>>> {
+fn spans(packing: &Packing, cells: &[&[u16]]) -> Option<Vec<Vec<Span>>> {
     let widths = |cell: &[u16]| -> Vec<_> {
         let fields = cell.iter().map(|slot| packing.field(*slot));
         fields.map(|field| field.map(|it| it.bits)).collect()
@@ -240,19 +254,21 @@ fn spans(
             })
         });
         for (spans, field) in spans.iter_mut().zip(across) {
-            let mut span = spans.pop_if(|_| is_adjacent).unwrap_or(Span {
-                word: field.word.into(),
-                shift: field.shift.into(),
-                mask: 0,
-                plain: 0,
-            });
-            let bits = field.mask() >> span.shift;
-            span.mask |= bits;
-            span.plain |= if is_plain(field.slot) { bits } else { 0 };
+            let mut span = spans.pop_if(|_| is_adjacent).unwrap_or(field.into());
+            span.mask |= field.mask() >> span.shift;
             spans.push(span);
         }
     }
     Some(spans)
+}
+
+/// The parts of spans that lie in a mask of the state.
+fn restricted(spans: &[Span], mask: &[u64]) -> Vec<Span> {
+    let parts = spans.iter().map(|span| Span {
+        mask: span.in_word(mask[span.word]),
+        ..*span
+    });
+    parts.filter(|part| part.mask != 0).collect()
 }
 
 fn get_or_extend<T: Default>(list: &mut Vec<T>, at: usize) -> &mut T {

@@ -4,39 +4,64 @@
 //! Clients are rows of slots and servers are columns; values that refer to them are permuted too.
 //! The model guarantees that permutations preserve executions, faults and violations.
 //!
-//! Clients are sorted by a permutation-invariant hash. For each order of tied clients the server
-//! columns are sorted, and the least state is the representative. Beyond [`MAX_ORDERS`] an orbit
-//! may have several representatives. That only costs time, since the choice depends on the state
-//! alone.
+//! Clients are sorted by their own variables. If that leaves a tie whose order matters, they are sorted by a hash of everything
+//! that concerns them. For each order of clients that are still tied, the servers are sorted, and the least state is the
+//! representative. Beyond [`MAX_ORDERS`] an orbit may have several representatives. That only costs time, since the choice
+//! depends on the state alone.
+//!
+//! A whole batch is sorted at once, by exchanges of two members. The source of a transition is sorted, so its target needs few.
 
+mod keys;
 mod layout;
+mod swap;
 #[cfg(test)]
 mod tests;
 
-use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, Owner, SlotType};
-use smallvec::SmallVec;
+use fencepost_semantics::next_state::{NextState, Owner, SlotType};
 
-use self::layout::{Layout, Reference, Span};
+use self::keys::Keys;
+use self::layout::Layout;
 use super::Reductions;
-use super::pack::{Packing, narrow, sort_fields};
-use super::word::mix;
+use super::columns::{BATCH, Columns, Selection, StateSet};
+use super::pack::Packing;
 
 const MAX_ORDERS: usize = 120;
-
-/// A permutation: the client or server that moves to each position.
-type Order = SmallVec<[usize; 8]>;
 
 #[derive(Debug)]
 pub(super) struct Symmetry {
     layout: Layout,
-    /// For each state, a permutation-invariant hash of each client, then one word for references to nobody.
-    keys: Vec<u64>,
-    /// The hash of one cell in each state.
-    hashes: Vec<u64>,
-    /// Scratch states.
-    sorted: Vec<u64>,
-    other: Vec<u64>,
-    spare: Vec<u64>,
+    states: Columns,
+    /// The whole batch, while `states` has only those with ties.
+    set_aside: Columns,
+    /// Copies of states, in which tied clients are exchanged.
+    copies: Columns,
+    /// The key of each client, then a column for references to nobody.
+    client_keys: Vec<Keys>,
+    server_keys: Vec<Keys>,
+    /// For each client.
+    ties: Vec<Tie>,
+}
+
+/// The states in which a client ties with the next of its class.
+#[derive(Clone, Copy, Debug, Default)]
+struct Tie {
+    has_equal_keys: StateSet,
+    /// Those that an exchange of the two changes.
+    matters: StateSet,
+}
+
+impl Tie {
+    /// The states of a set that agree on this tie with one state.
+    fn like(self, index: u8, states: StateSet) -> StateSet {
+        let agreeing = |states: StateSet, set: StateSet| {
+            if set.contains(index) {
+                states.and(set)
+            } else {
+                states.without(set)
+            }
+        };
+        agreeing(agreeing(states, self.has_equal_keys), self.matters)
+    }
 }
 
 impl Symmetry {
@@ -57,14 +82,15 @@ impl Symmetry {
         };
         debug_assert!(layout.is_some(), "symmetric owners have different slots");
         let layout = layout.unwrap_or_default();
-        let state = vec![0; packing.words()];
+        let servers = layout.services.iter().map(|service| service.columns.len());
         Symmetry {
-            keys: Vec::new(),
-            hashes: Vec::new(),
+            states: Columns::new(packing.words()),
+            set_aside: Columns::new(packing.words()),
+            copies: Columns::new(packing.words()),
+            client_keys: vec![Keys::EMPTY; layout.rows.len() + 1],
+            server_keys: vec![Keys::EMPTY; servers.max().unwrap_or(0)],
+            ties: vec![Tie::default(); layout.rows.len()],
             layout,
-            sorted: state.clone(),
-            other: state.clone(),
-            spare: state,
         }
     }
 
@@ -73,227 +99,151 @@ impl Symmetry {
         if self.layout.classes.is_empty() && self.layout.services.is_empty() {
             return;
         }
-        let words = self.spare.len();
-        if !self.layout.classes.is_empty() {
-            self.write_keys(states);
-        }
-        for (index, state) in states.chunks_exact_mut(words).enumerate() {
-            let key = |client: &usize| self.keys[index * (self.layout.rows.len() + 1) + client];
-            let is_ascending = |class: &Vec<usize>| {
-                let pairs = class.iter().zip(&class[1..]);
-                pairs.fold(true, |all, (one, next)| all & (key(one) < key(next)))
-            };
-            match self.layout.classes.iter().all(is_ascending) {
-                true => self.layout.sort_servers(state, &mut self.spare),
-                false => self.sort(state, index),
+        for batch in states.chunks_mut(BATCH * self.states.words.len()) {
+            self.states.load_concatenated(batch);
+            if !self.layout.classes.is_empty() {
+                self.sort_by_short_keys();
             }
+            self.layout
+                .sort_servers(&mut self.states, &mut self.server_keys);
+            self.states.store_concatenated(batch);
         }
     }
 
-    fn write_keys(&mut self, states: &[u64]) {
-        let Symmetry {
-            layout,
-            keys,
-            hashes,
-            spare,
-            ..
-        } = self;
-        let (states, clients) = (states.chunks_exact(spare.len()), layout.rows.len());
-        keys.clear();
-        keys.resize(states.len() * (clients + 1), 0);
-        let add = |keys: &mut [u64], client: u16, hash: u64| {
-            let key = &mut keys[clients.min(client.into())];
-            *key = key.wrapping_add(hash);
-        };
-        for cell in &layout.cells {
-            hashes.clear();
-            hashes.resize(states.len(), cell.salt);
-            for span in cell.spans.iter().copied().filter(|it| it.plain != 0) {
-                let width = u64::BITS - span.plain.leading_zeros();
-                for (hash, state) in hashes.iter_mut().zip(states.clone()) {
-                    *hash = hash.rotate_left(width) ^ span.of(state) & span.plain;
-                }
-            }
-            let owners = match cell.owner {
-                Owner::Client(client) | Owner::ServerOfClient(_, _, client) => [Some(client), None],
-                Owner::Clients(one, other) => [Some(one), Some(other)],
-                Owner::World | Owner::Server(..) => [None; 2],
-            };
-            for (role, client) in (0..).zip(owners.into_iter().flatten()) {
-                for (keys, hash) in keys.chunks_exact_mut(clients + 1).zip(&*hashes) {
-                    add(keys, client.into(), mix(*hash).rotate_left(role));
-                }
-            }
-        }
-        for (keys, state) in keys.chunks_exact_mut(clients + 1).zip(states) {
-            for it in &layout.clients_in {
-                add(keys, it.field.of(state).wrapping_sub(it.offset), it.salt);
-            }
-            for it in &layout.ids_in {
-                let id = it.field.of(state).saturating_sub(it.offset);
-                add(
-                    keys,
-                    id / IDS_PER_POOL,
-                    it.salt.wrapping_mul((id % IDS_PER_POOL).into()),
-                );
-            }
-            for it in &layout.sets_in {
-                let set = u64::from(it.field.of(state));
-                (0..narrow(clients))
-                    .for_each(|client| add(keys, client, it.salt * (set >> client & 1)));
-            }
+    fn sort_by_short_keys(&mut self) {
+        (self.layout).write_short_keys(&self.states, &mut self.client_keys);
+        self.sort_clients();
+        // Clients that agree in their own variables mostly differ at some server, if there are several.
+        let tied = Selection::from(self.find_ties(self.layout.services.is_empty()));
+        if !tied.is_empty() {
+            self.sort_by_full_keys(&tied);
         }
     }
 
-    /// Canonicalises the state whose keys are at `index`.
-    fn sort(&mut self, state: &mut [u64], index: usize) {
-        let ties = self.sort_clients(state, index);
-        let Symmetry {
-            layout,
-            sorted,
-            other,
-            spare,
-            ..
-        } = self;
-        if ties.is_empty() {
-            return layout.sort_servers(state, spare);
+    fn sort_by_full_keys(&mut self, selection: &[u8]) {
+        std::mem::swap(&mut self.states, &mut self.set_aside);
+        self.states.gather(&self.set_aside, selection);
+        (self.layout).write_full_keys(&self.states, &mut self.client_keys);
+        self.sort_clients();
+        let mut left = self.find_ties(true);
+        while let Some(first) = left.first() {
+            let alike = self
+                .ties
+                .iter()
+                .fold(left, |alike, tie| tie.like(first, alike));
+            self.break_ties(&alike.into());
+            left = left.without(alike);
         }
-        sorted.copy_from_slice(state);
-        layout.sort_servers(state, spare);
-        for order in orders(layout.rows.len(), &ties).iter().skip(1) {
-            layout.permute(sorted, order, other);
-            layout.sort_servers(other, spare);
-            if **other < *state {
-                state.copy_from_slice(other);
-            }
-        }
+        self.states.scatter(&mut self.set_aside, selection);
+        std::mem::swap(&mut self.states, &mut self.set_aside);
     }
 
-    /// Sorts each class by key. Returns the groups of positions whose keys are equal but whose order matters.
-    fn sort_clients(&mut self, state: &mut [u64], index: usize) -> Vec<Order> {
-        let Symmetry {
-            layout,
-            keys,
-            other,
-            ..
-        } = self;
-        let keys = &keys[index * (layout.rows.len() + 1)..][..layout.rows.len()];
-        let mut order: Order = (0..keys.len()).collect();
-        let mut has_ties = false;
+    fn sort_clients(&mut self) {
+        let (layout, states) = (&self.layout, &mut self.states);
         for class in &layout.classes {
-            // A stable sort by counting, which has no branches to mispredict.
-            for (at, client) in class.iter().enumerate() {
-                let key = keys[*client];
-                let less = class.iter().filter(|it| keys[**it] < key).count();
-                let equal = class[..at].iter().filter(|it| keys[**it] == key).count();
-                order[class[less + equal]] = *client;
-                has_ties |= equal > 0;
+            let all = states.all();
+            sort(class, &mut self.client_keys, &all, |pair, selection| {
+                layout.swap_clients(pair, states, selection);
+            });
+        }
+    }
+
+    /// Fills in [`Symmetry::ties`], and returns the states that have one whose order matters. Unless it `tries_exchanges`,
+    /// every tie is taken to matter.
+    fn find_ties(&mut self, tries_exchanges: bool) -> StateSet {
+        let (all, mut tied) = (self.states.all(), Selection::default());
+        let classes = self.layout.classes.iter();
+        for pair in classes.flat_map(|class| class.windows(2)) {
+            let (one, next) = (&self.client_keys[pair[0]], &self.client_keys[pair[1]]);
+            tied.select(&all, |index| one.of(index) == next.of(index));
+            let has_equal_keys = StateSet::of(&tied);
+            if tries_exchanges && !tied.is_empty() {
+                self.copies.gather(&self.states, &tied);
+                let copies = self.copies.all();
+                (self.layout).swap_clients([pair[0], pair[1]], &mut self.copies, &copies);
+                let mut changes = [0; BATCH];
+                for (copies, words) in self.copies.words.iter().zip(&self.states.words) {
+                    for ((changes, copy), index) in changes.iter_mut().zip(copies).zip(&*tied) {
+                        *changes |= copy ^ words[usize::from(*index)];
+                    }
+                }
+                tied.retain(|position, _| changes[position] != 0);
+            }
+            self.ties[pair[0]] = Tie {
+                has_equal_keys,
+                matters: StateSet::of(&tied),
+            };
+        }
+        let matters = self.ties.iter().map(|tie| tie.matters);
+        matters.fold(StateSet::default(), StateSet::or)
+    }
+
+    /// Replaces states that have the same ties by the least among the orders of their tied clients.
+    fn break_ties(&mut self, selection: &Selection) {
+        let (layout, copies, first) = (&self.layout, &mut self.copies, selection[0]);
+        let is_tied = |one: &usize, _next: &usize| self.ties[*one].has_equal_keys.contains(first);
+        let matters = |client: &usize| self.ties[*client].matters.contains(first);
+        let groups = (layout.classes.iter()).flat_map(|class| class.chunk_by(is_tied));
+        copies.gather(&self.states, selection);
+        layout.sort_servers(copies, &mut self.server_keys);
+        copies.scatter(&mut self.states, selection);
+        for pair in exchanges(groups.filter(|group| group.iter().any(matters))) {
+            layout.swap_clients(pair, copies, &copies.all());
+            layout.sort_servers(copies, &mut self.server_keys);
+            for (copy, index) in copies.all().iter().zip(&**selection) {
+                if copies.state(*copy).lt(self.states.state(*index)) {
+                    for (words, word) in self.states.words.iter_mut().zip(copies.state(*copy)) {
+                        words[usize::from(*index)] = word;
+                    }
+                }
             }
         }
-        if !order.is_sorted() {
-            layout.permute(state, &order, other);
-            state.copy_from_slice(other);
-        }
-        if !has_ties {
-            return Vec::new();
-        }
-        let mut swap_changes = |pair: &[usize]| {
-            let mut swap: Order = (0..order.len()).collect();
-            swap.swap(pair[0], pair[1]);
-            layout.permute(state, &swap, other);
-            other != state
-        };
-        let classes = layout.classes.iter();
-        classes
-            .flat_map(|class| class.chunk_by(|one, next| keys[order[*one]] == keys[order[*next]]))
-            .filter(|tie| tie.windows(2).any(&mut swap_changes))
-            .map(Order::from_slice)
-            .collect()
     }
+}
+
+/// Exchanges that lead through up to [`MAX_ORDERS`] orders within groups of clients (Heap's algorithm).
+fn exchanges<'a>(groups: impl Iterator<Item = &'a [usize]>) -> Vec<[usize; 2]> {
+    let mut exchanges = Vec::new();
+    for group in groups {
+        for last in 1..group.len() {
+            let known = exchanges.len();
+            if (known + 1) * (last + 1) > MAX_ORDERS {
+                return exchanges;
+            }
+            for earlier in 0..last {
+                let other = if last % 2 == 1 { earlier } else { 0 };
+                exchanges.push([group[other], group[last]]);
+                exchanges.extend_from_within(..known);
+            }
+        }
+    }
+    exchanges
 }
 
 impl Layout {
-    /// Moves client `order[i]` to position `i`.
-    fn permute(&self, state: &[u64], order: &[usize], to: &mut [u64]) {
-        to.copy_from_slice(state);
-        let mut renamed: SmallVec<[u16; 8]> = SmallVec::from_elem(0, order.len());
-        for (new, old) in order.iter().enumerate() {
-            renamed[*old] = narrow(new);
-            copy(&self.rows[*old], state, &self.rows[new], to);
-        }
-        for (one, row) in self.pairs.iter().enumerate() {
-            for (other, pair) in row.iter().enumerate() {
-                let old = self.pairs.get(order[one]);
-                let old = old.and_then(|row| row.get(order[other]));
-                copy(old.unwrap_or(pair), state, pair, to);
-            }
-        }
-        rename(&self.clients_in, &renamed, to);
-        for it in &self.ids_in {
-            let id = it.field.of(to).saturating_sub(it.offset);
-            if let Some(pool) = renamed.get(usize::from(id / IDS_PER_POOL))
-                && id > 0
-            {
-                let id = pool * IDS_PER_POOL + id % IDS_PER_POOL;
-                it.field.put(it.offset + id, to);
-            }
-        }
-        for it in &self.sets_in {
-            let set = it.field.of(to);
-            let members = (0..u16::BITS as usize).filter(|client| set >> client & 1 == 1);
-            let members = members.map(|client| *renamed.get(client).unwrap_or(&narrow(client)));
-            it.field.put(members.map(|client| 1 << client).sum(), to);
-        }
-        self.lists.iter().for_each(|list| sort_fields(list, to));
-    }
-
-    /// Sorts each service's server columns and updates references to them.
-    fn sort_servers(&self, state: &mut [u64], spare: &mut [u64]) {
+    fn sort_servers(&self, states: &mut Columns, keys: &mut [Keys]) {
         for service in &self.services {
-            let (columns, references) = (&service.columns, &service.references);
-            let length = columns.first().map_or(0, Vec::len) + references.len();
-            let mut keys = SmallVec::<[u64; 64]>::from_elem(0, columns.len() * length);
-            for (server, key) in keys.chunks_exact_mut(length.max(1)).enumerate() {
-                let (own, names) = key.split_at_mut(columns[server].len());
-                for (word, span) in own.iter_mut().zip(&columns[server]) {
-                    *word = span.of(state);
-                }
-                for (word, name) in names.iter_mut().zip(references) {
-                    *word = u64::from(name.field.of(state) == name.offset + narrow(server));
-                }
-            }
-            let keys = keys.as_slice();
-            let key = |server: usize| &keys[server * length..][..length];
-            if (1..columns.len()).all(|server| key(server - 1) <= key(server)) {
-                continue;
-            }
-            let mut order: Order = (0..columns.len()).collect();
-            order.sort_by_key(|server| key(*server));
-            spare.copy_from_slice(state);
-            let mut renamed: SmallVec<[u16; 8]> = SmallVec::from_elem(0, order.len());
-            for (new, old) in order.iter().enumerate() {
-                renamed[*old] = narrow(new);
-                copy(&columns[*old], spare, &columns[new], state);
-            }
-            rename(references, &renamed, state);
+            service.write_keys(states, keys);
+            sort(&service.servers, keys, &states.all(), |pair, selection| {
+                service.swap(pair, states, selection);
+            });
         }
     }
 }
 
+/// Sorts the members of a class by their keys. `swap` exchanges two of them in the selected states.
 #[inline]
-fn copy(from: &[Span], source: &[u64], to: &[Span], target: &mut [u64]) {
-    for (from, to) in from.iter().zip(to) {
-        to.put(from.of(source), target);
-    }
-}
-
-/// Gives the clients or servers in these fields their new numbers.
-#[inline]
-fn rename(references: &[Reference], renamed: &[u16], state: &mut [u64]) {
-    for it in references {
-        let old = it.field.of(state).wrapping_sub(it.offset);
-        if let Some(new) = renamed.get(usize::from(old)) {
-            it.field.put(it.offset + new, state);
+fn sort(class: &[usize], keys: &mut [Keys], all: &[u8], mut swap: impl FnMut([usize; 2], &[u8])) {
+    let mut inverted = Selection::default();
+    for (place, one) in class.iter().enumerate() {
+        for later in &class[place + 1..] {
+            let [low, high] = (keys.get_disjoint_mut([*one, *later]))
+                .expect("the members of a class differ, and each has a key");
+            inverted.select(all, |index| low.of(index) > high.of(index));
+            if !inverted.is_empty() {
+                low.swap(high, &inverted);
+                swap([*one, *later], &inverted);
+            }
         }
     }
 }
@@ -324,25 +274,4 @@ pub(super) fn merges_clients(system: &dyn NextState) -> bool {
             .acceptance
             .iter()
             .all(|it| it.fair.len() <= 1 || is_relaxed(it.property))
-}
-
-/// Up to [`MAX_ORDERS`] permutations within the ties, starting with the identity.
-fn orders(clients: usize, ties: &[Order]) -> Vec<Order> {
-    let mut orders = vec![(0..clients).collect::<Order>()];
-    for tie in ties {
-        for place in 1..tie.len() {
-            if orders.len() * (place + 1) > MAX_ORDERS {
-                return orders;
-            }
-            let known = orders.clone();
-            for other in 0..place {
-                orders.extend(known.iter().map(|order| {
-                    let mut order = order.clone();
-                    order.swap(tie[place], tie[other]);
-                    order
-                }));
-            }
-        }
-    }
-    orders
 }

@@ -111,6 +111,25 @@ fn assert_some_are_symmetric(renamed: &[usize]) {
 }
 
 #[test]
+fn exchanges_lead_through_every_order_of_tied_clients_up_to_the_limit() {
+    let cases: [(&[&[usize]], usize); 4] = [
+        (&[&[0, 1, 2, 3]], 24),
+        (&[&[0, 2], &[1, 3, 4], &[5, 6]], 24),
+        (&[&[1, 2, 3, 4, 5]], 120),
+        (&[&[0, 1, 2, 3], &[4, 5, 6]], 48),
+    ];
+    for (groups, expected) in cases {
+        let mut order = [0, 1, 2, 3, 4, 5, 6];
+        let mut orders = BTreeSet::from([order]);
+        for [one, other] in super::exchanges(groups.iter().copied()) {
+            order.swap(one, other);
+            assert!(orders.insert(order), "{groups:?}");
+        }
+        assert_eq!(orders.len(), expected, "{groups:?}");
+    }
+}
+
+#[test]
 #[ignore = "slow"]
 fn renaming_preserves_the_transitions_of_random_programs() {
     assert_some_are_symmetric(&each_seed(seeds(40, 600), |seed| {
