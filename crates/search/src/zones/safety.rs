@@ -24,6 +24,10 @@ const MAX_SPURIOUS: usize = 8;
 /// The zones that a search for the fewest faults may use. After that, any counterexample will do.
 pub(super) const BUDGET: usize = 40_000;
 
+/// With merged wake-ups, the search for any counterexample may use this multiple of the over-approximation's zones. Exact
+/// zones can be fifty times as many, and a round without merging often has no suspect at all.
+const MERGED_BUDGET_FACTOR: usize = 5;
+
 /// A set of locations that the over-approximation has reached.
 pub(super) struct Goal<'a> {
     pub(super) contains: &'a dyn Fn(&Automaton, LocationId) -> bool,
@@ -82,12 +86,15 @@ impl Goal<'_> {
             Loops::None,
         ]
         .map(|it| (it, Order::Greedy));
+        let is_merged = automaton.options.merges_wakeups && automaton.is_reduced();
         for (loops, order) in [(Loops::WithoutFaults, cheapest)].into_iter().chain(greedy) {
             let mut spurious = None;
-            let budget = if order == Order::Greedy {
-                usize::MAX
-            } else {
+            let budget = if order != Order::Greedy {
                 BUDGET
+            } else if is_merged {
+                BUDGET.max(MERGED_BUDGET_FACTOR * reach.zones)
+            } else {
+                usize::MAX
             };
             match self.attempt(
                 automaton,
@@ -100,7 +107,7 @@ impl Goal<'_> {
                 answer => return answer,
             }
             // Merged wake-ups are the usual cause, and the cheapest to remove.
-            if loops == Loops::All && automaton.options.merges_wakeups && automaton.is_reduced() {
+            if loops == Loops::All && is_merged {
                 return Answer::Undecided;
             }
             // A path may need one clock at two rates, or a part of a jump. Fixed rates can refute the property, but
