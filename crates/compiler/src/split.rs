@@ -111,6 +111,14 @@ impl Part {
         }
     }
 
+    /// See [`Analysis::tested_timers`].
+    #[must_use]
+    pub fn tested_timers(&self) -> Vec<u16> {
+        let system = self.compiled.system();
+        let guard = &system.commands[self.command].guard;
+        Analysis::restricted(system, &self.restriction).tested_timers(guard, &self.body)
+    }
+
     /// Visits each of its transitions with its successor, before normalisation.
     ///
     /// # Errors

@@ -30,6 +30,14 @@ pub struct Footprint {
     pub alternatives: i32,
 }
 
+/// What code needs to know about a slot that it reads.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Need {
+    Value,
+    /// The slot is a timer, and all its positive values have the same effect.
+    WhetherItRuns,
+}
+
 /// A subset of a command's transitions.
 #[derive(Clone, Debug, Default)]
 pub struct Restriction {
@@ -103,6 +111,8 @@ pub struct Analysis<'a> {
     entry: State,
     forced: Vec<u8>,
     found: Footprint,
+    /// The slots that have been read so far.
+    reads: Vec<(u16, Need)>,
     frame: usize,
     /// The gotos taken since the current block began.
     jumps: Vec<(usize, State)>,
@@ -126,6 +136,7 @@ impl<'a> Analysis<'a> {
             is_key: vec![false; system.slots.len()],
             entry: ranges.map(|it| [it, it, Values::FALSE.0]).collect(),
             found: Footprint::default(),
+            reads: Vec::new(),
             frame: system.slots.len() + system.scratch + 1,
             forced: Vec::new(),
             jumps: Vec::new(),
@@ -154,6 +165,30 @@ impl<'a> Analysis<'a> {
 
     /// The footprint of evaluating a guard and, where it holds, running a body.
     pub fn footprint(&mut self, guard: Option<&Query>, body: Option<&Procedure>) -> Footprint {
+        let reads = self.run(guard, body).into_iter();
+        self.found.reads.extend(reads.map(|(slot, _)| slot));
+        self.found.ordered_reads.clone_from(&self.found.reads);
+        unite(&mut self.found.reads, &[]);
+        unite(&mut self.found.writes, &[]);
+        std::mem::take(&mut self.found)
+    }
+
+    /// The timers that a command reads only to test whether they run.
+    pub fn tested_timers(&mut self, guard: &Query, body: &Procedure) -> Vec<u16> {
+        let reads = self.run(Some(guard), Some(body));
+        self.found = Footprint::default();
+        let mut tested = Vec::new();
+        for (slot, need) in &reads {
+            if *need == Need::WhetherItRuns && !tested.contains(slot) {
+                tested.push(*slot);
+            }
+        }
+        tested.retain(|slot| !reads.contains(&(*slot, Need::Value)));
+        tested
+    }
+
+    /// Returns the reads, and leaves the rest of the footprint in `found`.
+    fn run(&mut self, guard: Option<&Query>, body: Option<&Procedure>) -> Vec<(u16, Need)> {
         cancel::checkpoint_now();
         let state = match guard {
             Some(guard) => self.guard(guard),
@@ -164,10 +199,7 @@ impl<'a> Analysis<'a> {
             self.procedure(body, &[], state);
         }
         self.summarised.clear();
-        self.found.ordered_reads.clone_from(&self.found.reads);
-        unite(&mut self.found.reads, &[]);
-        unite(&mut self.found.writes, &[]);
-        std::mem::take(&mut self.found)
+        std::mem::take(&mut self.reads)
     }
 
     /// What a command can leave in the slots, unless it never completes.
@@ -411,7 +443,7 @@ impl<'a> Analysis<'a> {
             self.found.writes.push(slot);
             if self.is_key[usize::from(slot)] {
                 // Whether the derived slots still match their definition depends on the old key.
-                self.found.reads.push(slot);
+                self.reads.push((slot, Need::Value));
             }
         }
         let cell = &mut state[self.index(var)];
@@ -422,10 +454,11 @@ impl<'a> Analysis<'a> {
         let cell = &state[usize::from(slot)];
         if time == OLD || cell[WRITTEN] != Values::TRUE.0 {
             match self.derived[usize::from(slot)] {
-                None => self.found.reads.push(slot),
+                None => self.reads.push((slot, Need::Value)),
                 Some(Derived { key, source, .. }) => {
                     if self.read(key.0, state, OLD).contains(key.1.into()) {
-                        self.found.reads.extend(source);
+                        self.reads
+                            .extend(source.map(|source| (source, Need::Value)));
                     }
                 }
             }
@@ -435,7 +468,7 @@ impl<'a> Analysis<'a> {
 
     /// The possible values of an expression at `time`, which is [`NOW`] or [`OLD`]. Records its reads.
     fn expr(&mut self, expr: &Expr, state: &State, time: usize) -> Values {
-        let recorded = self.found.reads.len();
+        let recorded = self.reads.len();
         let values = match expr {
             Expr::Const(value) => return Values::of(*value),
             Expr::Var(Var::Slot(slot)) => self.read(*slot, state, time),
@@ -483,7 +516,11 @@ impl<'a> Analysis<'a> {
             }
         };
         if values.is_constant() {
-            self.found.reads.truncate(recorded);
+            self.reads.truncate(recorded);
+        } else if ignores_remaining_time(expr) {
+            for (_, need) in &mut self.reads[recorded..] {
+                *need = Need::WhetherItRuns;
+            }
         }
         values
     }
@@ -541,6 +578,19 @@ impl<'a> Analysis<'a> {
             _ => true,
         }
     }
+}
+
+/// Whether an expression compares a timer with a constant, and has one result as long as the timer runs.
+fn ignores_remaining_time(expr: &Expr) -> bool {
+    let Expr::Binary(op, pair) = expr else {
+        return false;
+    };
+    matches!(
+        (op, &**pair),
+        (BinOp::Eq, [Expr::Remaining(_), Expr::Const(..=0)])
+            | (BinOp::Lt, [Expr::Remaining(_), Expr::Const(..=1)])
+            | (BinOp::Lt, [Expr::Const(..=0), Expr::Remaining(_)])
+    )
 }
 
 /// Each alternative of an [`Expr::Select`], with the indices that select it.

@@ -57,17 +57,22 @@ impl Key {
         (self.used.len() == 1).then(|| self.used[0])
     }
 
-    /// Writes the keys of the selected states, by their positions in the selection.
+    /// Writes the keys of the selected states, by their positions in the selection. The mask continues in `coarse`.
     #[inline]
-    pub(super) fn write(&self, states: &Columns, selection: &[u8], keys: &mut [Column<u64>]) {
+    pub(super) fn write(
+        &self,
+        states: &Columns,
+        coarse: &[Column<u64>],
+        selection: &[u8],
+        keys: &mut [Column<u64>],
+    ) {
         if self.pieces.is_empty() {
             keys[0][..selection.len()].fill(0);
         }
         for piece in &self.pieces {
-            let (from, to) = (
-                &states.words[piece.from],
-                keys[piece.to].iter_mut().zip(selection),
-            );
+            let exact = states.words.get(piece.from);
+            let from = exact.unwrap_or_else(|| &coarse[piece.from - states.words.len()]);
+            let to = keys[piece.to].iter_mut().zip(selection);
             let bits =
                 |index: &u8| (from[usize::from(*index)] & piece.mask).rotate_left(piece.rotation);
             match piece.is_first {
@@ -96,7 +101,7 @@ mod tests {
             let bits: Vec<_> = (0..192).map(bit).collect();
             states.load(bits.iter().map(|it| &it[..]));
             let mut keys = vec![[!0; BATCH]; key.words()];
-            key.write(&states, &states.all(), &mut keys);
+            key.write(&states, &[], &states.all(), &mut keys);
             let mut seen = vec![0; key.words()];
             for at in 0..192 {
                 let ones: u32 = keys.iter().map(|it| it[at].count_ones()).sum();

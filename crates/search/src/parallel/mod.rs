@@ -10,6 +10,7 @@
 
 mod budget;
 pub mod cluster;
+mod coarse_timers;
 mod columns;
 mod compact_set;
 mod components;

@@ -46,6 +46,8 @@ pub(super) struct Normaliser {
     pub(super) counters: usize,
     /// Slot ranges that are kept sorted.
     pub(super) lists: Vec<Range<u16>>,
+    /// Whether each slot is ranked or in a list.
+    is_concerned: Vec<bool>,
 }
 
 /// The sorted live values of each class before renaming.
@@ -97,12 +99,23 @@ impl Normaliser {
                 keeps: matches!(known.meaning, SlotType::Rank(..) | SlotType::Id(_)),
             })
         });
+        let is_concerned = (0..).zip(slots).map(|(slot, known)| {
+            coding(known.meaning).is_some()
+                || system.lists().iter().any(|list| list.contains(&slot))
+        });
         Normaliser {
             named: named.collect(),
+            is_concerned: is_concerned.collect(),
             classes: usize::from(counters + pools),
             counters: counters.into(),
             lists: system.lists().to_vec(),
         }
+    }
+
+    /// Whether a change of this slot can make a state need normalising.
+    #[inline]
+    pub(super) fn concerns(&self, slot: usize) -> bool {
+        self.is_concerned[slot]
     }
 
     /// Normalises a state, leaving its former values in `ranks`.

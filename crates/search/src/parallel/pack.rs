@@ -10,7 +10,7 @@ use std::sync::Arc;
 use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
-use super::word::unequal_slots;
+use super::word::changed_slots;
 
 /// The position of a slot in a packed state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -172,20 +172,13 @@ impl Packing {
         state: &Slots,
         packed: &mut [u64],
     ) -> Result<(), ExpandError> {
-        for (first, (old, new)) in (0..)
-            .step_by(64)
-            .zip(before.chunks(64).zip(state.chunks(64)))
-        {
-            let mut changed = unequal_slots(old, new);
-            while changed != 0 {
-                let slot = first + changed.trailing_zeros() as usize;
-                changed &= changed - 1;
-                match self.by_slot[slot].map(usize::from) {
-                    Some(at) if state[slot] <= self.bounds[at] => {
-                        self.fields[at].put(state[slot], packed);
-                    }
-                    _ => return self.pack(state, packed),
+        for slot in changed_slots(before, state) {
+            match self.by_slot[slot].map(usize::from) {
+                Some(at) if state[slot] <= self.bounds[at] => {
+                    self.fields[at].put(state[slot], packed);
                 }
+                None if self.system.derived().contains(&narrow(slot)) => {}
+                _ => return self.pack(state, packed),
             }
         }
         Ok(())

@@ -3,13 +3,14 @@
 //! Consecutive groups with equal guards and similar read sets form a *bundle*, served by one cache lookup. Group order
 //! is preserved, because it determines counterexamples. A bundle with many cache misses is split during the search.
 
-use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
+use fencepost_compiler::ir::Analysis;
 use fencepost_compiler::{Compiled, Part};
 use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
+use super::coarse_timers::{CoarseTimer, CoarseTimers, Reads};
 use super::columns::Columns;
 use super::conjuncts::{Comparisons, Conjuncts};
 use super::key::Key;
@@ -47,8 +48,10 @@ pub(super) struct Lookup {
 #[derive(Clone, Debug)]
 pub(super) struct Bundle {
     pub(super) members: Vec<Member>,
-    /// The bits read.
+    /// The bits whose exact values are in its key.
     pub(super) mask: Vec<u64>,
+    /// The timers of which its key has only the coarse value.
+    pub(super) coarse: Vec<CoarseTimer>,
     pub(super) lookup: Lookup,
     /// Counters and ids outside the mask.
     pub(super) outside: Vec<RankedField>,
@@ -68,8 +71,12 @@ pub(super) struct Member {
     pub(super) index: usize,
     pub(super) part: Option<Part>,
     pub(super) group: Group,
+    /// What determines its effect.
+    reads: Reads,
     /// The bits that it may write.
     pub(super) writes: Vec<u64>,
+    /// The stored slots that it may write, although the bundle's key lacks their exact values.
+    pub(super) blind_writes: Vec<Field>,
 }
 
 /// Urgency conditions that are cached together.
@@ -108,6 +115,7 @@ struct Builder {
     names: Arc<Normaliser>,
     cache: Arc<TransitionCache>,
     violated: Vec<u64>,
+    timers: CoarseTimers,
 }
 
 impl Plan {
@@ -119,9 +127,13 @@ impl Plan {
         names: &Arc<Normaliser>,
         cache: &Arc<TransitionCache>,
     ) -> Plan {
+        let timers = (compiled.as_ref()).map_or_else(CoarseTimers::default, |compiled| {
+            CoarseTimers::of(compiled.system(), packing)
+        });
         let builder = Builder {
             system: Arc::clone(system),
             compiled,
+            timers,
             packing: Arc::clone(packing),
             names: Arc::clone(names),
             cache: Arc::clone(cache),
@@ -140,7 +152,7 @@ impl Plan {
             bundles: builder.bundles(&ranked, &comparisons),
             urgency_guards: builder.urgency_guards(),
             ticks: builder.ticks(),
-            facts: builder.lookup(&builder.reads(&fact_reads)),
+            facts: builder.lookup(&Reads::exactly(builder.reads(&fact_reads))),
             comparisons,
             violated: builder.violated.clone(),
             timed_lists: packing.lists(is_timed),
@@ -159,10 +171,11 @@ impl Plan {
                     let compiled = builder.compiled.as_ref()?;
                     let whole = || Part::whole(compiled, only.index);
                     let parts = only.part.clone().unwrap_or_else(whole).split()?;
-                    parts
-                        .into_iter()
-                        .map(|it| builder.member(only.index, Some(it)))
-                        .collect()
+                    let member = |part: Part| {
+                        let (group, tested) = (part.group(), part.tested_timers());
+                        builder.member(only.index, Some(part), group, &tested)
+                    };
+                    parts.into_iter().map(member).collect()
                 }
                 all => all.to_vec(),
             };
@@ -173,12 +186,16 @@ impl Plan {
                     needs: further
                         .filter_map(|it| Some((builder.packing.field(it.0)?, it.1)))
                         .collect(),
-                    ..builder.bundle(builder.key_mask(&member.group), vec![member], &self.ranked)
+                    ..builder.bundle(member.reads.clone(), vec![member], &self.ranked)
                 }
             };
             Some(members.into_iter().map(alone).collect())
         });
         parts.is_some()
+    }
+
+    pub(super) fn timers(&self) -> &CoarseTimers {
+        &self.builder.timers
     }
 
     /// A state of a batch as the source of a transition: without its violations.
@@ -190,10 +207,18 @@ impl Plan {
 }
 
 impl Builder {
-    fn lookup(&self, mask: &[u64]) -> Lookup {
-        let key = Key::new(&self.without_violated(mask));
+    fn lookup(&self, reads: &Reads) -> Lookup {
+        let mut mask = self.timers.key_mask(reads);
+        for (bits, violated) in mask.iter_mut().zip(self.violated.iter().cycle()) {
+            *bits &= !violated;
+        }
+        let key = Key::new(&mask);
         let table = self.cache.add(KeyTable::new(&key));
         Lookup { table, key }
+    }
+
+    fn key_bits(&self, reads: &Reads) -> u32 {
+        count(&self.timers.key_mask(reads))
     }
 
     fn without_violated(&self, mask: &[u64]) -> Vec<u64> {
@@ -235,7 +260,7 @@ impl Builder {
         let urgency = |(conditions, recurs, mask): (_, _, Vec<u64>)| Urgency {
             conditions,
             recurs,
-            lookup: self.lookup(&mask),
+            lookup: self.lookup(&Reads::exactly(mask)),
         };
         merged.into_iter().map(urgency).collect()
     }
@@ -256,7 +281,7 @@ impl Builder {
         let tick = |(parts, mask): (SlotSet, Vec<u64>)| Tick {
             parts,
             words: (0..mask.len()).filter(|word| mask[*word] != 0).collect(),
-            lookup: self.lookup(&mask),
+            lookup: self.lookup(&Reads::exactly(mask.clone())),
             mask,
         };
         merged.into_iter().map(tick).collect()
@@ -267,45 +292,68 @@ impl Builder {
         ranked: &RankedFields,
         comparisons: &Comparisons,
     ) -> Vec<(Conjuncts, Bundle)> {
-        let all = self.system.groups();
-        let conjuncts = |group: &Group| group.needs.iter().copied().into_set();
-        // The groups, their mask, and the bits of the widest.
-        let mut merged: Vec<(Range<usize>, Vec<u64>, u32)> = Vec::new();
-        for (number, group) in all.iter().enumerate() {
-            let mask = self.key_mask(group);
-            let bits = count(&mask);
-            match merged.last_mut() {
-                Some((groups, together, max))
-                    if conjuncts(&all[groups.start]) == conjuncts(group)
-                        && count(&union(together, &mask)) <= bits.max(*max) + BUNDLE_SLACK_BITS =>
-                {
-                    groups.end += 1;
-                    (*together, *max) = (union(together, &mask), bits.max(*max));
+        let conjuncts = |member: &Member| member.group.needs.iter().copied().into_set();
+        let system = self.compiled.as_deref().map(Compiled::system);
+        let mut analysis = system.map(|system| (system, Analysis::new(system, &system.derived)));
+        // The members, their reads, and the bits of the widest key.
+        let mut merged: Vec<(Vec<Member>, Reads, u32)> = Vec::new();
+        for (index, group) in self.system.groups().iter().enumerate() {
+            let tested = match &mut analysis {
+                Some((system, analysis)) if self.timers.are_in(&self.reads(&group.reads)) => {
+                    let command = &system.commands[index];
+                    analysis.tested_timers(&command.guard, &command.body)
                 }
-                _ => merged.push((number..number + 1, mask, bits)),
+                _ => Vec::new(),
+            };
+            let member = self.member(index, None, group.clone(), &tested);
+            let (reads, bits) = (member.reads.clone(), self.key_bits(&member.reads));
+            match merged.last_mut() {
+                Some((members, together, max))
+                    if conjuncts(&members[0]) == conjuncts(&member)
+                        && self.key_bits(&together.union(&reads))
+                            <= bits.max(*max) + BUNDLE_SLACK_BITS =>
+                {
+                    members.push(member);
+                    (*together, *max) = (together.union(&reads), bits.max(*max));
+                }
+                _ => merged.push((vec![member], reads, bits)),
             }
         }
-        let bundle = |(groups, mask, _): (Range<usize>, Vec<u64>, u32)| {
-            let conjuncts = comparisons.conjuncts(&*self.system, &self.packing, groups.clone());
-            let members = groups.map(|it| self.member(it, None)).collect();
-            (conjuncts, self.bundle(mask, members, ranked))
+        let bundle = |(members, reads, _): (Vec<Member>, Reads, u32)| {
+            let groups = members[0].index..members[0].index + members.len();
+            let conjuncts = comparisons.conjuncts(&*self.system, &self.packing, groups);
+            (conjuncts, self.bundle(reads, members, ranked))
         };
         merged.into_iter().map(bundle).collect()
     }
 
-    fn member(&self, index: usize, part: Option<Part>) -> Member {
-        let whole = || self.system.groups()[index].clone();
-        let group = part.as_ref().map_or_else(whole, Part::group);
+    fn member(
+        &self,
+        index: usize,
+        part: Option<Part>,
+        group: Group,
+        tested_timers: &[u16],
+    ) -> Member {
         Member {
             index,
             part,
+            reads: self.group_reads(&group, tested_timers),
             writes: self.packing.mask(&group.writes),
+            blind_writes: Vec::new(),
             group,
         }
     }
 
-    fn bundle(&self, mask: Vec<u64>, members: Vec<Member>, ranked: &RankedFields) -> Bundle {
-        let is_outside = |it: &&RankedField| it.field.of(&mask) == 0;
+    fn bundle(&self, reads: Reads, mut members: Vec<Member>, ranked: &RankedFields) -> Bundle {
+        let mask = &reads.exact;
+        for member in &mut members {
+            let fields = member.group.writes.iter();
+            member.blind_writes = fields
+                .filter_map(|slot| self.packing.field(*slot))
+                .filter(|field| field.of(mask) == 0 && field.of(&self.violated) == 0)
+                .collect();
+        }
+        let is_outside = |it: &&RankedField| it.field.of(mask) == 0;
         let is_written = |it: &RankedSlot| {
             members
                 .iter()
@@ -314,31 +362,37 @@ impl Builder {
         Bundle {
             may_rename: self.names.named.iter().any(is_written)
                 && ranked.fields.iter().filter(is_outside).any(|it| it.keeps),
-            lookup: self.lookup(&mask),
+            lookup: self.lookup(&reads),
+            coarse: self.timers.among(&reads),
             outside: ranked.fields.iter().filter(is_outside).copied().collect(),
             renaming_table: self.cache.add(KeyTable::hashed(0, 0)),
             needs: Vec::new(),
             parts: OnceLock::new(),
             members,
-            mask,
+            mask: reads.exact,
         }
     }
 
     /// The bits that determine a group's effect: its reads, and the normalised slots it writes.
-    fn key_mask(&self, group: &Group) -> Vec<u64> {
+    fn group_reads(&self, group: &Group, tested_timers: &[u16]) -> Reads {
         let needed = group.needs.iter().map(|(slot, _)| slot);
         let renamed = self.names.named.iter().map(|named| &named.slot);
         let written = renamed.filter(|slot| group.writes.contains(slot));
-        let own = self.packing.mask(needed.chain(written));
-        let mut mask = union(&self.reads(&group.reads), &own);
+        let own = Reads::exactly(self.packing.mask(needed.chain(written)));
+        let mask = self.without_violated(&self.reads(&group.reads));
+        let mut reads = self.timers.reads(mask, tested_timers).union(&own);
         for list in &self.names.lists {
             let slots: Vec<u16> = list.clone().collect();
             let bits = self.packing.mask(&slots);
-            if bits.iter().zip(&mask).any(|(bits, mask)| bits & mask != 0) {
-                mask = union(&mask, &bits); // Sorting can move any element.
+            if bits
+                .iter()
+                .zip(&reads.all)
+                .any(|(bits, mask)| bits & mask != 0)
+            {
+                reads = reads.union(&Reads::exactly(bits)); // Sorting can move any element.
             }
         }
-        self.without_violated(&mask)
+        reads
     }
 }
 

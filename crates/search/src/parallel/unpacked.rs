@@ -5,9 +5,12 @@ use std::sync::Arc;
 
 use fencepost_compiler::Part;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet, Slots, TransitionLabel};
+use smallvec::SmallVec;
 
+use super::coarse_timers::CoarseTimer;
 use super::normalise::{Normaliser, Ranks};
-use super::pack::{ExpandError, Packing};
+use super::pack::{ExpandError, Field, Packing};
+use super::word::changed_slots;
 use crate::cancel;
 
 #[derive(Debug)]
@@ -17,6 +20,8 @@ pub(super) struct Unpacked {
     names: Arc<Normaliser>,
     /// The source state.
     pub(super) state: Vec<u16>,
+    /// Its values before they were [altered](Unpacked::alter).
+    unaltered: Vec<u16>,
     /// Its packed form.
     packed: Vec<u64>,
     /// The last state at each index of a batch, in both forms. Several bundles may need it.
@@ -39,6 +44,7 @@ impl Unpacked {
             system: Arc::clone(system),
             packing: Arc::clone(packing),
             names: Arc::clone(names),
+            unaltered: Vec::new(),
             packed: Vec::new(),
             recent: Vec::new(),
             after: Vec::new(),
@@ -90,7 +96,7 @@ impl Unpacked {
         &self.after[number * slots..][..slots]
     }
 
-    /// Normalises and packs a successor. Returns its values before renaming.
+    /// Normalises and packs a successor. Returns its values before renaming, if it has changed any.
     pub(super) fn take(
         &mut self,
         number: usize,
@@ -121,9 +127,12 @@ impl Unpacked {
 
     /// Normalises and packs `self.next`.
     pub(super) fn finish(&mut self, packed: &mut [u64]) -> Result<&Ranks, ExpandError> {
-        self.names.rename(&mut self.next, &mut self.ranks);
-        for pool in &self.ranks[self.names.counters..] {
-            self.system.note_live_ids(pool.len());
+        // The source is normalised, so most successors are too.
+        if changed_slots(&self.state, &self.next).any(|slot| self.names.concerns(slot)) {
+            self.names.rename(&mut self.next, &mut self.ranks);
+            for pool in &self.ranks[self.names.counters..] {
+                self.system.note_live_ids(pool.len());
+            }
         }
         packed.copy_from_slice(&self.packed);
         self.packing.repack(&self.state, &self.next, packed)?;
@@ -137,7 +146,7 @@ impl Unpacked {
         if derived.is_empty() {
             return Ok(());
         }
-        let actual: SlotSet = derived
+        let actual: SmallVec<[u16; 32]> = derived
             .iter()
             .map(|slot| self.next[usize::from(*slot)])
             .collect();
@@ -152,16 +161,24 @@ impl Unpacked {
         }
     }
 
-    /// Perturbs slots of the source state, to test whether a group overwrites them. Restore it before the next
-    /// successor is packed.
-    pub(super) fn alter(&mut self, slots: &[u16]) {
-        let known = self.system.slots();
-        for slot in slots {
-            let slot = usize::from(*slot);
-            let other = u16::from(self.state[slot] == 0).min(known[slot].most);
-            self.state[slot] = other;
+    /// Gives slots of the source state other values, to test whether a group overwrites them. Coarse timers keep their keys.
+    /// [Restore](Unpacked::restore) the state before the next successor is packed.
+    pub(super) fn alter(&mut self, fields: &[Field], timers: &[CoarseTimer]) {
+        self.unaltered.clone_from(&self.state);
+        for field in fields {
+            let value = &mut self.state[usize::from(field.slot)];
+            *value = u16::from(*value == 0);
+        }
+        for timer in timers {
+            let slot = usize::from(timer.field.slot);
+            let value = self.unaltered[slot];
+            self.state[slot] = timer.other_value(value).unwrap_or(value);
         }
         self.system.derive(&mut self.state);
+    }
+
+    pub(super) fn restore(&mut self) {
+        std::mem::swap(&mut self.state, &mut self.unaltered);
     }
 
     /// Visits every transition of the source state. `next` is a buffer.

@@ -33,9 +33,25 @@ pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
     masks.fold(0, |all, mask| all << 16 | mask)
 }
 
+/// The positions at which two states differ. They are usually few.
+#[inline(always)]
+pub(super) fn changed_slots(before: &[u16], after: &[u16]) -> impl Iterator<Item = usize> {
+    let mut chunks = before.chunks(64).zip(after.chunks(64));
+    let (mut changed, mut end) = (0_u64, 0);
+    std::iter::from_fn(move || {
+        while changed == 0 {
+            let (before, after) = chunks.next()?;
+            (changed, end) = (unequal_slots(before, after), end + 64);
+        }
+        let position = end - 64 + changed.trailing_zeros() as usize;
+        changed &= changed - 1;
+        Some(position)
+    })
+}
+
 /// One bit for each of at most 64 pairs, which is set if they differ.
 #[inline(always)]
-pub(super) fn unequal_slots(left: &[u16], right: &[u16]) -> u64 {
+fn unequal_slots(left: &[u16], right: &[u16]) -> u64 {
     let ((left, left_rest), (right, right_rest)) = (left.as_chunks(), right.as_chunks());
     let lanes = |chunk: &[u16; 8]| i16x8::new(chunk.map(u16::cast_signed));
     let rest = left_rest

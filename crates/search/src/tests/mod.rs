@@ -1,6 +1,7 @@
 //! Differential tests: the engines must agree on small, random and mutated models.
 
 mod choices;
+mod coarse_timers;
 mod dead_slots;
 mod engines;
 mod forgotten_grants;

@@ -1,19 +1,18 @@
 //! Handles a miss of the transition cache: evaluates the rules in one unpacked state, and encodes the result.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_document::collections::IntoTree;
 use fencepost_semantics::next_state::{NextState, Slots, TransitionLabel};
 
 use super::moves::trailer;
 use crate::parallel::Job;
 use crate::parallel::columns::Columns;
 use crate::parallel::normalise::{Normaliser, RankedSlot, Ranks};
-use crate::parallel::pack::{ExpandError, Packing};
+use crate::parallel::pack::{ExpandError, Field, Packing, narrow};
 use crate::parallel::plan::{Bundle, Member, Plan, Tick};
 use crate::parallel::renaming::Renamings;
 use crate::parallel::unpacked::Unpacked;
+use crate::parallel::word::changed_slots;
 use crate::sequential::guarded;
 
 /// A state in which a bundle has more transitions is expanded alone, so that a batch's transitions fit into memory.
@@ -29,6 +28,8 @@ pub(super) struct Learner {
     /// The source state, without its violations.
     before: Vec<u64>,
     packed: Vec<u64>,
+    /// The values of a member's blind writes in the source state, and then after each of its transitions.
+    blind_values: Vec<u16>,
     pub(super) renamings: Renamings,
     /// The calls of [`Learner::moves`].
     pub(super) misses: u64,
@@ -44,6 +45,7 @@ impl Learner {
             unpacked: Unpacked::new(&job.system, &job.packing, &job.normaliser),
             before: Vec::new(),
             packed: vec![0; job.packing.words()],
+            blind_values: Vec::new(),
             renamings: job.renamings.clone(),
             misses: 0,
         }
@@ -125,10 +127,11 @@ impl Learner {
     }
 
     /// Writes a bundle's list of [moves](super::moves). Returns whether one of them may rename counters or ids; `None` if
-    /// they cannot be cached.
+    /// they cannot be cached. With `stops_at_renaming`, the list then stays incomplete.
     pub(super) fn moves(
         &mut self,
         bundle: &Bundle,
+        stops_at_renaming: bool,
         list: &mut Vec<u64>,
     ) -> Result<Option<bool>, ExpandError> {
         let (words, mut total, mut renames) = (self.before.len(), 0, false);
@@ -148,6 +151,9 @@ impl Learner {
             }
             for number in 0..count {
                 let changes = self.may_rename(bundle, self.unpacked.after(number));
+                if changes && stops_at_renaming {
+                    return Ok(Some(true));
+                }
                 let kind = self.unpacked.kind(number);
                 let ranks = self.unpacked.take(number, &mut self.packed)?;
                 let renaming = changes.then(|| {
@@ -180,17 +186,20 @@ impl Learner {
                     .field(it.slot)
                     .is_some_and(|it| it.of(&bundle.mask) != 0)
         };
-        let alive = |state: &Slots| -> BTreeSet<_> {
-            let inside = self.names.named.iter().filter(keeps_inside);
-            inside
-                .filter_map(|it| it.coding.number(state[usize::from(it.slot)]))
-                .into_set()
+        let number =
+            |named: &RankedSlot, state: &Slots| named.coding.number(state[usize::from(named.slot)]);
+        let is_alive_in = |value, state: &Slots| {
+            let mut inside = self.names.named.iter().filter(keeps_inside);
+            inside.any(|named| number(named, state) == Some(value))
+        };
+        let keeps_values = |named: &RankedSlot| {
+            number(named, before).is_none_or(|old| is_alive_in(old, after))
+                && number(named, after).is_none_or(|new| is_alive_in(new, before))
         };
         let has_changed =
             |it: &&RankedSlot| before[usize::from(it.slot)] != after[usize::from(it.slot)];
-        let mut changed = self.names.named.iter().filter(has_changed).peekable();
-        changed.peek().is_some()
-            && (!changed.all(|it| keeps_inside(&it)) || alive(before) != alive(after))
+        let mut changed = self.names.named.iter().filter(has_changed);
+        !changed.all(|named| keeps_inside(&named) && keeps_values(named))
     }
 
     /// Computes a transition's keep and flip masks, except for slots written without being read.
@@ -202,16 +211,11 @@ impl Learner {
         change: &mut [u64],
     ) -> Result<(), ExpandError> {
         let known = &member.group;
-        let is_undeclared = |(slot, (before, after)): (u16, (&u16, &u16))| {
-            before != after
-                && known.writes.binary_search(&slot).is_err()
-                && self
-                    .packing
-                    .field(slot)
-                    .is_some_and(|it| it.of(&self.plan.violated) == 0)
+        let is_undeclared = |slot: usize| {
+            let field = self.packing.field(narrow(slot));
+            field.is_some_and(|field| field.of(&member.writes) | field.of(&self.plan.violated) == 0)
         };
-        let slots = self.unpacked.state.iter().zip(self.unpacked.after(number));
-        if (0..).zip(slots).any(is_undeclared) {
+        if changed_slots(&self.unpacked.state, self.unpacked.after(number)).any(is_undeclared) {
             return Err(ExpandError::Group(known.label.clone()));
         }
         for (word, masks) in change.as_chunks_mut().0.iter_mut().enumerate() {
@@ -224,65 +228,47 @@ impl Learner {
         Ok(())
     }
 
-    /// Decides whether write-only slots are kept or overwritten, by firing the group again with
-    /// other values in them.
+    /// Decides whether the slots that are written without an exact read are kept or overwritten, by firing the group again
+    /// with other values in them.
     fn resolve_blind_writes(
         &mut self,
         member: &Member,
         bundle: &Bundle,
         moves: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let known = &member.group;
-        let is_unseen = |slot: &&u16| {
-            self.packing.field(**slot).is_some_and(|field| {
-                let bits = bundle.mask[usize::from(field.word)]
-                    | self.plan.violated[usize::from(field.word)];
-                bits & field.mask() == 0
-            })
-        };
-        let unseen: Vec<u16> = known.writes.iter().filter(is_unseen).copied().collect();
-        if unseen.is_empty() || moves.is_empty() {
+        let blind = &member.blind_writes;
+        if moves.is_empty() || blind.is_empty() {
             return Ok(());
         }
-        let words = self.before.len();
-        let stride = 2 * words + 1;
-        let number_of = |unpacked: &Unpacked, number: usize, slot: u16| {
-            unpacked.after(number)[usize::from(slot)]
-        };
-        let once: Vec<u16> = self.unpacked.state.clone();
-        let first: Vec<Vec<u16>> = (0..moves.len() / stride)
-            .map(|number| {
-                let after = unseen
-                    .iter()
-                    .map(|slot| number_of(&self.unpacked, number, *slot));
-                after.collect()
-            })
-            .collect();
-        self.unpacked.alter(&unseen);
-        let count = self.unpacked.fire(member.index, member.part.as_ref())?;
-        let undeclared_access = || ExpandError::Group(known.label.clone());
-        if count != first.len() {
+        let (unpacked, stride) = (&mut self.unpacked, 2 * self.before.len() + 1);
+        let count = moves.len() / stride;
+        let value = |state: &Slots, field: &Field| state[usize::from(field.slot)];
+        let afters = (0..count).map(|number| unpacked.after(number));
+        self.blind_values.clear();
+        for state in [&unpacked.state[..]].into_iter().chain(afters) {
+            let values = blind.iter().map(|field| value(state, field));
+            self.blind_values.extend(values);
+        }
+        unpacked.alter(blind, &bundle.coarse);
+        let undeclared_access = || ExpandError::Group(member.group.label.clone());
+        if unpacked.fire(member.index, member.part.as_ref())? != count {
             return Err(undeclared_access());
         }
         for (number, step) in moves.chunks_exact_mut(stride).enumerate() {
-            let masks = step.as_chunks_mut().0;
-            for (slot, once_after) in unseen.iter().zip(&first[number]) {
-                let at = usize::from(*slot);
-                let again_after = number_of(&self.unpacked, number, *slot);
-                let Some(field) = self.packing.field(*slot) else {
-                    continue;
-                };
+            let (masks, again) = (step.as_chunks_mut().0, unpacked.after(number));
+            let first_afters = &self.blind_values[(number + 1) * blind.len()..];
+            for ((field, before), after) in blind.iter().zip(&self.blind_values).zip(first_afters) {
                 let [kept, flipped] = &mut masks[usize::from(field.word)];
-                if *once_after == again_after {
-                    *flipped |= u64::from(again_after) << field.shift;
-                } else if *once_after == once[at] && again_after == self.unpacked.state[at] {
+                if *after == value(again, field) {
+                    *flipped |= u64::from(*after) << field.shift;
+                } else if after == before && value(again, field) == value(&unpacked.state, field) {
                     *kept |= field.mask();
                 } else {
                     return Err(undeclared_access());
                 }
             }
         }
-        self.unpacked.state = once;
+        unpacked.restore();
         Ok(())
     }
 }

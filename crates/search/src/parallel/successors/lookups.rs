@@ -19,6 +19,8 @@ type Learn<'a> = dyn Fn(&mut Learner, &mut Vec<u64>) -> Result<bool, ExpandError
 #[derive(Debug)]
 pub(super) struct Lookups {
     pub(super) cache: CacheHandle,
+    /// The batch that is being expanded, with [coarse timers](crate::parallel::coarse_timers).
+    pub(super) coarse: Vec<Column<u64>>,
     keys: Vec<Column<u64>>,
     pub(super) learner: Learner,
     /// The first [`Exception`](super::Exception) of each state. Such a state gets a list of zeros.
@@ -30,7 +32,8 @@ impl Lookups {
         let words = job.packing.words();
         Lookups {
             cache: job.cache.handle(),
-            keys: vec![[0; BATCH]; words + job.plan.ranked.words()],
+            coarse: vec![[0; BATCH]; words],
+            keys: vec![[0; BATCH]; 2 * words + job.plan.ranked.words()],
             learner: Learner::new(job),
             exceptions: BTreeMap::new(),
         }
@@ -57,7 +60,7 @@ impl Lookups {
         learn: &Learn<'_>,
     ) {
         let keys = &mut self.keys[..lookup.key.words()];
-        lookup.key.write(states, selection, keys);
+        lookup.key.write(states, &self.coarse, selection, keys);
         let mut learn = |position: usize, list: &mut Vec<u64>| {
             let index = selection[position];
             let learned = self.learner.attempt(states, index, |it| learn(it, list));
@@ -103,14 +106,14 @@ impl Lookups {
     ) {
         let (key, ranked) = (&bundle.lookup.key, &plan.ranked);
         let keys = &mut self.keys[..key.words() + ranked.words()];
-        key.write(states, selection, keys);
+        key.write(states, &self.coarse, selection, keys);
         ranked.write_alive(&bundle.outside, states, selection, &mut keys[key.words()..]);
         let mut learn = |position: usize, list: &mut Vec<u64>| {
             let (index, is_exact) = (
                 selection[position],
                 RankedFields::is_exact(&keys[key.words()..], position),
             );
-            let learn = |it: &mut Learner| Ok(is_exact && it.moves(bundle, list)?.is_some());
+            let learn = |it: &mut Learner| Ok(is_exact && it.moves(bundle, false, list)?.is_some());
             record(
                 &mut self.exceptions,
                 index,

@@ -75,6 +75,7 @@ impl Successors {
         out.clear();
         self.lookups.begin();
         let end = selection.last().map_or(0, |it| usize::from(*it) + 1);
+        plan.timers().copy(states, end, &mut self.lookups.coarse);
         plan.comparisons.evaluate(states, end, &mut self.compared);
         let selected = StateSet::of(selection);
         for (conjuncts, bundle) in &plan.bundles {

@@ -99,7 +99,7 @@ impl Successors {
             ..
         } = self;
         lookups.find(&bundle.lookup, states, enabled, starts, &|learner, list| {
-            let renames = learner.moves(bundle, list)?;
+            let renames = learner.moves(bundle, bundle.may_rename, list)?;
             if renames == Some(true) && bundle.may_rename {
                 *list = vec![RENAMES];
             }
