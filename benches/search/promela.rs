@@ -7,7 +7,7 @@ use crate::spin::Verifier;
 use crate::table;
 
 /// The arguments of `check`, and the setting that matches `DEFECT` in the Promela of that name.
-const MODELS: [(&str, &str); 5] = [
+const MODELS: [(&str, &str); 6] = [
     (
         "lamport-mutex --variant as-published --set processes=3",
         "break-ties=false",
@@ -28,6 +28,10 @@ const MODELS: [(&str, &str); 5] = [
         "chubby --variant pauses --set lease=16 --clients 3 --property belief-overlap",
         "quiesce=false",
     ),
+    (
+        "chubby --variant pauses --set lease=64 --clients 3 --property belief-overlap",
+        "quiesce=false",
+    ),
 ];
 
 pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
@@ -46,6 +50,11 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
             let (_, defect) = known.ok_or("there is no Promela for this model")?;
             let name = model.split(' ').next().unwrap_or_default();
             let text = std::fs::read_to_string(format!("benches/search/promela/{name}.pml"))?;
+            let lease = model
+                .split(' ')
+                .find_map(|word| word.strip_prefix("lease="));
+            let text =
+                lease.map_or_else(String::new, |ticks| format!("#define LEASE {ticks}\n")) + &text;
             let check = |more: &str| {
                 options
                     .fencepost

@@ -2,7 +2,9 @@
    Threads have any pace, which covers pauses, and any request can be lost. The property reads no
    sequencer, so there is none. With DEFECT, a client works on in jeopardy. */
 #define N 3
+#ifndef LEASE
 #define LEASE 16
+#endif
 #define RESERVE 1
 #ifdef DEFECT
 #define ACTS(c) (phase[c] != idle)
