@@ -193,3 +193,20 @@ fn a_demoted_primary_has_certainly_led_until_its_last_check_of_the_lock() {
         }
     }
 }
+
+#[test]
+fn a_switchover_may_log_its_release_after_the_promotion() {
+    let start = [(0, LEADS), (20, "manual failover: demoting myself")];
+    let end = [
+        (40, "Leader key released"),
+        (42, "manual failover: demote in progress"),
+    ];
+    let promoted = "promoted self to leader by acquiring session lock";
+    // A member whose key expires before its release sees the new owner.
+    let cases: [(Log<'_>, _); 2] = [(&[], NotSeen), (&[(38, OWNER)], Possible)];
+    for (between, expected) in cases {
+        let log = [&start, between, &end].concat();
+        let history = two_logs(python, &log, &[(35, promoted), (45, LEADS)]);
+        assert_eq!(verdict(&history), expected, "{log:?}");
+    }
+}

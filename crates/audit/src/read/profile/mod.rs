@@ -94,7 +94,7 @@ enum Meaning {
     NewHold,
     /// If it was a holder, it still is.
     Alive,
-    /// It has tried to renew. It is a holder, unless its log shows that it is a candidate.
+    /// It has tried to renew. It is a holder, or at most a possible one if its log shows a candidate.
     Renewing,
     /// It has held until now, and may go on until a line shows the end.
     Demoting,

@@ -1,4 +1,4 @@
-//! A log can begin while its process holds the lock. Until it shows a role, that process is a possible holder.
+//! A log can begin while its process holds the lock, or lack the line of its election. That process is a possible holder.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,10 @@ use crate::history::{Begins, History, Name};
 use crate::read::profile::log::{Log, Mark, Shows, StoredTtl};
 use crate::read::profile::processes::Clients;
 use crate::read::profile::{Meaning, restart};
-use crate::time::{Nanos, SECOND};
+use crate::time::{MINUTE, Nanos, SECOND};
+
+/// The longest that a candidate is assumed to take a lease for its own.
+const LONGEST_LEASE: Nanos = 5 * MINUTE;
 
 /// Gives each client that shows no role for any lock an `alive` mark for each, at its first line that a rule fits.
 pub(super) fn add_marks(
@@ -75,41 +78,62 @@ pub(super) fn add_marks(
 impl Holder<'_> {
     /// Follows the first marks that a holder and a candidate can both log. Returns the state before the first mark.
     pub(super) fn before_first_role(&mut self) -> State {
-        let marks = self.marks.iter().map(|mark| mark.meaning);
-        let count = marks
-            .clone()
-            .take_while(|meaning| meaning.continues_hold())
-            .count();
-        if count == 0 || !self.history.has_possible_extents || self.is_candidate_until(count) {
+        let end = self.next_role(0);
+        if end == 0 || !self.history.has_possible_extents || self.is_candidate_until(end) {
             return State::Unknown;
         }
-        let is_certain = marks
-            .clone()
-            .take(count)
-            .any(|meaning| meaning == Meaning::Renewing);
-        let next = (count < self.marks.len()).then_some(count);
-        let is_open = marks
-            .clone()
-            .nth(count)
-            .is_none_or(|meaning| matches!(meaning, Meaning::Idle | Meaning::NewHold));
-        // A process logs each hold that begins after its start.
-        let earlier = self.lines_in(Nanos::MIN, self.time(0));
-        let has_start = earlier
-            .iter()
-            .any(|(line, _)| restart::is_start(line, None));
-        if !is_certain && (has_start || !is_open) {
-            return State::Unknown;
-        }
-        self.begin(0, Begins::EarlierHold);
-        self.may_begin_earlier(0, State::Unknown);
-        if is_certain {
+        let mut marks = self.marks[..end].iter();
+        if marks.any(|mark| mark.meaning == Meaning::Renewing) {
+            self.begin(0, Begins::EarlierHold);
+            self.may_begin_earlier(0, State::Unknown);
             return State::Holding { first: 0, last: 0 };
         }
-        let (last, until) = (count - 1, self.bound(count - 1));
-        let extent = self.extent(0);
+        // A process logs each hold that begins after its start.
+        let mut earlier = self.lines_in(Nanos::MIN, self.time(0)).iter();
+        if earlier.any(|(line, _)| restart::is_start(line, None)) {
+            return State::Unknown;
+        }
+        self.may_hold(State::Unknown, 0, end)
+    }
+
+    /// A candidate tries to renew only soon after a term or a failed update. Otherwise its election may be missing from the log.
+    pub(super) fn renew_as_candidate(&mut self, state: State, index: usize) -> State {
+        let mut earlier = self.marks[..index].iter();
+        let cause = earlier.rposition(|mark| mark.meaning != Meaning::Idle);
+        if !self.history.is_election
+            || cause.is_some_and(|cause| self.time_between(cause, index) < LONGEST_LEASE)
+        {
+            return state;
+        }
+        let end = self.next_role(index);
+        if self.is_candidate_until(end) {
+            return state;
+        }
+        self.may_hold(state, index, end)
+    }
+
+    /// The index of the first mark from `first` on that shows a role, or else the number of marks.
+    fn next_role(&self, first: usize) -> usize {
+        let marks = self.marks[first..].iter();
+        let unclear = marks.take_while(|mark| mark.meaning.continues_hold());
+        first + unclear.count()
+    }
+
+    /// Makes the marks `first..end` a possible hold, unless the mark at `end` shows a hold, which reaches back over them.
+    fn may_hold(&mut self, before: State, first: usize, end: usize) -> State {
+        let next = (end < self.marks.len()).then_some(end);
+        if next.is_some_and(|next| {
+            !matches!(self.marks[next].meaning, Meaning::Idle | Meaning::NewHold)
+        }) {
+            return before;
+        }
+        self.begin(first, Begins::EarlierHold);
+        self.may_begin_earlier(first, before);
+        let (last, until) = (end - 1, self.bound(end - 1));
+        let extent = self.extent(first);
         (extent.until, extent.is_only_possible) = (Some(until), true);
         extent.has_unknown_role = true;
-        self.abandon(State::Holding { first: 0, last }, next);
+        self.abandon(State::Holding { first, last }, next);
         State::Unknown
     }
 

@@ -235,6 +235,7 @@ impl<'a> Holder<'a> {
                     last: index,
                 }
             }
+            (Meaning::Renewing, State::Idle { .. }) => self.renew_as_candidate(state, index),
             (Meaning::Idle, _) => {
                 self.abandon(state, Some(index));
                 let first = match state {
