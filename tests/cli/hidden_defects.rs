@@ -135,6 +135,90 @@ fn the_first_line_names_a_write_that_never_runs() {
     );
 }
 
+/// `guarded-save` with other operations and another end of the section, and the variables that they use.
+fn guarded_save(operations: &str, section: &str) -> String {
+    let (save, call) = ("operation save\n  write extra blind\n", "  save: db.save\n");
+    let mut edits = vec![(save, operations), (call, section)];
+    if operations.contains("flag") {
+        edits.push(("extra: data\n", "extra: data\n  flag: yes/no\n"));
+    }
+    if section.contains("spare") {
+        edits.push(("loop\n", "state\n  spare: timer\nloop\n"));
+    } else if section.contains("if ok") {
+        edits.push(("loop\n", "state\n  ok: yes/no\nloop\n"));
+    }
+    edited("guarded-save", &edits)
+}
+
+const SAVE: &str = "operation save\n  write extra blind\n";
+const IF_READY: &str = "  ask: if db.ready\n    save: db.save\n";
+
+#[test]
+fn a_write_that_runs_only_without_the_lock_is_named() {
+    let seed = "[client.seed]\ncode = 'seed: db.save'";
+    let late = "  start spare for 1\n  wait 2\n  if spare is running\n    save: db.save\n";
+    let ready = format!("{SAVE}operation ready\n  refuse unless flag\n");
+    for text in [
+        guarded_save(SAVE, late) + seed,
+        guarded_save(&ready, IF_READY) + seed,
+        guarded_save(SAVE, late).replace("loop\n", "seed: db.save\nloop\n"),
+    ] {
+        shows(
+            &check_text(&text, &[]),
+            0,
+            &["a holder's `write extra blind` NEVER RUNS"],
+        );
+    }
+}
+
+#[test]
+fn a_write_behind_a_flag_that_nobody_sets_is_named() {
+    let (call, if_ok) = ("  save: db.save\n", "  if ok\n    save: db.save\n");
+    let in_store = "operation save\n  if flag\n    write extra blind\n";
+    let argument = "operation save(wanted: yes/no)\n  if wanted\n    write extra blind\n";
+    let ready = |body| format!("{SAVE}operation ready\n  {body}\n");
+    for text in [
+        guarded_save(SAVE, if_ok),
+        guarded_save(SAVE, &format!("  ok = no\n{if_ok}")),
+        guarded_save(SAVE, "  local = no\n  if local\n    save: db.save\n"),
+        guarded_save(SAVE, &format!("  wait work\n{if_ok}")) + "[parameter]\nwork = 1",
+        guarded_save(in_store, call),
+        guarded_save(&in_store.replace("extra", "row"), call),
+        guarded_save(argument, "  save: db.save(no)\n"),
+        guarded_save(&ready("return flag"), IF_READY),
+        guarded_save(&ready("return no"), IF_READY),
+    ] {
+        shows(&check_text(&text, &[]), 0, &["blind` NEVER RUNS"]);
+    }
+}
+
+#[test]
+fn a_parameter_can_turn_off_a_write_through_an_answer_or_a_flag() {
+    let ready = |body| format!("{SAVE}operation ready\n  {body}\n");
+    let timed = IF_READY.replace("db.ready", "db.ready within 2");
+    let if_ok = "  if ok\n    save: db.save\n";
+    for text in [
+        guarded_save(&ready("refuse unless fixed"), IF_READY),
+        guarded_save(&ready("refuse unless fixed"), &timed),
+        guarded_save(&ready("return fixed"), IF_READY),
+        guarded_save(&ready("return fixed"), &timed),
+        guarded_save(
+            &ready("return not fixed"),
+            &IF_READY.replace("if", "if not"),
+        ),
+        guarded_save(&ready("refuse unless flag"), IF_READY)
+            .replace("flag: yes/no", "flag: yes/no = fixed"),
+        guarded_save(SAVE, &format!("  ok = fixed\n{if_ok}")),
+        guarded_save(SAVE, &format!("  if fixed\n    ok = yes\n{if_ok}")),
+    ] {
+        let text = text + "[parameter]\nfixed = false";
+        for options in [&[][..], &["--set", "fixed=true"]] {
+            let report = shows(&check_text(&text, options), 0, &[]);
+            assert!(!report.contains("NEVER"), "{text}\n{report}");
+        }
+    }
+}
+
 #[test]
 fn a_check_of_all_variants_names_a_write_that_never_runs() {
     let directory = directory_with(&[("m.toml", &named("never-saves"))]);
@@ -321,6 +405,43 @@ fn data_that_no_two_clients_write_excuses_no_overlap() {
     let one_row = edited(name, &[(" per client", ""), ("[caller]", "")]);
     shows(
         &check_text(&one_row, &[]),
+        0,
+        &["tolerated violations: belief-overlap"],
+    );
+}
+
+#[test]
+fn only_data_that_two_holders_write_excuses_an_overlap() {
+    let shared = (
+        "per client\n",
+        "per client\n  total: data\n\noperation count\n  read total\n  write total\n\noperation reset\n  write total blind\n",
+    );
+    let with = |edit| edited("own-rows", &[shared, edit]);
+    let others = |tables| edited("own-rows", &[shared]) + tables;
+    let never =
+        "  start spare for 1\n  wait 2\n  if spare is running\n    count: db.count\n  free:";
+    let unreached = with(("  free:", never)).replace("loop\n", "state\n  spare: timer\nloop\n");
+    for text in [
+        others("[client.stats]\ncopies = 2\ncode = 'count: db.count'"),
+        others("[client.stats]\ncode = 'count: db.count'\n[client.boot]\ncode = 'reset: db.reset'"),
+        with(("loop\n", "count: db.count\nloop\n")),
+        with(("loop\n", "loop\n  count: db.count\n")),
+        with(("lock.release\n", "lock.release\n  count: db.count\n")),
+        unreached.clone(),
+        unreached.replace("loop\n", "first: db.count\nloop\n"),
+    ] {
+        let phrases = [
+            "violated: belief-overlap",
+            "no two holders write the same value",
+        ];
+        shows(&check_text(&text, &[]), 1, &phrases);
+        shows(&check_text(&text, &["--accept", "belief-overlap"]), 0, &[]);
+        shows(&check_text(&text, &["--set", "ttl=14"]), 0, &[]);
+        shows(&check_text(&in_format(8, &text), &[]), 0, &[]);
+    }
+    let held = with(("  free:", "  count: db.count\n  free:"));
+    shows(
+        &check_text(&held, &[]),
         0,
         &["tolerated violations: belief-overlap"],
     );

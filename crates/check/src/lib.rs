@@ -71,7 +71,7 @@ pub use status::{Conclusion, Status, Waiver};
 pub use storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use storage::table::{announce_storage_table, ask_of_storage, prove_rule_first};
 pub use try_faults::{can_try_faults, try_faults};
-pub use unrun_writes::unrun_writes;
+pub use unrun_writes::{UnrunWrite, unrun_writes};
 pub use warnings::Warning;
 
 /// The internal methods of released types. As inherent methods, they would be public in `fencepost` too.

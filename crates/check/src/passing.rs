@@ -4,7 +4,9 @@
 //! 2. A [`Waiver`] may turn a failure into a note.
 //! 3. The worst status is the [`Conclusion`], unless nothing was checked or a warning is denied.
 
-use fencepost_loader::{Expected, ExpectedVerdict, Model, shows_harm_of_overlap};
+use fencepost_loader::{
+    Expected, ExpectedVerdict, Model, lacks_shared_data, shows_harm_of_overlap,
+};
 use fencepost_search::{Verdict, missing_background};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::blind_writes::Unfenced;
@@ -137,13 +139,19 @@ impl<'a> Evidence<'a> {
 
     /// Likewise, even if a variant expects the two holders.
     fn unexcused_overlap(&self) -> Option<Unfenced> {
-        let (plan, model) = (self.plan, &self.plan.model);
-        let rests_on_data = plan.excuses_by_data(self.id)
-            && self
-                .search
-                .verdict(Property::StaleOverwrite.into())
-                .is_proof();
-        let why = self.search.found.unfenced.filter(|_| rests_on_data)?;
+        if !self.plan.excuses_by_data(self.id) {
+            return None;
+        }
+        let model = self.search.executed_model();
+        if lacks_shared_data(model) {
+            return Some(Unfenced::Unshared);
+        }
+        let overwrite = self.search.verdict(Property::StaleOverwrite.into());
+        let why = self
+            .search
+            .found
+            .unfenced
+            .filter(|_| overwrite.is_proof())?;
         let mut others = Model::HARM
             .into_iter()
             .filter(|it| *it != Property::StaleOverwrite);

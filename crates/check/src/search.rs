@@ -236,6 +236,8 @@ pub struct Search {
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
+    /// See [`Search::executed_model`].
+    pub(crate) executed: OnceLock<Option<Box<Model>>>,
 }
 
 impl Search {
@@ -251,6 +253,7 @@ impl Search {
             with_kept_locals: None,
             views: None,
             witnesses: OnceLock::new(),
+            executed: OnceLock::new(),
         }
     }
 

@@ -2,55 +2,90 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::analysis::constants::accesses;
-use fencepost_language::program::control_flow::reach_from;
-use fencepost_language::program::{CodeId, Instruction, Pc};
-use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
+use fencepost_language::analysis::constants::{Access, accesses, enabled_accesses};
+use fencepost_language::program::{CodeId, Instruction, Pc, Program};
+use fencepost_loader::{Model, sharing_only};
+use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::Uses;
 
 use crate::search::Search;
 
-/// One instruction for each such statement, unless a parameter turns it off. Empty if the search was not complete.
-pub fn unrun_writes(search: &Search) -> Vec<(CodeId, Pc)> {
-    let program = &search.query.model.program;
-    let Some(coverage) = search
-        .found
-        .coverage
-        .as_ref()
-        .filter(|coverage| !coverage.never.is_empty())
-    else {
+/// One instruction of such a statement.
+#[derive(Clone, Copy, Debug)]
+pub struct UnrunWrite {
+    pub code: CodeId,
+    pub pc: Pc,
+    /// Whether a client that is no holder may reach it.
+    pub runs_without_lock: bool,
+}
+
+impl Search {
+    /// The program without the code that never runs. `None` if there is no such code, or the search was not complete.
+    fn executed_program(&self) -> Option<Program> {
+        let coverage = self.found.coverage.as_ref();
+        let coverage = coverage.filter(|coverage| !coverage.never.is_empty())?;
+        let mut executed = coverage.pruned(&self.query.model.program);
+        for gap in &coverage.never {
+            if matches!(gap.what, UncoveredKind::Code | UncoveredKind::Line) {
+                executed.codes[usize::from(gap.code)].lines[usize::from(gap.pc)] =
+                    Instruction::Stop;
+            }
+        }
+        Some(executed)
+    }
+
+    /// The model, in which code that never runs shares no data.
+    pub(crate) fn executed_model(&self) -> &Model {
+        let model = &self.query.model;
+        let restrict = || Some(Box::new(sharing_only(model, &self.executed_program()?)));
+        self.executed
+            .get_or_init(restrict)
+            .as_deref()
+            .unwrap_or(model)
+    }
+}
+
+/// Each such statement, unless a parameter turns it off. Empty if the search was not complete.
+pub fn unrun_writes(search: &Search) -> Vec<UnrunWrite> {
+    let Some(executed) = search.executed_program() else {
         return Vec::new();
     };
-    let (pruned, uses) = (coverage.pruned(program), Uses::of(program));
-    let has_run = |code: CodeId, pc: Pc| {
-        let is_gap = |at: usize| {
-            coverage
-                .never
-                .iter()
-                .any(|Uncovered { code: of, pc, what }| {
-                    (*of, usize::from(*pc)) == (code, at)
-                        && matches!(what, UncoveredKind::Code | UncoveredKind::Line)
-                })
-        };
-        let lines = &pruned.codes[usize::from(code)].lines;
-        !is_gap(pc.into()) && reach_from(lines, vec![0], &is_gap)[usize::from(pc)]
-    };
-    let is_holder = |client| {
+    let program = &search.query.model.program;
+    let uses = Uses::of(program);
+    let takes_lock = |access: &Access| {
         let mut locks = (0..).take(program.locks.len());
-        locks.any(|lock| uses.can_hold(client, lock) || uses.can_be_granted(client, lock))
+        locks.any(|lock| {
+            uses.can_hold(access.client, lock) || uses.can_be_granted(access.client, lock)
+        })
     };
-    // A procedure or a `repeat` has several instructions for one statement.
+    let ran = by_statement(program, accesses(&executed));
+    let unrun = by_statement(program, enabled_accesses(program))
+        .into_iter()
+        .filter_map(|(place, copies)| {
+            let ran = ran.get(&place).map_or(&[][..], Vec::as_slice);
+            let is_missing = |is_kind: &dyn Fn(&Access) -> bool| {
+                copies.iter().any(is_kind) && !ran.iter().any(is_kind)
+            };
+            (is_missing(&takes_lock) || is_missing(&|access| access.is_by_holder)).then(|| {
+                UnrunWrite {
+                    code: copies[0].code,
+                    pc: copies[0].pc,
+                    runs_without_lock: !ran.is_empty(),
+                }
+            })
+        });
+    unrun.collect()
+}
+
+/// The writes and effects by their source text and offset. A procedure or a `repeat` has several for one statement.
+fn by_statement(program: &Program, all: Vec<Access>) -> BTreeMap<(u16, usize), Vec<Access>> {
     let mut statements = BTreeMap::<_, Vec<_>>::new();
-    for access in accesses(program) {
+    for access in all {
         if !matches!(access.line(program), Instruction::Read(_)) {
             let code = &program.codes[usize::from(access.code)];
             let place = (code.source, code.spans[usize::from(access.pc)].start);
             statements.entry(place).or_default().push(access);
         }
     }
-    let unrun = statements.into_values().filter(|copies| {
-        copies.iter().all(|copy| !has_run(copy.code, copy.pc))
-            && copies.iter().any(|copy| is_holder(copy.client))
-    });
-    unrun.map(|copies| (copies[0].code, copies[0].pc)).collect()
+    statements
 }

@@ -75,7 +75,7 @@ pub use model_file::ModelFile;
 pub use narrower_keys::PartialOption;
 pub use origin::path_of;
 pub use required::accepted::accepted_by;
-pub use required::overlap::{lacks_shared_data, shows_harm_of_overlap};
+pub use required::overlap::{lacks_shared_data, sharing_only, shows_harm_of_overlap};
 pub use settings::{Change, Settings, is_configurable};
 pub use short::Arrival;
 pub use storage::alone::work_alone;

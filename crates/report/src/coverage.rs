@@ -1,7 +1,7 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, place, unrun_writes};
+use fencepost_check::{CheckResult, Conclusion, UnrunWrite, place, unrun_writes};
 use fencepost_document::wording::joined;
 use fencepost_language::program::{CodeId, Pc};
 use fencepost_loader::Model;
@@ -34,9 +34,14 @@ fn unrun(check: &CheckResult) -> Vec<(String, String)> {
     let Some(search) = searches.find(|search| search.found().coverage.is_some()) else {
         return Vec::new();
     };
-    let statement = |(code, pc)| {
-        let (place, text) = source_line(&search.query.model, code, pc);
-        (place, format!("`{}`", printable(&text)))
+    let statement = |write: UnrunWrite| {
+        let (place, text) = source_line(&search.query.model, write.code, write.pc);
+        let whose = if write.runs_without_lock {
+            "a holder's "
+        } else {
+            ""
+        };
+        (place, format!("{whose}`{}`", printable(&text)))
     };
     unrun_writes(search).into_iter().map(statement).collect()
 }

@@ -79,18 +79,19 @@ pub(super) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
 pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
     let (plan, overlap) = (check.plan(), PropertyId::from(Property::BeliefOverlap));
     let fails = |row: &PropertyResult| row.id == overlap && row.status == Status::Violated;
-    if check.rows().any(fails)
+    let is_unshared = check.rows().any(fails)
         && !plan.asked_by_name
         && plan.model.listed_requirements().is_empty()
-        && lacks_shared_data(&plan.model)
-    {
-        return Some(
-            "The checks of the data do not show that two holders are harmless: no two clients write the same \
-             value or do the same job. If they are harmless, use --accept belief-overlap."
-                .to_owned(),
-        );
-    }
-    let reason = match check.rows().find_map(PropertyResult::unfenced)? {
+        && lacks_shared_data(&plan.model);
+    let why = is_unshared.then_some(Unfenced::Unshared);
+    let reason = match why.or_else(|| check.rows().find_map(PropertyResult::unfenced))? {
+        Unfenced::Unshared => {
+            return Some(
+                "The checks of the data do not show that two holders are harmless: no two holders write the same \
+                 value or do the same job. If they are harmless, use --accept belief-overlap."
+                    .to_owned(),
+            );
+        }
         Unfenced::NeverRefused => "the store never refuses an earlier holder's write",
         Unfenced::WithoutGrant => "the store accepts a blind write without a grant",
     };

@@ -5,7 +5,7 @@ mod kinds;
 use std::sync::Arc;
 
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
-use fencepost_loader::ModelFile;
+use fencepost_loader::{ModelFile, lacks_shared_data};
 use fencepost_search::meter::Purpose;
 use fencepost_search::{Limit, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
@@ -232,11 +232,15 @@ fn with_fault(
             .get(&id)
             .is_none_or(|row| row.verdict.is_proof())
     };
-    let required = plan
-        .properties
-        .iter()
-        .copied()
-        .filter(|id| deciding.contains(id) || plan.can_fail_on(*id) && is_proved(*id));
+    // Coverage can show that two holders would share no data, which the plan does not know.
+    let lacks_excuse = |id| {
+        let row = base.properties.get(&id);
+        plan.excuses_by_data(id)
+            && row.is_some_and(|row| lacks_shared_data(row.search.executed_model()))
+    };
+    let required = plan.properties.iter().copied().filter(|id| {
+        deciding.contains(id) || (plan.can_fail_on(*id) || lacks_excuse(*id)) && is_proved(*id)
+    });
     let (excused, properties): (_, Vec<_>) =
         required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
     if properties.is_empty() {

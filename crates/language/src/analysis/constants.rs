@@ -1,15 +1,15 @@
 //! Constant propagation: which lines each client can reach with the parameters of this configuration.
 //!
 //! A parameter is followed through locals, arguments, and variables that keep their initial value. Every other
-//! condition may go either way, so the result contains every line that runs.
+//! condition may go either way, so [`accesses`] contains every one that runs.
 
 use std::collections::{BTreeSet, HashSet};
 use std::mem::discriminant;
 
 use crate::program::control_flow::successors;
 use crate::program::{
-    Base, ClientId, CodeId, DataId, Expr, Instruction, Literal, Machine, Pc, Place, Program,
-    ServiceId, Type, Variable,
+    Base, Call, ClientId, CodeId, DataId, Expr, Instruction, Literal, Machine, Pc, Place, Program,
+    ReplyMode, ServiceId, Type, Variable,
 };
 
 /// What is known of a value without a search.
@@ -47,6 +47,8 @@ pub struct Access {
     pub(super) key: Known,
     /// Whether the same call can reach a `refuse` or `no answer`.
     pub can_be_refused: bool,
+    /// Whether the client may act as holder when it asks for it.
+    pub is_by_holder: bool,
 }
 
 impl Access {
@@ -66,11 +68,30 @@ impl Access {
     }
 }
 
-/// The accesses that no parameter turns off.
+/// The accesses that no constant rules out.
 #[must_use]
 pub fn accesses(program: &Program) -> Vec<Access> {
+    analyse(program, Follow::Constants)
+}
+
+/// The accesses that no parameter turns off, directly or through the answer to a call.
+#[must_use]
+pub fn enabled_accesses(program: &Program) -> Vec<Access> {
+    analyse(program, Follow::Parameters)
+}
+
+/// Which values may decide a condition.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Follow {
+    Constants,
+    /// Only the constants that may come from a parameter, and also those in answers.
+    Parameters,
+}
+
+fn analyse(program: &Program, follow: Follow) -> Vec<Access> {
     let mut analysis = Analysis {
         program,
+        follow,
         events: HashSet::new(),
     };
     loop {
@@ -105,10 +126,13 @@ struct Run {
     client: Option<ClientId>,
     code: CodeId,
     arguments: Vec<Known>,
+    /// Whether a holder may have made the call.
+    is_for_holder: bool,
 }
 
 struct Analysis<'a> {
     program: &'a Program,
+    follow: Follow,
     events: HashSet<Event>,
 }
 
@@ -128,7 +152,12 @@ impl Analysis<'_> {
             let can_be_refused = reached
                 .iter()
                 .any(|(_, line, _)| matches!(line, Instruction::Refuse | Instruction::NoAnswer));
+            let of_holder = match run.owner {
+                Owner::Client(client) => program.lines_of_holder(client, run.code),
+                Owner::Service(_) => vec![run.is_for_holder; lines.len()],
+            };
             for (pc, line, locals) in reached {
+                let is_by_holder = of_holder[usize::from(pc)];
                 self.record(&run, line, &locals);
                 let value = |expr: &Expr| self.value(&run, &locals, expr);
                 let key = match line {
@@ -138,10 +167,8 @@ impl Analysis<'_> {
                     Instruction::Effect(_, job) => job.as_ref(),
                     Instruction::Call(call) | Instruction::Send(call) => {
                         todo.push(Run {
-                            owner: Owner::Service(call.service),
-                            client: run.client,
-                            code: program.callee(call).code,
-                            arguments: call.args.iter().map(value).collect(),
+                            is_for_holder: is_by_holder,
+                            ..self.callee(&run, &locals, call)
                         });
                         continue;
                     }
@@ -153,10 +180,72 @@ impl Analysis<'_> {
                     pc,
                     key: key.map_or(Known::Unknown, value),
                     can_be_refused,
+                    is_by_holder,
                 }));
             }
         }
         found
+    }
+
+    fn callee(&self, run: &Run, locals: &[Known], call: &Call) -> Run {
+        let code = self.program.callee(call).code;
+        let argument = |expr: &Expr| match expr {
+            Expr::Value(_) if self.ignores_literals(run.code) && self.ignores_literals(code) => {
+                Known::Unknown
+            }
+            _ => self.value(run, locals, expr),
+        };
+        Run {
+            owner: Owner::Service(call.service),
+            client: run.client,
+            code,
+            arguments: call.args.iter().map(argument).collect(),
+            is_for_holder: false,
+        }
+    }
+
+    /// Whether only parameters are followed, and the code names none.
+    fn ignores_literals(&self, code: CodeId) -> bool {
+        let uses = &self.program.properties.parameter_uses;
+        self.follow == Follow::Parameters && !uses.codes.contains(&code)
+    }
+
+    /// The result of a call at this position, if a parameter decides it.
+    fn answer(&self, run: &Run, locals: &[Known], call: &Call, position: usize) -> Option<Known> {
+        let (positive, negative) = match call.answer {
+            ReplyMode::YesNo => (Some(Literal::YesNo(true)), Literal::YesNo(false)),
+            ReplyMode::Count | ReplyMode::Each => return None,
+            _ => (None, Literal::None),
+        };
+        let callee = self.callee(run, locals, call);
+        let mut is_by_parameter = !self.ignores_literals(callee.code);
+        let mut answers = BTreeSet::new();
+        let lines = &self.program.code(callee.code).lines;
+        for (line, locals) in lines.iter().zip(self.locals_by_line(&callee)) {
+            let Some(locals) = locals else {
+                is_by_parameter = true;
+                continue;
+            };
+            answers.insert(match (line, &positive) {
+                (Instruction::Refuse | Instruction::NoAnswer, _) => constant(&negative),
+                (Instruction::Return(_) | Instruction::End, Some(yes)) => constant(yes),
+                (Instruction::Return(values), None) => {
+                    let value = values.get(position)?;
+                    is_by_parameter |= !matches!(value, Expr::Value(_));
+                    self.value(&callee, &locals, value)
+                }
+                (Instruction::End, None) => return None,
+                _ => continue,
+            });
+        }
+        let answer = answers.pop_first()?;
+        // A timeout takes the same branch as a negative answer, but not as a positive one.
+        let is_negative = matches!(
+            answer,
+            Known::Constant(Literal::None | Literal::YesNo(false))
+        );
+        (is_by_parameter && answers.is_empty() && (is_negative || call.within.is_none()))
+            .then_some(answer)
     }
 
     /// The code that runs without a call.
@@ -167,6 +256,7 @@ impl Analysis<'_> {
             client,
             code,
             arguments: Vec::new(),
+            is_for_holder: false,
         };
         for (id, client) in (0..).zip(&program.clients) {
             let (owner, kind) = (Owner::Client(id), &program.kinds[usize::from(client.kind)]);
@@ -240,10 +330,10 @@ impl Analysis<'_> {
                 }
                 _ => None,
             };
-            let assigned = self.assigned(run, &locals, line);
+            let before = locals.clone();
             for place in line.written_places() {
                 if let Base::Local(local) = place.base {
-                    locals[usize::from(local)] = assigned.clone();
+                    locals[usize::from(local)] = self.assigned(run, &before, line, place);
                 }
             }
             let next = next.unwrap_or_else(|| successors(&code.lines, at));
@@ -261,26 +351,35 @@ impl Analysis<'_> {
             _ => {}
         }
         for place in line.written_places() {
-            let initial = self.initial(run.owner, place);
-            if initial != Known::Unknown && initial != self.assigned(run, locals, line) {
+            let initial = self.initial(run, place);
+            if initial != Known::Unknown && initial != self.assigned(run, locals, line, place) {
                 self.events.insert(Event::Changes(run.owner, place.base));
             }
         }
     }
 
     /// The value of the variable that a line changes.
-    fn assigned(&self, run: &Run, locals: &[Known], line: &Instruction) -> Known {
+    fn assigned(&self, run: &Run, locals: &[Known], line: &Instruction, place: &Place) -> Known {
+        let is_local = matches!(place.base, Base::Local(_));
         match line {
-            Instruction::Set(place, value) if place.path.is_empty() => {
-                self.value(run, locals, value)
+            _ if !place.path.is_empty() => Known::Unknown,
+            Instruction::Set(_, Expr::Value(_)) if is_local && self.ignores_literals(run.code) => {
+                Known::Unknown
+            }
+            Instruction::Set(_, value) => self.value(run, locals, value),
+            Instruction::Call(call) if self.follow == Follow::Parameters => {
+                let position = call.results().iter().position(|result| result == place);
+                position
+                    .and_then(|position| self.answer(run, locals, call, position))
+                    .unwrap_or(Known::Unknown)
             }
             _ => Known::Unknown,
         }
     }
 
     /// The value of a variable of the state, unless a reachable line changes it.
-    fn initial(&self, owner: Owner, place: &Place) -> Known {
-        let program = self.program;
+    fn initial(&self, run: &Run, place: &Place) -> Known {
+        let (program, owner) = (self.program, run.owner);
         let (variables, index): (&[Variable], _) = match (owner, place.base) {
             (Owner::Service(id), Base::Server(index)) => {
                 (&program.services[usize::from(id)].state, index)
@@ -294,9 +393,15 @@ impl Analysis<'_> {
             }
             _ => return Known::Unknown,
         };
-        let Variable { ty, initial, .. } = &variables[usize::from(index)];
+        let variable @ Variable { ty, initial, .. } = &variables[usize::from(index)];
         let is_plain = matches!(ty, Type::YesNo | Type::Number { .. } | Type::Choice { .. });
-        if is_plain && !self.events.contains(&Event::Changes(owner, place.base)) {
+        let (uses, source) = (
+            &program.properties.parameter_uses,
+            program.code(run.code).source,
+        );
+        let is_followed =
+            || self.follow == Follow::Constants || uses.may_control(source, place.base, variable);
+        if is_plain && is_followed() && !self.events.contains(&Event::Changes(owner, place.base)) {
             constant(initial)
         } else {
             Known::Unknown
@@ -331,7 +436,9 @@ impl Analysis<'_> {
             }
             Expr::Is(one, other) => match (value(one), value(other)) {
                 (Known::Constant(one), Known::Constant(other))
-                    if discriminant(&one) == discriminant(&other) =>
+                    if discriminant(&one) == discriminant(&other)
+                        || [&one, &other].contains(&&Literal::None)
+                            && self.follow == Follow::Parameters =>
                 {
                     Some(Literal::YesNo(one == other))
                 }
@@ -350,7 +457,7 @@ impl Analysis<'_> {
                     .get(usize::from(local))
                     .cloned()
                     .unwrap_or(Known::Unknown),
-                _ => self.initial(run.owner, place),
+                _ => self.initial(run, place),
             },
             Expr::Choose(condition, one, other) => truth(condition)
                 .map_or(Known::Unknown, |holds| {

@@ -54,6 +54,34 @@ impl Program {
         Pc::try_from(at).is_ok_and(|pc| self.annotations().under.contains(&(code, pc, lock)))
     }
 
+    /// For each line of a client's code, whether the client may act as holder there.
+    pub(super) fn lines_of_holder(&self, client: ClientId, id: CodeId) -> Vec<bool> {
+        let code = self.code(id);
+        let mut all = vec![false; code.lines.len()];
+        for lock in (0..).take(self.locks.len()) {
+            let holds = |other| self.code(other).lines.iter().any(|line| line.holds(lock));
+            let is_held_elsewhere = self
+                .codes_of(client)
+                .any(|other| other != id && holds(other));
+            let want = Instruction::Want(lock);
+            if is_held_elsewhere && !code.lines.contains(&want) {
+                return vec![true; code.lines.len()];
+            }
+            let can_nest = !code.inner_wants(lock).is_empty();
+            let opens = |at: &usize| {
+                code.lines[*at].holds(lock)
+                    || is_held_elsewhere
+                        && (code.lines[*at] == want || self.is_under(id, *at, lock))
+            };
+            let closes = |at: usize| !can_nest && code.lines[at] == Instruction::Drop(lock);
+            let held = reach_from(&code.lines, (0..all.len()).filter(opens).collect(), &closes);
+            for (is_held, holds_this) in all.iter_mut().zip(held) {
+                *is_held |= holds_this;
+            }
+        }
+        all
+    }
+
     /// Each routine that does not ask for a lock, with a routine of its client that asks for it and drops it.
     pub(super) fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
         let mut all = BTreeSet::new();

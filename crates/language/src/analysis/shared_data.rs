@@ -1,11 +1,11 @@
-//! The data and the effects on which two clients can meet. Only there can two holders do harm that a property shows.
+//! The data and the effects on which two holders can meet. Only there can they do harm that a property shows.
 
 use std::collections::BTreeSet;
 
-use super::constants::accesses;
+use super::constants::{Access, accesses};
 use crate::program::{Basis, DataId, Instruction, Program};
 
-/// What two clients may both touch. Contenders count as clients.
+/// What two clients may both touch as holders. Contenders count as clients.
 #[derive(Clone, Debug, Default)]
 pub struct SharedData {
     /// The values that both may write.
@@ -26,7 +26,10 @@ impl SharedData {
             let mut locks = (0..).take(program.locks.len());
             locks.any(|lock| program.rivals(client, lock).next().is_some())
         };
-        let all = accesses(program).into_iter();
+        let accesses = accesses(program);
+        let all = accesses
+            .iter()
+            .filter(|access| access.is_by_holder || ends_update(program, access, &accesses));
         let all = Vec::from_iter(all.map(|access| (access.values(program), access)));
         let mut shared = SharedData::default();
         for (values, one) in &all {
@@ -54,4 +57,19 @@ impl SharedData {
         }
         shared
     }
+}
+
+/// Whether an access is a write that builds on a holder's read, as a commit after the `drop` does.
+fn ends_update(program: &Program, write: &Access, all: &[Access]) -> bool {
+    let mut reads = all
+        .iter()
+        .filter(|read| {
+            read.client == write.client
+                && matches!(read.line(program), Instruction::Read(_))
+                && read.values(program) == write.values(program)
+        })
+        .peekable();
+    matches!(write.line(program), Instruction::Write(_, basis) if *basis != Basis::Blind)
+        && reads.peek().is_some()
+        && reads.all(|read| read.is_by_holder)
 }

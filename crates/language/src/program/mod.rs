@@ -13,6 +13,7 @@ pub(crate) mod index_words;
 pub mod initial_state;
 pub mod network;
 pub mod operands;
+pub(crate) mod parameter_uses;
 pub mod partition;
 pub mod pauses;
 pub mod precision;

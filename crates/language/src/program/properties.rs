@@ -32,6 +32,8 @@ pub struct Properties {
     pub(crate) counter_keys: BTreeMap<ClassId, u16>,
     /// For the names of table entries in counterexamples.
     pub(crate) index_words: Vec<super::index_words::IndexWords>,
+    /// For remarks on code that never runs.
+    pub(crate) parameter_uses: super::parameter_uses::ParameterUses,
 }
 
 /// A property that has a search of its own.

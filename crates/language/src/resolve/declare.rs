@@ -46,6 +46,7 @@ pub(super) fn declare<'p>(
         assigned: BTreeMap::new(),
         read: BTreeSet::new(),
         used: BTreeSet::new(),
+        initialised_by_parameter: BTreeSet::new(),
         records: BTreeMap::new(),
         procedure_params: BTreeMap::new(),
         used_procedures: BTreeSet::new(),
@@ -544,7 +545,15 @@ fn variable(
     }
     let value = match &field.initial {
         None => initial(&ty),
-        Some(expr) => type_exprs::initial_value(env, owner, &ty, expr, report)?,
+        Some(expr) => {
+            let mut used_before = std::mem::take(&mut env.used);
+            let value = type_exprs::initial_value(env, owner, &ty, expr, report);
+            if !env.used.is_empty() {
+                env.initialised_by_parameter.insert(field.name.node.clone());
+            }
+            env.used.append(&mut used_before);
+            value?
+        }
     };
     Some(VariableEnv {
         name: field.name.node.clone(),

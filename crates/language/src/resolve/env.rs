@@ -39,6 +39,8 @@ pub(super) struct Env<'p> {
     pub read: BTreeSet<Variable>,
     /// The location keys of used parameters.
     pub used: BTreeSet<u32>,
+    /// The variables whose initial value names a parameter.
+    pub initialised_by_parameter: BTreeSet<String>,
     /// Whether this inference pass changed anything.
     pub changed: bool,
     /// Whether inference has converged once. A local or reply that still has no type can only be `none`.

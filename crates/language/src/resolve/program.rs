@@ -15,6 +15,7 @@ use super::type_exprs::{self, Owner};
 use super::types::{as_domain, type_name};
 use super::{adversary, paths, summary};
 use crate::failed_calls::fails_at_any_time;
+use crate::program::parameter_uses::ParameterUses;
 use crate::program::{
     Client, ClientKind, Code, CodeId, DeadVariables, Delay, Domain, Expr, Fault, Handler,
     Instruction, InternalAction, Machine, Network, Node, Notification, Operation, Pc, Program,
@@ -34,6 +35,7 @@ struct ProgramBuilder<'e, 'p, 'r> {
     codes: Vec<Code>,
     contexts: Vec<Context>,
     bounded: Vec<BTreeSet<usize>>,
+    parameter_uses: ParameterUses,
 }
 
 pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
@@ -45,6 +47,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         codes: Vec::new(),
         contexts: Vec::new(),
         bounded: Vec::new(),
+        parameter_uses: ParameterUses::default(),
     };
     let services: Vec<Service> = (0..built.env.services.len())
         .map(|service| built.service(service))
@@ -55,8 +58,15 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
     let restarts: BTreeSet<u16> = kinds.iter().filter_map(|kind| kind.on_restart).into_set();
     built.check(&services, &restarts);
     let ProgramBuilder {
-        env, report, codes, ..
+        env,
+        report,
+        codes,
+        mut parameter_uses,
+        ..
     } = built;
+    parameter_uses
+        .initialised
+        .clone_from(&env.initialised_by_parameter);
     let (clients, threads) = clients(env, &kinds);
     adversary::check_faults(decl, &services, report);
     let adversary = adversary::adversary(decl, env, &services, &threads, report);
@@ -90,6 +100,7 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         network,
         properties: crate::program::properties::Properties {
             index_words: env.index_words.clone(),
+            parameter_uses,
             ..Default::default()
         },
     };
@@ -151,11 +162,19 @@ impl ProgramBuilder<'_, '_, '_> {
         make: impl FnOnce(&mut Lower<'_, '_>),
     ) -> CodeId {
         let number = self.codes.len();
+        let mut used_before = std::mem::take(&mut self.env.used);
         let mut lower = Lower::new(self.env, self.report, context, number);
         make(&mut lower);
         let returns = lower.returns;
         let source = lower.text().source;
+        if !lower.env.used.is_empty() {
+            self.parameter_uses.codes.insert(to_id(number));
+        }
+        for (line, _) in lower.emit.since(0) {
+            self.parameter_uses.record(to_id(number), source, line);
+        }
         let (finished, locals) = lower.finish(ending);
+        self.env.used.append(&mut used_before);
         if let Context::Operation(service, operation) = context {
             let known = &mut self.env.services[service].operations[operation];
             if known.answers.is_none() && !returns {

@@ -1,20 +1,32 @@
 //! When the checks of the data excuse two holders, so that `belief-overlap` needs no `accept`.
 
+use std::sync::OnceLock;
+
 use fencepost_language::analysis::shared_data::SharedData;
+use fencepost_language::program::Program;
 use fencepost_semantics::property::Property;
 
 use crate::Model;
 
-/// Whether the model has this property of data or effects, and it is about something that two clients share.
+/// Whether the model has this property of data or effects, and it is about something that two holders share.
 #[must_use]
 pub fn shows_harm_of_overlap(model: &Model, property: Property) -> bool {
     model.shows_harm(property, model.shared_data())
 }
 
-/// Whether two holders would be excused, if two clients shared the data.
+/// Whether two holders would be excused, if they shared the data.
 #[must_use]
 pub fn lacks_shared_data(model: &Model) -> bool {
     model.checks_overlap(None) && !model.excuses_overlap()
+}
+
+/// The model in which only that data is shared which this part of its program shares.
+#[must_use]
+pub fn sharing_only(model: &Model, part: &Program) -> Model {
+    Model {
+        shared_data: OnceLock::from(SharedData::of(part)),
+        ..model.clone()
+    }
 }
 
 impl Model {

@@ -9,13 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use super::uses::Uses;
 
-/// Why a proof of `stale-overwrite` does not show that two holders are harmless. The later one is the stronger reason.
+/// Why the proofs about data do not show that two holders are harmless. The later one is the stronger reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Unfenced {
     /// No write is ever refused, except under the newest grant.
     NeverRefused,
     /// A holder's blind write is accepted under no grant.
     WithoutGrant,
+    /// No execution reaches the code in which two holders share data. This follows from the coverage of a search.
+    Unshared,
 }
 
 /// Whether a program can execute a `write … blind`.
