@@ -57,6 +57,7 @@ impl<T: Copy + Default> Edges<T> {
 
     #[inline]
     pub(super) fn prefetch(&self, node: u32) {
-        prefetch_index(&self.ends, node as usize);
+        let end = self.ends[node as usize];
+        prefetch_index(&self.edges, end.saturating_sub(1) as usize);
     }
 }

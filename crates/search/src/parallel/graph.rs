@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use fencepost_document::collections::OrderBy;
+use prefetch_index::prefetch_index;
 
 use super::budget::{Budget, Claim};
 use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph, narrow};
@@ -113,6 +114,7 @@ fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Grou
     let mut claim = Claim::new(budget);
     claim.add(3 * size_of::<u32>() * layer.iter().map(Vec::len).sum::<usize>())?;
     for batch in &layer {
+        batch.iter().for_each(|(source, _)| nodes.prefetch(*source));
         for (source, _) in batch {
             if nodes.get(*source).is_none() {
                 nodes.set(*source, narrow(states.len()));
@@ -128,6 +130,14 @@ fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Grou
     let mut edges = Edges::default();
     for (batch, range) in layer.into_iter().zip(ends.windows(2)) {
         budget.check_time()?;
+        // These passes have no branches, so their cache misses overlap.
+        for (source, target) in &batch {
+            nodes.prefetch(*source);
+            nodes.prefetch(*target);
+        }
+        for (_, target) in &batch {
+            prefetch_index(&states, nodes.get(*target).unwrap_or(0) as usize);
+        }
         let edge = |(source, target)| Some((nodes.get(source)? as usize - range[0], node(target)?));
         edges.add(
             range[1] - range[0],
@@ -166,6 +176,11 @@ impl NodeTable {
     #[inline]
     fn set(&self, state: u32, node: u32) {
         self.entries.get()[state as usize].store(node + 1, Ordering::Relaxed);
+    }
+
+    #[inline]
+    pub(super) fn prefetch(&self, state: u32) {
+        prefetch_index(self.entries.get(), state as usize);
     }
 
     #[inline]

@@ -78,26 +78,26 @@ fn part(
 ) -> Result<(Vec<u64>, Edges<Edge>, Claim), Limit> {
     let (mut stored, mut claim) = (StoredSuccessors::new(space), Claim::new(&space.job.budget));
     let (mut facts, mut edges, mut found) = (Vec::new(), Edges::default(), Vec::new());
+    let mut steps = Vec::new();
     let node = |state| nodes.get(state).expect("a recurrent state is a node");
     let of_each_node = ranges(sizes).flat_map(|it| repeat_n(it.clone(), it.len()));
     let mut of_each_node = of_each_node.skip(states.first().map_or(0, |it| node(*it) as usize));
     for batch in states.chunks(BATCH) {
         let first = node(batch[0]);
         let groups = Vec::from_iter(of_each_node.by_ref().take(batch.len()));
-        found.clear();
+        batch.iter().for_each(|state| nodes.prefetch(*state));
         let is_fault_free = |kind: TransitionLabel| kind.faults == 0;
         let of_batch = stored.facts_and_steps(batch, &is_fault_free, |from, kind, to| {
-            let from = (node(from) - first) as usize;
-            if let Some(to) = nodes.get(to).filter(|it| groups[from].contains(it)) {
-                found.push((
-                    from,
-                    Edge {
-                        to,
-                        marks: kind.marks,
-                    },
-                ));
-            }
+            nodes.prefetch(to);
+            steps.push((from, kind.marks, to));
         });
+        found.clear();
+        for (from, marks, to) in steps.drain(..) {
+            let from = (node(from) - first) as usize;
+            if let Some(to) = nodes.get(to).filter(|to| groups[from].contains(to)) {
+                found.push((from, Edge { to, marks }));
+            }
+        }
         facts.extend_from_slice(of_batch);
         claim.add(
             batch.len() * (size_of::<u64>() + size_of::<u32>()) + found.len() * size_of::<Edge>(),
