@@ -233,6 +233,8 @@ pub(crate) enum Lifetime {
     /// Assumed, unless a probe shows another.
     #[default]
     Lease,
+    /// Judged as a lease, but the rival that shows its end may have gone on without the lock.
+    Unconfirmed,
     /// The measured timeout of a lock that ends with its connection.
     Timeout(Millis),
     /// Longer than any run.

@@ -12,9 +12,9 @@ use fencepost_document::collections::IntoTree;
 use super::wording::{count, joined};
 use super::{Report, Status};
 use crate::expectations::Expected;
-use crate::findings::{EarlyEnd, Example, UndelayedCommit};
+use crate::findings::{EarlyEnd, Example, Lifetime, UndelayedCommit};
 use crate::names::name_of;
-use crate::property::Property;
+use crate::property::{Cause, Property};
 
 pub(super) enum Verdict {
     Violated,
@@ -76,7 +76,22 @@ impl Report {
         unconfirmed
             .or_else(|| self.early_end())
             .or_else(|| self.divergence())
+            .or_else(|| self.unconfirmed_lease(property))
             .or_else(|| self.undelayed_commit().filter(|_| self.rules().is_strict()))
+    }
+
+    /// An excuse that rests on an expiry which no probe has confirmed.
+    fn unconfirmed_lease(&self, property: Property) -> Option<String> {
+        let mut examples = self.examples_of(property).into_iter();
+        let excused = examples.find(|example| example.violation.cause == Cause::Lease)?;
+        (self.findings.traits.lifetime == Lifetime::Unconfirmed).then(|| {
+            format!(
+                "only an expiry would excuse {}, but the waiter may have given up and gone on without the lock. \
+                 Let it hold only after a grant, and store the expiry in the lock or renew it. \
+                 With one exclusive permit, a command that also runs as worker C is enough",
+                excused.schedule
+            )
+        })
     }
 
     /// A commit that has not waited. It prevents a pass only of a strict application file, and otherwise warns.

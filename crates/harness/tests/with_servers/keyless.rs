@@ -53,6 +53,42 @@ fn the_end_of_a_session_still_excuses_its_holder() {
     }
 }
 
+#[test]
+#[ignore = "needs PostgreSQL, Python and pinned libraries"]
+fn a_waiter_that_gives_up_shows_no_expiry() {
+    for (arguments, status, start, cause) in [
+        ("7", Status::Failed, "Failed", "library"),
+        ("4 clears", Status::Failed, "Failed", "library"),
+        ("7 steals", Status::Passed, "Passed", "lease"),
+        ("7 two-names", Status::Unknown, "Unknown", "lease"),
+    ] {
+        let report = supported(
+            "--server postgres --threads 1 --schedule long,short",
+            &format!("keyless/owner_column.py {arguments}"),
+        );
+        assert_verdict(&report, status, start);
+        let overlap = &findings(&report, "belief-overlap")[0];
+        assert_eq!(overlap["cause"], cause, "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs PostgreSQL, Python and pinned libraries"]
+fn a_renewal_that_is_always_refused_is_late() {
+    for (arguments, status, start) in [
+        ("1 0.2 renews", Status::Failed, "Failed: missed-renewal"),
+        ("0.9999 3 renews", Status::Failed, "Failed: missed-renewal"),
+        ("0.3 0.2 renews", Status::Passed, "Passed"),
+        ("0.25 0.3 checks", Status::Passed, "Passed"),
+    ] {
+        let report = supported(
+            "--server postgres --threads 1 --schedule long,short",
+            &format!("keyless/row_renewal.py {arguments}"),
+        );
+        assert_verdict(&report, status, start);
+    }
+}
+
 fn row_release(options: &str, arguments: &str) -> Report {
     supported(
         &format!("--server postgres --threads 1 {options}"),

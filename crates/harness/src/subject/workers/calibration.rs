@@ -78,13 +78,21 @@ pub(super) fn calibrate(workers: &Workers, pool: &mut Pool<'_>) -> Result<(Trait
         ));
     }
     let lingers = solos.iter().all(|solo| solo.lingers);
+    let free_wait = solos
+        .iter()
+        .map(|solo| solo.hold.from.time)
+        .fold(0, Millis::max);
     let probes::Ending {
         ends_with_connection,
         lifetime,
     } = match lock_key {
-        None => pool.map(workers, vec![lingers], |workers, lane, lingers| {
-            probes::ending(workers, lane, *lingers)
-        })?[0],
+        None => pool.map(
+            workers,
+            vec![(lingers, free_wait)],
+            |workers, lane, &(lingers, free_wait)| {
+                probes::ending(workers, lane, lingers, free_wait)
+            },
+        )?[0],
         Some(_) => probes::Ending::default(),
     };
     // On a lock that needs only its connection, a request after the first lease is the client's own health check.

@@ -8,8 +8,9 @@ use crate::error::Result;
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
 use crate::findings::{Action, Lifetime, Step};
+use crate::names::MOST_WORKERS;
 use crate::runner::lane::Lane;
-use crate::runner::record::{Moment, Record};
+use crate::runner::record::{Hold, Moment, Record};
 use crate::schedule::Schedule;
 use crate::time::Millis;
 use crate::workload::{Work, Workload};
@@ -34,6 +35,8 @@ enum Takeover {
 struct Probe<'a> {
     workers: &'a Workers,
     lingers: bool,
+    /// How long a rival takes to get a free lock.
+    free_wait: Millis,
     /// The worker and the number of each such request.
     targets: Vec<(usize, u32)>,
 }
@@ -47,6 +50,16 @@ impl Probe<'_> {
         rivals_start: Millis,
     ) -> Result<Record> {
         let workload = Workload(vec![work; self.workers.options.most_workers()]);
+        self.run_workload(lane, workload, fault, rivals_start)
+    }
+
+    fn run_workload(
+        &self,
+        lane: &mut Lane,
+        workload: Workload,
+        fault: Option<Kind>,
+        rivals_start: Millis,
+    ) -> Result<Record> {
         let mut schedule = Schedule::without_faults(workload);
         for &(worker, request) in &self.targets {
             let fault = fault.map(|kind| Fault::new(worker, request, kind));
@@ -81,23 +94,71 @@ impl Probe<'_> {
         })
     }
 
-    /// Whether a rival's `wait` for an isolated holder measures the lock, and no time limit of the
-    /// rival itself, after which it goes on without the lock. A free lock takes `free_wait`.
+    /// Whether a rival's `wait` after a fault is seen to measure the lock, and no time limit of the
+    /// rival itself, after which it goes on without the lock.
     fn is_timeout(
         &self,
         lane: &mut Lane,
+        fault: Kind,
         start: Millis,
         wait: Millis,
-        free_wait: Millis,
     ) -> Result<bool> {
-        let margin = wait.saturating_sub(free_wait) / 2;
-        let after_timeout = self.takeover(lane, Some(Kind::Isolate), start + wait)?;
-        if matches!(after_timeout, Takeover::After(later) if later <= free_wait + margin) {
+        let at_once = self.free_wait + self.workers.options.lease.div_ceil(20);
+        let after_timeout = self.takeover(lane, Some(fault), start + wait)?;
+        if matches!(after_timeout, Takeover::After(later) if later <= at_once) {
             return Ok(true);
         }
         // A rival may count the timeout itself, if it spares a holder that answers.
+        let margin = wait.saturating_sub(self.free_wait) / 2;
         let healthy = self.takeover(lane, None, start)?;
         Ok(!matches!(healthy, Takeover::After(other) if other <= wait + margin))
+    }
+
+    /// The lifetime of a lock whose rival holds a `wait` after the crash of its holder.
+    ///
+    /// A rival that counts a fixed lease itself waits just like one that gives up. But with one
+    /// rival more than there are permits, only those that give up all hold together.
+    fn lease(&self, lane: &mut Lane, start: Millis, wait: Millis) -> Result<Lifetime> {
+        if self.is_timeout(lane, Kind::Crash, start, wait)? {
+            return Ok(Lifetime::Lease);
+        }
+        let options = &self.workers.options;
+        let rivals = options.permits()..2 * options.permits() + 1;
+        if rivals.end > MOST_WORKERS {
+            return Ok(Lifetime::Unconfirmed);
+        }
+        let workload = Workload(vec![Work::Long; rivals.end]);
+        let record = match self.run_workload(lane, workload, Some(Kind::Crash), start) {
+            Ok(record) => record,
+            // The command may know only the names of the test's own workers.
+            Err(error) => {
+                let mut added = lane.workers.iter().skip(options.most_workers());
+                let has_breach = added.any(|worker| worker.breach.is_some());
+                lane.keep_workers(options.most_workers());
+                return has_breach.then_some(Lifetime::Unconfirmed).ok_or(error);
+            }
+        };
+        let holds = Vec::from_iter(
+            rivals
+                .clone()
+                .filter_map(|rival| record.holds_of(rival).next()),
+        );
+        let Some(last) = holds.iter().map(|hold| hold.from).max() else {
+            return Ok(Lifetime::Unconfirmed);
+        };
+        let is_within_lease = |hold: &&Hold| {
+            hold.until.is_none_or(|end| last < end)
+                && last.time < hold.from.time + shortest_lease(options.lease)
+        };
+        Ok(
+            if holds.len() < rivals.len() || holds.iter().all(|hold| hold.is_shared) {
+                Lifetime::Unconfirmed
+            } else if holds.iter().all(is_within_lease) {
+                Lifetime::Unlimited
+            } else {
+                Lifetime::Lease
+            },
+        )
     }
 }
 
@@ -105,11 +166,17 @@ impl Probe<'_> {
 ///
 /// It ends with its connection if a rival gets it within the lease of a holder that crashes, and later if that holder is
 /// only cut off. The rivals start just after the fault, so that even one that polls slowly asks then.
-pub(super) fn ending(workers: &Workers, lane: &mut Lane, lingers: bool) -> Result<Ending> {
+pub(super) fn ending(
+    workers: &Workers,
+    lane: &mut Lane,
+    lingers: bool,
+    free_wait: Millis,
+) -> Result<Ending> {
     let options = &workers.options;
     let mut probe = Probe {
         workers,
         lingers,
+        free_wait,
         targets: Vec::new(),
     };
     let record = probe.run(lane, Work::Short, None, options.lease)?;
@@ -134,24 +201,22 @@ pub(super) fn ending(workers: &Workers, lane: &mut Lane, lingers: bool) -> Resul
         .server
         .file()
         .and_then(|file| file.ends_with_connection);
-    let assumed = Ending {
+    let after_crash = |lifetime| Ending {
         ends_with_connection: stated == Some(true),
-        lifetime: Lifetime::Lease,
+        lifetime,
     };
     let expiry = record.holds[0].from.time + shortest_lease(options.lease);
-    let free_wait = match probe.takeover(lane, Some(Kind::Crash), start)? {
+    let crash_wait = match probe.takeover(lane, Some(Kind::Crash), start)? {
         Takeover::After(wait) if stated.unwrap_or(start + wait < expiry) => wait,
-        Takeover::Never => {
-            return Ok(Ending {
-                lifetime: Lifetime::Unlimited,
-                ..assumed
-            });
-        }
-        _ => return Ok(assumed),
+        Takeover::After(wait) => return probe.lease(lane, start, wait).map(after_crash),
+        Takeover::Never => return Ok(after_crash(Lifetime::Unlimited)),
+        Takeover::NotObserved => return Ok(after_crash(Lifetime::Lease)),
     };
     let lifetime = match probe.takeover(lane, Some(Kind::Isolate), start)? {
-        Takeover::After(wait) if wait <= free_wait && stated.is_none() => return Ok(assumed),
-        Takeover::After(wait) if probe.is_timeout(lane, start, wait, free_wait)? => {
+        Takeover::After(wait) if wait <= crash_wait && stated.is_none() => {
+            return probe.lease(lane, start, crash_wait).map(after_crash);
+        }
+        Takeover::After(wait) if probe.is_timeout(lane, Kind::Isolate, start, wait)? => {
             Lifetime::Timeout(start + wait - record.holds[0].from.time)
         }
         Takeover::After(_) | Takeover::Never => Lifetime::Unlimited,

@@ -86,7 +86,7 @@ impl Judge<'_> {
     pub(super) fn shortest_life(&self) -> Option<Millis> {
         let lease = shortest_lease(self.settings.lease);
         match self.traits.lifetime {
-            Lifetime::Lease => Some(lease),
+            Lifetime::Lease | Lifetime::Unconfirmed => Some(lease),
             Lifetime::Timeout(measured) => Some(shortest_timeout(measured).max(lease)),
             Lifetime::Unlimited => None,
         }

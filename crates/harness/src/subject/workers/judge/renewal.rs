@@ -202,6 +202,7 @@ impl Judge<'_> {
                 }
                 Some(life) => life.from.time + life.length < at.time && gap >= life.length,
                 None if gap < self.settings.lease || tried.contains(&series) => false,
+                None if self.stops_at_refusal(hold, at, gap) => true,
                 None => {
                     let ends = self.ends_if_delayed(hold, at.time, control)?;
                     tried.extend(ends.map(|_| series));
@@ -225,6 +226,18 @@ impl Judge<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Whether a holder that never extends its lock asks only after a `gap` of the lock's whole
+    /// life, gets an unusual answer, and leaves its work. That needs no rival.
+    fn stops_at_refusal(&self, hold: &Hold, request: Moment, gap: Millis) -> bool {
+        let end = self.end(hold);
+        let mut contacts = self.contacts(hold.worker, hold.from, end);
+        !self.traits.extends_lease
+            && self.shortest_life().is_some_and(|life| life <= gap)
+            && contacts.any(|at| request <= at && !self.is_usual(at))
+            && end.time <= request.time + self.settings.instant()
+            && self.length(hold) < self.work_of(hold.worker)
     }
 
     /// Where no key shows the expiry: whether a rival gets the lock if the holder's requests of
