@@ -171,7 +171,7 @@ mod tests {
         ] {
             assert_eq!(kind(text), FileKind::Other("expectations file"), "{text}");
         }
-        for file in ["Cargo.toml", ".clippy.toml", ".cargo/config.toml"] {
+        for file in ["Cargo.toml", ".cargo/deny.toml", ".cargo/config.toml"] {
             assert_eq!(FileKind::of(Path::new(file)), FileKind::Unrelated, "{file}");
         }
     }
