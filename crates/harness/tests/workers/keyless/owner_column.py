@@ -1,7 +1,9 @@
 """A lock in a row of PostgreSQL that never expires on the server.
 
 The arguments are the attempts after which a waiter stops waiting, a quarter of a lease apart, and its habits.
-One that `steals` then replaces the owner that it has seen all along, which is a correct lease. Any other goes on without the lock."""
+One that `steals` then replaces the owner that it has seen all along, which is a correct lease.
+Any other goes on without the lock.
+"""
 
 import sys
 import time

@@ -1,6 +1,8 @@
 """A lease in a row of PostgreSQL, whose holder stops when the server says that it has ended.
 
-The arguments are the leases between a holder's requests and between a waiter's, and whether the holder `renews` or only `checks`."""
+The arguments are the leases between a holder's requests and between a waiter's,
+and whether the holder `renews` or only `checks`.
+"""
 
 import sys
 import threading
