@@ -196,7 +196,7 @@ pub fn suggestion(word: &str) -> Option<Help> {
 pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     let origin = format!("{}{BUILT_IN}", path(name));
     if ENTRIES.contains(&(name, text)) {
-        ModelFile::parse_validated(&origin, text)
+        fencepost_loader::parse_validated(&origin, text)
     } else {
         ModelFile::parse(&origin, text)
     }

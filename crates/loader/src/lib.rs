@@ -71,7 +71,7 @@ pub use ignored::IgnoredOption;
 pub use library::library_code;
 pub use model::{Model, broken_limits, without_lockstep};
 pub use model::{StorageWork, work_of};
-pub use model_file::ModelFile;
+pub use model_file::{ModelFile, parse_validated};
 pub use narrower_keys::PartialOption;
 pub use origin::path_of;
 pub use required::accepted::accepted_by;

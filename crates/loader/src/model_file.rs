@@ -58,12 +58,6 @@ impl ModelFile {
         ModelFile::of_text(origin, text, None, Validation::Complete)
     }
 
-    /// As [`ModelFile::parse`], for a built-in file that tests have validated. A variant's model is built on its first use.
-    #[doc(hidden)]
-    pub fn parse_validated(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
-        ModelFile::of_text(origin, text, None, Validation::Skipped)
-    }
-
     /// Reads a model file and the code files it includes.
     ///
     /// # Errors
@@ -442,6 +436,14 @@ impl ModelFile {
             .chain(settings);
         all.try_for_each(|entry| form::apply(document, &entry, variant::LAYER))
     }
+}
+
+/// As [`ModelFile::parse`], for a built-in file that tests have validated. A variant's model is built on its first use.
+///
+/// # Errors
+/// Only some of those of [`ModelFile::parse`].
+pub fn parse_validated(origin: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
+    ModelFile::of_text(origin, text, None, Validation::Skipped)
 }
 
 /// One error, instead of one for each key.
