@@ -7,6 +7,7 @@ use fencepost_compiler::ir::System;
 
 use super::columns::{Column, Columns};
 use super::pack::{Field, Packing};
+use super::word::union;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CoarseTimer {
@@ -44,10 +45,6 @@ impl Reads {
     }
 
     pub(super) fn union(&self, other: &Reads) -> Reads {
-        let union = |one: &[u64], other: &[u64]| {
-            let pairs = one.iter().zip(other);
-            pairs.map(|(one, other)| one | other).collect()
-        };
         Reads {
             all: union(&self.all, &other.all),
             exact: union(&self.exact, &other.exact),

@@ -19,6 +19,7 @@ use super::normalise::{Normaliser, RankedSlot};
 use super::pack::{Field, Packing};
 use super::renaming::{RankedField, RankedFields};
 use super::transition_cache::TransitionCache;
+use super::word::union;
 
 #[derive(Debug)]
 pub(super) struct Plan {
@@ -394,13 +395,6 @@ impl Builder {
         }
         reads
     }
-}
-
-fn union(one: &[u64], other: &[u64]) -> Vec<u64> {
-    one.iter()
-        .zip(other)
-        .map(|(one, other)| one | other)
-        .collect()
 }
 
 fn count(mask: &[u64]) -> u32 {

@@ -22,6 +22,14 @@ pub(super) fn hash(words: impl IntoIterator<Item = u64>) -> u64 {
     words.into_iter().fold(0, |hash, word| mix(hash ^ word))
 }
 
+/// The bits of either mask.
+pub(super) fn union(one: &[u64], other: &[u64]) -> Vec<u64> {
+    one.iter()
+        .zip(other)
+        .map(|(one, other)| one | other)
+        .collect()
+}
+
 /// One bit for each of the bytes, which is set if the byte has this value.
 #[inline(always)]
 pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
