@@ -102,6 +102,22 @@ fn a_candidate_that_renews_without_a_cause_is_a_possible_leader() {
 }
 
 #[test]
+fn a_pass_states_when_it_takes_a_renewal_for_a_candidates() {
+    let cases: [(Log<'_>, _); 3] = [
+        (&[(1, ACQUIRED), (10, FAILED), (25, OPTIMISTIC[0])], true),
+        (&[(10, ATTEMPT), (22, NO_UPDATE), (25, OPTIMISTIC[2])], true),
+        (&[(1, ACQUIRED), (10, FAILED), (25, HELD)], false),
+    ];
+    for (log, is_assumed) in cases {
+        let history = two_logs(klog, log, &[(20, ACQUIRED), (28, RENEWED), (30, FAILED)]);
+        assert_eq!(verdict(&history), NotSeen, "{log:?}");
+        let assumptions = report(&history).assumptions.concat();
+        let is_stated = assumptions.contains("tries to renew within 5 minutes");
+        assert_eq!(is_stated, is_assumed, "{log:?}");
+    }
+}
+
+#[test]
 fn a_leader_goes_on_in_a_round_of_the_election_but_maybe_not_in_a_release() {
     for (lines, expected) in [(&ELECTING[..], Violated), (&RELEASING[..], Possible)] {
         for &line in lines {

@@ -98,11 +98,17 @@ impl Holder<'_> {
 
     /// A candidate tries to renew only soon after a term or a failed update. Otherwise its election may be missing from the log.
     pub(super) fn renew_as_candidate(&mut self, state: State, index: usize) -> State {
+        if !self.history.is_election {
+            return state;
+        }
         let mut earlier = self.marks[..index].iter();
         let cause = earlier.rposition(|mark| mark.meaning != Meaning::Idle);
-        if !self.history.is_election
-            || cause.is_some_and(|cause| self.time_between(cause, index) < LONGEST_LEASE)
-        {
+        if cause.is_some_and(|cause| self.time_between(cause, index) < LONGEST_LEASE) {
+            self.history.assume(&format!(
+                "a candidate that tries to renew within {} minutes after its term or a failed \
+                 update does not lead, unless it logs its election",
+                LONGEST_LEASE / MINUTE
+            ));
             return state;
         }
         let end = self.next_role(index);
