@@ -148,10 +148,11 @@ fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
     ))
 }
 
-/// Empty if no setting asks anything of the application.
+/// Empty if no setting asks anything of the application. The rules of a storage have their own page.
 fn instructions(model: &ModelFile) -> String {
     let mut list = String::new();
-    for parameter in described(model, None, &[]) {
+    let parameters = described(model, None, &[]).into_iter();
+    for parameter in parameters.filter(|parameter| !parameter.is_rule) {
         for (value, text) in &parameter.instructions {
             list += &item(0, &format!("`{}={value}`: {text}", parameter.key));
         }
