@@ -1,5 +1,6 @@
 //! Times `fencepost-actors` on locks with real durations, and beside stateright's `ActorModel`.
-//! Each case is a process of its own. An argument selects the cases that contain it. Needs Linux.
+//! Each case is a process of its own. An argument selects the cases whose command contains it.
+//! Needs Linux.
 //!
 //! The argument `untimed` selects the comparison with `ActorModel`, which is compiled as part of
 //! this package. Add `--config profile.release.package.fencepost.opt-level=3`, so that both are
@@ -33,9 +34,80 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 
 /// Names the system that a child process checks.
 const SYSTEM: &str = "FENCEPOST_BENCH_SYSTEM";
-const STUDY_GUIDE: &str = "actor_lock --study-guide";
 /// The command stops this case soon after its counterexample, and leaves the other properties unknown.
 const DEEP_FAILURE: &str = "actor_lock --study-guide --fencing reads --attempts 2";
+
+struct Case {
+    name: &'static str,
+    /// A system of [`check`], and its options.
+    command: &'static str,
+    expected: &'static str,
+}
+
+const fn passes(name: &'static str, command: &'static str) -> Case {
+    Case {
+        name,
+        command,
+        expected: "Passed",
+    }
+}
+
+const fn fails(name: &'static str, command: &'static str) -> Case {
+    Case {
+        name,
+        command,
+        expected: "FAILED",
+    }
+}
+
+const CASES: [Case; 17] = [
+    passes("Leader election, renewal deadline of 10 s", "election"),
+    passes("The same, in ticks of 1 ms", "election --tick 1ms"),
+    passes("The same, with a drift of 1%", "election --drift 1"),
+    passes(
+        "Leader election, renewal deadline of 14.9 s",
+        "election --renew-deadline 14900ms",
+    ),
+    fails(
+        "Leader election, renewal deadline of 16 s",
+        "election --renew-deadline 16s",
+    ),
+    passes("Raft leader with a read lease, 3 peers", "stepdown"),
+    fails(
+        "Leader that works on after its lease, 3 candidates",
+        "shutdown",
+    ),
+    passes("Lock with a heartbeat, 3 servers", "refresh-fix"),
+    fails("The same, if the heartbeat extends nothing", "refresh-bug"),
+    passes("Redlock, 5 servers", "redlock"),
+    passes("Majority vote without a clock, 4 voters", "untimed"),
+    fails(
+        "The README's lock, `--fencing off`",
+        "actor_lock --study-guide --fencing off",
+    ),
+    fails(
+        "The README's lock, `--fencing on`",
+        "actor_lock --study-guide --fencing on",
+    ),
+    passes(
+        "The README's lock, `--fencing reads`",
+        "actor_lock --study-guide --fencing reads",
+    ),
+    passes(
+        "The same, without reductions",
+        "actor_lock --study-guide --fencing reads --no-reductions",
+    ),
+    passes(
+        "The same, with 2 attempts and 2 servers",
+        "actor_lock --study-guide --fencing reads --attempts 2 --servers 2",
+    ),
+    fails("The same, with 2 attempts and 5 servers", DEEP_FAILURE),
+];
+const UNREDUCED: Case = passes(
+    "Majority vote, without reductions",
+    "untimed --no-reductions",
+);
+const ACTOR_MODEL: Case = passes("Majority vote, as an `ActorModel`", "untimed-ActorModel");
 
 /// A proposer asks all others for their votes, and announces a majority.
 #[derive(Clone)]
@@ -119,8 +191,9 @@ fn check(system: &str) -> Fallible<()> {
 }
 
 /// Prints a row, and returns its processor seconds.
-fn measure(case: &str, expected: &str) -> Fallible<f64> {
-    let (system, options) = case.split_once(' ').unwrap_or((case, ""));
+fn measure(case: &Case) -> Fallible<f64> {
+    let Case { name, expected, .. } = case;
+    let (system, options) = case.command.split_once(' ').unwrap_or((case.command, ""));
     let mut command = Command::new(env::current_exe()?);
     command
         .env(SYSTEM, system)
@@ -131,13 +204,13 @@ fn measure(case: &str, expected: &str) -> Fallible<f64> {
         let rest = output.lines().find_map(|line| line.strip_prefix(start))?;
         rest.split_whitespace().next()?.parse::<u64>().ok()
     };
-    let is_decided = case == DEEP_FAILURE || !output.contains("unknown");
+    let is_decided = case.command == DEEP_FAILURE || !output.contains("unknown");
     let states = number_after(&format!("{expected} after")).filter(|_| is_decided);
     let (Some(states), Some(kilobytes)) = (states, number_after("VmHWM:")) else {
-        return Err(format!("{case} has the wrong result:\n{output}").into());
+        return Err(format!("{name} has the wrong result:\n{output}").into());
     };
     println!(
-        "| `{case}` | {expected} | {} | {} | {} |",
+        "| {name} | {expected} | {} | {} | {} |",
         count(states),
         rounded(seconds),
         kilobytes * 1024 / 1_000_000
@@ -153,41 +226,14 @@ fn main() -> Fallible<()> {
         .skip(1)
         .find(|argument| argument != "--bench")
         .unwrap_or_default();
-    println!("\n| Case | Result | States | Processor seconds | MB |\n|---|---|--:|--:|--:|");
-    for (case, expected) in [
-        ("election", "Passed"),
-        ("election --tick 1ms", "Passed"),
-        ("election --drift 1", "Passed"),
-        ("election --renew-deadline 16s", "FAILED"),
-        ("election --renew-deadline 14900ms", "Passed"),
-        ("stepdown", "Passed"),
-        ("shutdown", "FAILED"),
-        ("refresh-bug", "FAILED"),
-        ("refresh-fix", "Passed"),
-        ("redlock", "Passed"),
-        ("untimed", "Passed"),
-        (&format!("{STUDY_GUIDE} --fencing off"), "FAILED"),
-        (&format!("{STUDY_GUIDE} --fencing on"), "FAILED"),
-        (&format!("{STUDY_GUIDE} --fencing reads"), "Passed"),
-        (
-            &format!("{STUDY_GUIDE} --fencing reads --no-reductions"),
-            "Passed",
-        ),
-        (DEEP_FAILURE, "FAILED"),
-        (
-            &format!("{STUDY_GUIDE} --fencing reads --attempts 2 --servers 2"),
-            "Passed",
-        ),
-    ] {
-        if case.contains(&filter) {
-            measure(case, expected)?;
-        }
+    println!("\n| System | Result | States | Processor seconds | MB |\n|---|---|--:|--:|--:|");
+    for case in CASES.iter().filter(|case| case.command.contains(&filter)) {
+        measure(case)?;
     }
     if filter == "untimed" {
         let mut ratios = [0.0; 3];
         for ratio in &mut ratios {
-            *ratio = measure("untimed --no-reductions", "Passed")?
-                / measure("untimed-ActorModel", "Passed")?;
+            *ratio = measure(&UNREDUCED)? / measure(&ACTOR_MODEL)?;
         }
         let ratio = median(&ratios, |ratio| *ratio);
         println!("\nWithout a clock, Fencepost takes {ratio:.2} times as long as `ActorModel`.");

@@ -118,15 +118,18 @@ impl Run {
             .unwrap_or(f64::NAN)
     }
 
-    /// The result of a `margin`.
-    fn edges(&self) -> Fallible<String> {
+    /// The longest pause that a `margin` has proved safe. Without a complete search, a longer one may be safe too.
+    fn safe_pause(&self) -> Fallible<String> {
         let summary = self.report["summary"].as_str().ok_or("no summary")?;
-        let mut phrases: Vec<_> = summary
-            .split("; ")
-            .filter(|it| !it.contains("configured"))
-            .collect();
-        phrases.extend((!self.report["cut_off"].is_null()).then_some("cut off"));
-        Ok(phrases.join("; "))
+        let mut phrases = summary.split("; ");
+        let safe = phrases.find_map(|phrase| phrase.strip_prefix("safe up to "));
+        let is_exact = summary.contains("violated from") && !summary.contains("unknown");
+        Ok(match safe {
+            Some(pause) if is_exact => pause.to_owned(),
+            Some(pause) => format!("at least {pause}"),
+            None if summary.contains("violated from 0 s") => "fails without one".to_owned(),
+            None => "unknown".to_owned(),
+        })
     }
 }
 
@@ -180,7 +183,7 @@ fn on_safety(
 /// `kubernetes-lease`.
 fn question(fencepost: &Fencepost) -> Fallible<()> {
     println!(
-        "\n| Model | Zones | `check` (s) | Peak MB | `margin … pause` | Time (s) | With progress (s) |\n|---|--:|--:|--:|---|--:|--:|"
+        "\n| Model | Zones | `check` (s) | Peak MB | Longest safe pause | `margin` (s) | With progress (s) |\n|---|--:|--:|--:|--:|--:|--:|"
     );
     for (system, _) in fencepost::catalogue::entries() {
         let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
@@ -211,7 +214,7 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
                 check.zones(),
                 rounded(check.seconds),
                 check.peak_mb,
-                margin.edges()?,
+                margin.safe_pause()?,
                 rounded(margin.seconds),
                 rounded(with_progress.seconds)
             ),

@@ -6,48 +6,71 @@ use crate::figures::{count, median, rounded};
 use crate::spin::Verifier;
 use crate::table;
 
-/// The arguments of `check`, and the setting that matches `DEFECT` in the Promela of that name.
-const MODELS: [(&str, &str); 6] = [
-    (
-        "lamport-mutex --variant as-published --set processes=3",
-        "break-ties=false",
-    ),
-    (
-        "filter-lock --variant as-published --set processes=4",
-        "wait-for-equals=false",
-    ),
-    (
-        "mcs-lock --variant as-published --set processes=4",
-        "atomic-swap=false",
-    ),
-    (
-        "redis-single --variant as-documented --set ttl=120 --property belief-overlap",
-        "validity-check=false",
-    ),
-    (
-        "chubby --variant pauses --set lease=16 --clients 3 --property belief-overlap",
-        "quiesce=false",
-    ),
-    (
-        "chubby --variant pauses --set lease=64 --clients 3 --property belief-overlap",
-        "quiesce=false",
-    ),
+struct Comparison {
+    name: &'static str,
+    /// The arguments of `check`. The first also names the Promela file.
+    arguments: &'static str,
+    /// The setting that matches `DEFECT` in the Promela.
+    defect: &'static str,
+}
+
+const COMPARISONS: [Comparison; 6] = [
+    Comparison {
+        name: "Lock on one Redis, 2 clients, lease of 120 ticks",
+        arguments: "redis-single --variant as-documented --set ttl=120 --property belief-overlap",
+        defect: "validity-check=false",
+    },
+    Comparison {
+        name: "Chubby, 3 clients, lease of 16 ticks",
+        arguments: "chubby --variant pauses --set lease=16 --clients 3 --property belief-overlap",
+        defect: "quiesce=false",
+    },
+    Comparison {
+        name: "Chubby, 3 clients, lease of 64 ticks",
+        arguments: "chubby --variant pauses --set lease=64 --clients 3 --property belief-overlap",
+        defect: "quiesce=false",
+    },
+    Comparison {
+        name: "Lamport's distributed mutex, 3 processes",
+        arguments: "lamport-mutex --variant as-published --set processes=3",
+        defect: "break-ties=false",
+    },
+    Comparison {
+        name: "Filter lock, 4 processes",
+        arguments: "filter-lock --variant as-published --set processes=4",
+        defect: "wait-for-equals=false",
+    },
+    Comparison {
+        name: "MCS queue lock, 4 processes",
+        arguments: "mcs-lock --variant as-published --set processes=4",
+        defect: "atomic-swap=false",
+    },
 ];
+
+fn comparison(model: &str) -> Option<&'static Comparison> {
+    COMPARISONS.iter().find(|known| known.arguments == model)
+}
 
 pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
     let columns = [
         "States",
-        "SPIN: states",
+        "SPIN's states",
         "Time (s)",
-        "SPIN: time",
+        "SPIN's search (s)",
+        "SPIN / ours",
         "SPIN's compilation (s)",
     ];
-    table::print(
+    table::print_named(
         &columns,
-        &options.select(MODELS.map(|(model, _)| model)),
+        &options.select(COMPARISONS.map(|known| known.arguments)),
         |model| {
-            let known = MODELS.iter().find(|(known, _)| *known == model);
-            let (_, defect) = known.ok_or("there is no Promela for this model")?;
+            comparison(model)
+                .map_or(model, |known| known.name)
+                .to_owned()
+        },
+        |model| {
+            let known = comparison(model).ok_or("there is no Promela for this model")?;
+            let defect = known.defect;
             let name = model.split(' ').next().unwrap_or_default();
             let text = std::fs::read_to_string(format!("benches/search/promela/{name}.pml"))?;
             let lease = model
@@ -74,7 +97,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
                 return Err("a tool has not proved the property".into());
             }
             let cells = format!(
-                "{} | {} | {} | {} | {}",
+                "{} | {} | {} | {} | {} | {}",
                 count(
                     own.json()?["runs"][0]["states"]
                         .as_u64()
@@ -82,6 +105,7 @@ pub(crate) fn against_spin(options: &Options) -> Fallible<()> {
                 ),
                 count(*states),
                 rounded(median(&rounds, |(own, _)| own.seconds)),
+                rounded(median(&rounds, |(_, (spin, _))| spin.seconds)),
                 rounded(median(&rounds, |(own, (spin, _))| spin.seconds / own.seconds)),
                 rounded(verifier.compilation.as_secs_f64()),
             );

@@ -9,6 +9,16 @@ pub(crate) fn print<T>(
     models: &[String],
     row: impl Fn(&str) -> Fallible<(String, T)>,
 ) -> Fallible<Vec<T>> {
+    print_named(columns, models, |model| format!("`{model}`"), row)
+}
+
+/// Like [`print`], with the first cell from `name`.
+pub(crate) fn print_named<T>(
+    columns: &[&str],
+    models: &[String],
+    name: impl Fn(&str) -> String,
+    row: impl Fn(&str) -> Fallible<(String, T)>,
+) -> Fallible<Vec<T>> {
     if models.is_empty() {
         return Err("no model of this table matches `--only`".into());
     }
@@ -16,12 +26,13 @@ pub(crate) fn print<T>(
     println!("\n| Model | {} |\n|---|{rule}", columns.join(" | "));
     let mut figures = Vec::new();
     for model in models {
+        let name = name(model);
         match row(model) {
             Ok((cells, figure)) => {
-                println!("| `{model}` | {cells} |");
+                println!("| {name} | {cells} |");
                 figures.push(figure);
             }
-            Err(error) => println!("| `{model}` | {} |", error.to_string().replace('\n', " ")),
+            Err(error) => println!("| {name} | {} |", error.to_string().replace('\n', " ")),
         }
     }
     match models.len() - figures.len() {
