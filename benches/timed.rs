@@ -127,7 +127,7 @@ impl Run {
         Ok(match safe {
             Some(pause) if is_exact => pause.to_owned(),
             Some(pause) => format!("at least {pause}"),
-            None if summary.contains("violated from 0 s") => "fails without one".to_owned(),
+            None if summary.contains("violated from 0 s") => "Fails without a pause".to_owned(),
             None => "unknown".to_owned(),
         })
     }
