@@ -94,14 +94,17 @@ const CASES: [Case; 17] = [
         "actor_lock --study-guide --fencing reads",
     ),
     passes(
-        "The same, without reductions",
+        "`--fencing reads`, without reductions",
         "actor_lock --study-guide --fencing reads --no-reductions",
     ),
     passes(
-        "The same, with 2 attempts and 2 servers",
+        "`--fencing reads`, with 2 attempts and 2 servers",
         "actor_lock --study-guide --fencing reads --attempts 2 --servers 2",
     ),
-    fails("The same, with 2 attempts and 5 servers", DEEP_FAILURE),
+    fails(
+        "`--fencing reads`, with 2 attempts and 5 servers",
+        DEEP_FAILURE,
+    ),
 ];
 const UNREDUCED: Case = passes(
     "Majority vote, without reductions",
