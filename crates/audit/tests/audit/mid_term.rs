@@ -104,9 +104,20 @@ fn a_candidate_that_renews_without_a_cause_is_a_possible_leader() {
 #[test]
 fn a_pass_states_when_it_takes_a_renewal_for_a_candidates() {
     let cases: [(Log<'_>, _); 3] = [
-        (&[(1, ACQUIRED), (10, FAILED), (25, OPTIMISTIC[0])], true),
+        (
+            &[
+                (1, ACQUIRED),
+                (9, FAILED),
+                (9, ATTEMPT),
+                (25, OPTIMISTIC[0]),
+            ],
+            true,
+        ),
         (&[(10, ATTEMPT), (22, NO_UPDATE), (25, OPTIMISTIC[2])], true),
-        (&[(1, ACQUIRED), (10, FAILED), (25, HELD)], false),
+        (
+            &[(1, ACQUIRED), (9, FAILED), (9, ATTEMPT), (25, HELD)],
+            false,
+        ),
     ];
     for (log, is_assumed) in cases {
         let history = two_logs(klog, log, &[(20, ACQUIRED), (28, RENEWED), (30, FAILED)]);
