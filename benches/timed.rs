@@ -123,7 +123,8 @@ impl Run {
         let summary = self.report["summary"].as_str().ok_or("no summary")?;
         let mut phrases = summary.split("; ");
         let safe = phrases.find_map(|phrase| phrase.strip_prefix("safe up to "));
-        let is_exact = summary.contains("violated from") && !summary.contains("unknown");
+        let is_complete = self.report["cut_off"].is_null() && !summary.contains("unknown");
+        let is_exact = is_complete && summary.contains("violated from");
         Ok(match safe {
             Some(pause) if is_exact => pause.to_owned(),
             Some(pause) => format!("at least {pause}"),
