@@ -4,7 +4,7 @@ use std::process::Output;
 
 use serde_json::Value;
 
-use crate::process::{check_text, directory_with, run, run_in, shows, stderr, stdout};
+use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
 
 const LABELS: [&str; 7] = [
     "No fault",
@@ -128,7 +128,7 @@ fn lost_renewals_can_still_be_checked_alone() {
 fn faults_that_do_harm_only_together_get_a_row() {
     let output = run("check kubernetes-lease --storage sql --set pause=2s --set stopping=2s");
     assert_eq!(column(&output), "....-L2L");
-    assert!(!stderr(&output).contains("no unit"), "{}", stderr(&output));
+    assert!(!stdout(&output).contains("no unit"), "{}", stdout(&output));
     shows(
         &output,
         1,
