@@ -148,3 +148,24 @@ fn margin_and_sweep_do_not_excuse_it_either() {
     let margin = run_in(&directory, "margin m.toml pause");
     shows(&margin, 0, &["At 0, belief-overlap fails"]);
 }
+
+#[test]
+fn a_tolerated_overlap_does_not_end_the_search_for_a_margin() {
+    let text = model("cli/models/unfenced-note");
+    let fence = "  refuse if token < seen\n  seen = token\n  write note blind";
+    let directory = directory_with(&[
+        ("m.toml", &text),
+        ("older.toml", &in_format(7, &text)),
+        ("fenced.toml", &text.replace("  write note blind", fence)),
+    ]);
+    let margin = |file: &str| {
+        let line = format!("margin {file} lock.ttl --from 10s --to 10s");
+        run_in(&directory, &line)
+    };
+    for file in ["m.toml", "older.toml"] {
+        let phrases = ["violated at 10 s", "stale-overwrite fails"];
+        shows(&margin(file), 0, &phrases);
+    }
+    let phrases = ["safe at 10 s", "belief-overlap, stale-overwrite"];
+    shows(&margin("fenced.toml"), 0, &phrases);
+}

@@ -448,6 +448,43 @@ fn only_data_that_two_holders_write_excuses_an_overlap() {
 }
 
 #[test]
+fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
+    let shared = (
+        "per client\n",
+        "per client\n  total: data\n\noperation count\n  read total\n  write total\n",
+    );
+    let late = "  start spare for 1\n  wait 2\n  if spare is running\n    count: db.count\n  free:";
+    let spare = ("loop\n", "state\n  spare: timer\nloop\n");
+    let unreached = [shared, ("  free:", late), spare];
+    let seconds = [
+        ("ttl   = 4", "ttl = '9s'"),
+        ("wait 6", "wait 6s"),
+        ("for 1", "for 1s"),
+        ("wait 2", "wait 2s"),
+    ];
+    let timed = edited("own-rows", &[&unreached[..], &seconds].concat()) + "[time]\nstep = '10ms'";
+    let reached = edited(
+        "own-rows",
+        &[shared, ("  free:", "  count: db.count\n  free:")],
+    );
+    let directory = directory_with(&[
+        ("ticks.toml", &edited("own-rows", &unreached)),
+        ("timed.toml", &timed),
+        ("reached.toml", &reached),
+    ]);
+    // The holder waits for 8 ticks, or for 8 s and three steps.
+    for (line, phrase) in [
+        ("margin ticks.toml ttl", "At 8, belief-overlap fails"),
+        ("sweep ticks.toml ttl=7..10", "belief-overlap (2 cells)"),
+        ("margin timed.toml pause", "violated from 970 ms"),
+        ("margin reached.toml ttl --from 4 --to 4", "safe at 4"),
+        ("sweep reached.toml ttl=4..5", "asked fails (2 cells)"),
+    ] {
+        shows(&run_in(&directory, line), 0, &[phrase]);
+    }
+}
+
+#[test]
 fn the_first_line_names_the_targets_that_an_option_misses() {
     let text = named("bystander");
     let own_length = edited(

@@ -4,7 +4,8 @@
 //! 2. A [`Session`] runs each [`Query`] of the plans within a [`Budget`]. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
-//! 4. `order` adds the further searches: a storage without the lock, any number of clients, and older formats.
+//! 4. `order` adds the further searches: a storage without the lock, any number of clients, older formats,
+//!    and omitted properties.
 //! 5. [`examine_acceptance`], [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the result,
 //!    and change no verdict. `derived` runs their checks of changed models.
 
@@ -29,6 +30,7 @@ pub mod fix;
 mod named_properties;
 mod notice;
 mod older_files;
+mod omitted;
 mod options;
 mod order;
 mod passing;

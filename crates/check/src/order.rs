@@ -4,19 +4,20 @@
 //! 2. The driver answers the plan's other queries.
 //! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
 //! 4. What fails in an older file is checked again by the rules of its format.
+//! 5. A pass that lacks a deciding property is checked again with it.
 
 use std::sync::Arc;
 
 use fencepost_search::Limits;
 use fencepost_search::meter::Purpose;
 
-use crate::any_clients;
 use crate::budget::Budget;
 use crate::older_files::{changed_rules, harmless, lockstep};
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
 use crate::storage::alone;
+use crate::{any_clients, omitted};
 
 type Plans = [Arc<CheckPlan>];
 type Checks<E> = Result<Vec<CheckResult>, E>;
@@ -49,6 +50,13 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     }
     if let Some(proof) = without_lock {
         alone::merge(&plans[0], &mut results[0], &proof);
+    }
+    for (plan, result) in plans.iter().zip(&mut results) {
+        if let Some(whole) = omitted::plan_after(plan, result) {
+            let plans = [Arc::new(whole)];
+            let again = |budget: &mut Budget| check(budget, &plans, round);
+            *result = budget.with_further(&plans, spent_before, again)?.remove(0);
+        }
     }
     Ok(results)
 }

@@ -75,6 +75,8 @@ pub struct CheckPlan {
     pub(crate) steps: Steps,
     /// Present if one violation can be answer enough.
     pub(crate) early_end: Option<EarlyEnd>,
+    /// Whether `belief-overlap` is checked only if a search shows that the data does not excuse it.
+    pub(crate) omits_overlap: bool,
     /// Lists its searches, and those of the plans that are derived from it.
     pub(crate) meter: Meter,
 }
@@ -335,6 +337,15 @@ pub impl CheckPlan {
     /// holders do.
     fn can_fail_on(&self, id: PropertyId) -> bool {
         self.requires(id) || self.excuses_by_data(id) && has_blind_write(&self.model.program)
+    }
+
+    /// Checks only these properties, unless a pass turns out to need `belief-overlap`.
+    fn narrow_to(&mut self, properties: Vec<PropertyId>) {
+        let overlap = Property::BeliefOverlap.into();
+        self.omits_overlap = self.excuses_by_data(overlap)
+            && self.properties.contains(&overlap)
+            && !properties.contains(&overlap);
+        self.properties = properties;
     }
 
     /// The same check, which also fails on these properties.

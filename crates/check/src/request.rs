@@ -199,6 +199,7 @@ impl<'a> Request<'a> {
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,
+            omits_overlap: false,
             ignored_options: Vec::new(),
             method: Method::Ordinary,
             meter: Default::default(),

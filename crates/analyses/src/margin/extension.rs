@@ -22,7 +22,11 @@ impl Extension {
     pub(super) fn of(check: &CheckResult) -> Option<Extension> {
         let mut searches = check.searches().iter();
         let longest = searches.clone().find_map(|it| it.found().longest_pause)?;
-        (Probe::of(check) == Probe::Passed).then(|| Extension {
+        // The proofs that excuse a violation with this pause need not excuse it with a longer one.
+        let has_violation = check
+            .rows()
+            .any(|row| row.verdict.counterexample().is_some());
+        (Probe::of(check) == Probe::Passed && !has_violation).then(|| Extension {
             longest,
             is_conclusive: check.rows().any(|it| it.vacuity().is_none())
                 && searches.all(|it| it.found().bounds.is_empty() && it.assumed().is_none()),

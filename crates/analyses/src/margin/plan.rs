@@ -248,7 +248,7 @@ impl<'a> Plan<'a> {
     /// The check of the properties that the model requires, and of the named ones too.
     pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
         let mut whole = self.plan(overrides, &[])?;
-        whole.properties = whole.deciding_properties();
+        whole.narrow_to(whole.deciding_properties());
         let mut named = self.by_name.to_vec();
         named.retain(|id| whole.model.why_inapplicable(*id).is_none());
         Ok(whole.also_requiring(&named))
@@ -274,7 +274,7 @@ impl<'a> Plan<'a> {
         let plan = |ids: &[PropertyId]| self.plan(overrides, ids);
         let mut whole = plan(&[])?;
         if by_name.is_empty() {
-            whole.properties = required_by_default(&whole);
+            whole.narrow_to(required_by_default(&whole));
             return Ok((!whole.properties.is_empty()).then_some(whole));
         }
         let mut ids = by_name.to_vec();

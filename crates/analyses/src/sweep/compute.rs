@@ -16,6 +16,7 @@ use fencepost_loader::Model;
 use fencepost_report::warning;
 use fencepost_search::meter::Meter;
 use fencepost_search::{Failure, Limit, Limits, Verdict};
+use fencepost_semantics::property::Property;
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
 use super::plan::Plan;
@@ -76,6 +77,18 @@ impl Plan {
         let cells = cells.map(|cell| cell.into_inner().unwrap_or(Ok((never_begun, Vec::new()))));
         let mut cells = cells.collect::<Result<Vec<_>, _>>()?;
         count_in_order(&mut cells, &options.limits);
+        // A cell has needed a property that the sweep omits, and all cells must have the same ones.
+        let overlap = Property::BeliefOverlap;
+        let has_overlap = |(cell, _rows): &CellResult| cell.violated.contains(overlap);
+        if !self.asked.contains(overlap) && cells.iter().any(has_overlap) {
+            let mut whole = self.clone();
+            whole.asked.insert(overlap);
+            return whole.compute(&SweepOptions {
+                limits: pool.limits,
+                on_cell: &|| (),
+                ..*options
+            });
+        }
         let mut grid = Grid::new(self, cells);
         grid.work = pool.meter.total();
         Ok(grid)

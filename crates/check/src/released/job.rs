@@ -147,6 +147,7 @@ pub impl Job {
             compare: None,
             steps: fencepost_search::Steps::Faster,
             early_end: None,
+            omits_overlap: false,
             ignored_options: Vec::new(),
             method: Method::Ordinary,
             meter: Default::default(),
