@@ -202,16 +202,23 @@ impl Pool<'_> {
             }
             cell.is_bounded |= !row.search.bounds().is_empty();
         }
-        Ok((cell, check.rows().map(cell_row).collect()))
+        let mut rows = Vec::from_iter(check.rows().map(cell_row));
+        if let Some(first) = rows.first_mut().filter(|_| check.empty_check().is_some()) {
+            let warning = "nothing was checked: every proof is vacuous";
+            first.warning = Some(warning.to_owned());
+        }
+        Ok((cell, rows))
     }
 }
 
 fn cell_row(row: &PropertyResult) -> CellRow {
     let is_note = row.status == Status::Note && !row.plan.asked_by_name;
+    // Such a property is swept for the sake of other cells, and a `check` of this one would leave it out.
+    let is_inapplicable = row.plan.model.why_inapplicable(row.id).is_some();
     CellRow {
         id: row.id,
         word: row.verdict.word(),
-        is_excused: is_note || row.is_warning(),
+        is_excused: is_note || is_inapplicable || row.is_warning(),
         warning: warning::of_row(row),
         is_rounded: !row.plan.model.rounded().is_empty(),
         broken_limits: fencepost_loader::broken_limits(&row.plan.model).to_vec(),

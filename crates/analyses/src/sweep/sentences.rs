@@ -84,9 +84,7 @@ fn others(grid: &Grid) -> Option<String> {
 fn qualifications(grid: &Grid) -> Vec<String> {
     let mut all = Vec::new();
     for id in &grid.tolerated {
-        all.push(format!(
-            "{id} is tolerated under this fencing rule: it does not fail `check`."
-        ));
+        all.push(format!("{id} is tolerated: it does not fail `check`."));
     }
     for id in &grid.left_out {
         all.push(format!("Not swept: {}.", warning::older_rule(*id)));
