@@ -166,6 +166,32 @@ fn a_tolerated_overlap_does_not_end_the_search_for_a_margin() {
         let phrases = ["violated at 10 s", "stale-overwrite fails"];
         shows(&margin(file), 0, &phrases);
     }
-    let phrases = ["safe at 10 s", "belief-overlap, stale-overwrite"];
+    // The list of properties lacks `belief-overlap`, which does not hold.
+    let phrases = ["safe at 10 s", "token-order, stale-overwrite"];
     shows(&margin("fenced.toml"), 0, &phrases);
+}
+
+#[test]
+fn accepting_stale_overwrites_hides_no_overlap_from_margins_or_tried_faults() {
+    let accept = "accept = ['stale-overwrite']\n";
+    let fails_open = model("cli/models/fail-open");
+    let timed = fails_open.replace("pace   = \"any\"\n", "") + "[time]\nstep = '10ms'\n";
+    let never_refuses = in_format(9, FENCED)
+        .replace("pace = 'any'\n", "")
+        .replace("free:", "wait 5\nfree:");
+    for text in [
+        in_format(9, &fails_open),
+        in_format(9, &timed),
+        never_refuses,
+    ] {
+        let directory = directory_with(&[("m.toml", &format!("{accept}{text}"))]);
+        shows(&run_in(&directory, "check m.toml"), 1, &[FAILED]);
+        let margin = run_in(&directory, "margin m.toml pause");
+        shows(&margin, 0, &["violated from 0", "belief-overlap fails"]);
+    }
+    let without_loss = fails_open.replace("[network.lock.acquire]\nloss = \"any\"", "");
+    let directory = directory_with(&[("m.toml", &in_format(9, &without_loss))]);
+    let line = "check m.toml --accept stale-overwrite --try-faults";
+    let row = "1 lost request to lock breaks: belief-overlap";
+    shows(&run_in(&directory, line), 0, &[row]);
 }

@@ -233,3 +233,36 @@ fn sweep_and_margin_warn_about_the_missing_annotations_of_an_older_file() {
         assert_eq!(current["warnings"], serde_json::json!([]));
     }
 }
+
+#[test]
+fn the_margin_of_an_older_file_counts_progress_as_its_check_does() {
+    let model = include_str!("../../docs/examples/left-over.toml");
+    for format in ["", "format = 2\n", "format = 3\n", "format = 4\n"] {
+        let model = format!("{format}{model}");
+        assert_eq!(run(&model, "check --variant default").0, 1);
+        let report = json(&model, "margin pause --variant default --format json");
+        assert_eq!(report["summary"], "violated from 0; configured 0");
+    }
+}
+
+#[test]
+fn a_sweep_does_not_count_a_property_in_a_cell_where_it_does_not_apply() {
+    // With a budget of 1 the worker has no write, so its refused reads are no failing work.
+    let model = include_str!("models/never-saves.toml")
+        .replace("  write status blind", "  read status")
+        .replace("  read result", "  refuse if budget is 1\n  read result")
+        .replace("spare is running", "budget > 1 and spare is running");
+    let model = format!("accept = ['false-rejection']\n{model}");
+    assert_eq!(run(&model, "check --set budget=1").0, 0);
+    let sweep = json(&model, "sweep budget=1..9..8 --json -");
+    assert_eq!(sweep["cells"][0]["verdicts"]["work-done"], "violated");
+    assert_eq!(sweep["cells"][0]["kind"], "clean", "{sweep}");
+}
+
+#[test]
+fn a_sweep_warns_about_cells_whose_proofs_are_all_vacuous() {
+    let model =
+        include_str!("models/never-saves.toml").replace("write status blind", "read status");
+    let (_, text) = run(&model, "sweep budget=1..9..8 --property lost-update");
+    assert!(text.contains("in 1 cell, nothing was checked"), "{text}");
+}

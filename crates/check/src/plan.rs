@@ -363,8 +363,13 @@ pub impl CheckPlan {
     fn deciding_properties(&self) -> Vec<PropertyId> {
         let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
         let fails_with_another = |id| self.harmless_if(id).is_some_and(decides);
+        // Even if `stale-overwrite` is accepted, its search tells whether blind writes excuse two holders.
+        let overlap = Property::BeliefOverlap.into();
+        let judges_overlap = |id| {
+            id == Property::StaleOverwrite.into() && decides(overlap) && !self.requires(overlap)
+        };
         let all = self.properties.iter().copied();
-        all.filter(|id| decides(*id) && !fails_with_another(*id))
+        all.filter(|id| decides(*id) && !fails_with_another(*id) || judges_overlap(*id))
             .collect()
     }
 

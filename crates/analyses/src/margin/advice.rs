@@ -12,7 +12,7 @@ use super::faults::Fault;
 use super::inequality::{PAUSE_KEY, Reason};
 use super::remedy::{Attempt, Remedies};
 use super::tolerate::Tolerance;
-use super::verdict::{Probe, Verdict};
+use super::verdict::{Probe, Verdict, is_tolerated};
 use super::{Margin, first_failure};
 
 #[derive(Default)]
@@ -197,13 +197,12 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
     if let Some(check) = tolerance
         .checks()
         .find(|it| Verdict::of(it) == Verdict::Safe)
-        && !check
-            .rows()
-            .map(PropertyResult::name)
-            .eq(margin.properties())
     {
-        let names = Vec::from_iter(check.rows().map(PropertyResult::name)).join(", ");
-        lines.push(format!("--tolerate has checked: {names}."));
+        let counted = check.rows().filter(|row| !is_tolerated(row));
+        let names = Vec::from_iter(counted.map(PropertyResult::name));
+        if names != margin.properties() {
+            lines.push(format!("--tolerate has checked: {}.", names.join(", ")));
+        }
     }
     let forbidden = remedies.forbidden.iter();
     lines.extend(forbidden.map(|(setting, limit)| format!("{setting} would break {limit}.")));

@@ -156,10 +156,11 @@ impl<'a> Margin<'a> {
         let has_clock_fault = self.plan.faults(check).iter().any(Fault::is_of_clocks);
         let early_expiry = [Property::GrantOverlap, Property::DoubleGrant].map(PropertyId::from);
         let spares_data = |id| is_progress(id) || has_clock_fault && early_expiry.contains(&id);
-        let checked = self.all_checks().flat_map(|it| &it.plan().properties);
-        let checked = Vec::from_iter(checked.copied());
         let mut harms = Model::HARM.map(PropertyId::from).to_vec();
-        harms.retain(|it| checked.contains(it));
+        harms.retain(|id| {
+            let mut plans = self.all_checks().map(CheckResult::plan);
+            plans.any(|plan| plan.properties.contains(id) && plan.requires(*id))
+        });
         if harms.is_empty()
             || check
                 .rows()

@@ -39,7 +39,7 @@ use checks::Checks;
 use explain::Cause;
 use inequality::Reason;
 use tolerate::Tolerance;
-use verdict::{Probe, Verdict};
+use verdict::{Probe, Verdict, is_tolerated};
 
 pub use bisect::Range;
 pub use explain::MarginExt;
@@ -280,9 +280,12 @@ impl Margin<'_> {
             })
     }
 
+    /// The properties that the margin is about. A tolerated one is among them only if it fails at some value.
     fn properties(&self) -> Vec<&'static str> {
-        let rows = self.all_checks().flat_map(CheckResult::rows);
-        let names: IndexSet<_> = rows.map(PropertyResult::name).collect();
+        let rows = || self.all_checks().flat_map(CheckResult::rows);
+        let is_omitted = |id| rows().any(|row| row.id == id && is_tolerated(row));
+        let counted = rows().filter(|row| row.status.is_failure() || !is_omitted(row.id));
+        let names: IndexSet<_> = counted.map(PropertyResult::name).collect();
         names.into_iter().collect()
     }
 

@@ -1,7 +1,7 @@
 //! Validates the arguments of `margin` and plans the check for each value.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckPlan, Request, RequestError, is_progress};
+use fencepost_check::{CheckPlan, Request, RequestError};
 use fencepost_document::SpecError;
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
@@ -31,7 +31,7 @@ pub struct Plan<'a> {
 }
 
 impl<'a> Plan<'a> {
-    /// Without `by_name`, the model's required properties are checked; before format 4, except progress and goals.
+    /// Without `by_name`, the model's required properties are checked.
     ///
     /// # Errors
     /// If the configuration, the key or a property is invalid.
@@ -274,7 +274,7 @@ impl<'a> Plan<'a> {
         let plan = |ids: &[PropertyId]| self.plan(overrides, ids);
         let mut whole = plan(&[])?;
         if by_name.is_empty() {
-            whole.narrow_to(required_by_default(&whole));
+            whole.narrow_to(whole.deciding_properties());
             return Ok((!whole.properties.is_empty()).then_some(whole));
         }
         let mut ids = by_name.to_vec();
@@ -298,13 +298,4 @@ pub(super) fn with_setting(overrides: &[Override], setting: Override) -> Vec<Ove
     all.retain(|it| it.key() != setting.key());
     all.push(setting);
     all
-}
-
-fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {
-    let model = &plan.model;
-    let is_left_out = |id: PropertyId| {
-        model.format.predates_require() && (is_progress(id) || id.is_goal(&model.program))
-    };
-    let all = plan.deciding_properties().into_iter();
-    all.filter(|id| !is_left_out(*id)).collect()
 }

@@ -25,6 +25,11 @@ pub(super) enum Verdict {
     Invalid,
 }
 
+/// Whether a property is violated without failing its check, which has included it to judge two holders.
+pub(super) fn is_tolerated(row: &PropertyResult) -> bool {
+    row.verdict.counterexample().is_some() && !row.plan.requires(row.id) && !row.status.is_failure()
+}
+
 impl Probe {
     pub(super) fn of(check: &CheckResult) -> Probe {
         let mut statuses = check.rows().map(|row| row.status);
