@@ -1,7 +1,14 @@
 //! Defects that a pass must not hide, each beside correct designs that must stay silent.
 
+use fencepost::check::{Job, Run};
+use fencepost::margin;
+use fencepost::report::human::ReportOptions;
+use fencepost::search::{Fast, Limits};
+use fencepost::spec::ModelFile;
+
 use super::format_6::{in_format, model};
 use crate::process::{check_text, directory_with, run_in, shows};
+use crate::runs::invocation;
 
 fn named(name: &str) -> String {
     model(&format!("cli/models/{name}"))
@@ -482,6 +489,13 @@ fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
     ] {
         shows(&run_in(&directory, line), 0, &[phrase]);
     }
+    let file = ModelFile::parse("m.toml", &edited("own-rows", &unreached)).unwrap();
+    let plan = margin::Plan::new(&file, None, &[], "ttl", &[]).unwrap();
+    let range = plan.range(None, None, None).unwrap();
+    let run = |job: &Job| Run::of(job.clone(), &Fast::default(), &Limits::default());
+    let margin = plan.measure(range, |jobs| jobs.iter().map(run).collect());
+    let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()));
+    assert!(text.contains("At 8, belief-overlap fails"), "{text}");
 }
 
 #[test]

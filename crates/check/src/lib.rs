@@ -30,7 +30,7 @@ pub mod fix;
 mod named_properties;
 mod notice;
 mod older_files;
-mod omitted;
+pub mod omitted;
 mod options;
 mod order;
 mod passing;

@@ -9,7 +9,8 @@ use crate::search::Method;
 use crate::status::StatusExt;
 
 /// The plan to check instead, if a result has no failure but lacks a property on which `check` can fail.
-pub(crate) fn plan_after(plan: &CheckPlan, result: &CheckResult) -> Option<CheckPlan> {
+#[must_use]
+pub fn plan_after(plan: &CheckPlan, result: &CheckResult) -> Option<CheckPlan> {
     if result.error.is_some() || result.rows().any(|row| row.status.is_failure()) {
         return None;
     }

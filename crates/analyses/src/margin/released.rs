@@ -1,6 +1,7 @@
 //! The released way to measure a margin, from jobs and runs.
 
 use fencepost_check::released::{Job, JobExt, Run, check_of};
+use fencepost_check::{CheckPlan, omitted};
 
 use super::{Margin, Plan, Range};
 
@@ -14,11 +15,21 @@ impl<'a> Plan<'a> {
         range: Range,
         search: impl Fn(&[Job]) -> Result<Vec<Run>, E>,
     ) -> Result<Margin<'a>, E> {
-        self.bisect(range, |plan| {
-            let runs = search(&Job::all_of(&plan))?;
+        let run = |plan: &CheckPlan| {
+            let runs = search(&Job::all_of(plan))?;
             Ok(runs
                 .split_first()
                 .map(|(first, others)| check_of(first, others)))
+        };
+        self.bisect(range, |plan| {
+            let check = run(&plan)?;
+            match check
+                .as_ref()
+                .and_then(|check| omitted::plan_after(&plan, check))
+            {
+                Some(whole) => run(&whole),
+                None => Ok(check),
+            }
         })
     }
 }
