@@ -248,14 +248,20 @@ fn the_zone_engine_keeps_the_memory_limit() {
 #[ignore = "slow"]
 fn peak_memory_stays_near_the_limit() {
     let large = Large::new(Fencing::Reads);
-    for (threads, max) in [("1", 20), ("3", 30)] {
-        let limit = max.to_string();
+    for (threads, room) in [("1", 20), ("3", 30)] {
         let options = ["--property", "lost-update", "--no-reductions"];
         let check = ["check", large.name(), "--threads", threads];
+        // The program's own code can exceed a fixed limit, by an amount that depends on the build.
+        let (base, _printed) = peak(&[&check[..], &options, &["--max-memory", "1"]].concat());
+        let max = base + room;
+        let limit = max.to_string();
         let (peak, printed) = peak(&[&check[..], &options, &["--max-memory", &limit]].concat());
         let expected = format!("CUT OFF by the limit of {max} MiB of memory");
         assert!(printed.contains(&expected), "{printed}");
-        assert!(peak <= max + 32, "{threads} threads had {peak} MiB");
+        assert!(
+            peak <= max + 16,
+            "{threads} threads had {peak} of {max} MiB"
+        );
     }
 }
 
