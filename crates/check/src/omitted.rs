@@ -1,4 +1,6 @@
-//! `margin` and `sweep` omit properties from a check to save time. A pass must not rest on that.
+//! Plans a second check for `margin` and `sweep`, if the first has passed without a verdict on a property that can fail.
+//!
+//! To save time, they omit `belief-overlap` where the data seems to excuse it, and a timed margin stops at the first violation.
 
 use fencepost_loader::lacks_shared_data;
 use fencepost_semantics::property::Property;

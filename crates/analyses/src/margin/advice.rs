@@ -12,7 +12,7 @@ use super::faults::Fault;
 use super::inequality::{PAUSE_KEY, Reason};
 use super::remedy::{Attempt, Remedies};
 use super::tolerate::Tolerance;
-use super::verdict::{Probe, Verdict, is_tolerated};
+use super::verdict::{Probe, Verdict, is_optional_violation};
 use super::{Margin, first_failure};
 
 #[derive(Default)]
@@ -198,7 +198,7 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
         .checks()
         .find(|it| Verdict::of(it) == Verdict::Safe)
     {
-        let counted = check.rows().filter(|row| !is_tolerated(row));
+        let counted = check.rows().filter(|row| !is_optional_violation(row));
         let names = Vec::from_iter(counted.map(PropertyResult::name));
         if names != margin.properties() {
             lines.push(format!("--tolerate has checked: {}.", names.join(", ")));

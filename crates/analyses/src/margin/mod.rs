@@ -39,7 +39,7 @@ use checks::Checks;
 use explain::Cause;
 use inequality::Reason;
 use tolerate::Tolerance;
-use verdict::{Probe, Verdict, is_tolerated};
+use verdict::{Probe, Verdict, is_optional_violation};
 
 pub use bisect::Range;
 pub use explain::MarginExt;
@@ -283,7 +283,7 @@ impl Margin<'_> {
     /// The properties that the margin is about. A tolerated one is among them only if it fails at some value.
     fn properties(&self) -> Vec<&'static str> {
         let rows = || self.all_checks().flat_map(CheckResult::rows);
-        let is_omitted = |id| rows().any(|row| row.id == id && is_tolerated(row));
+        let is_omitted = |id| rows().any(|row| row.id == id && is_optional_violation(row));
         let counted = rows().filter(|row| row.status.is_failure() || !is_omitted(row.id));
         let names: IndexSet<_> = counted.map(PropertyResult::name).collect();
         names.into_iter().collect()

@@ -25,9 +25,9 @@ pub(super) enum Verdict {
     Invalid,
 }
 
-/// Whether a property is violated without failing its check, which has included it to judge two holders.
-pub(super) fn is_tolerated(row: &PropertyResult) -> bool {
-    row.verdict.counterexample().is_some() && !row.plan.requires(row.id) && !row.status.is_failure()
+/// Whether a violation is tolerated because the model does not require the property, and not by a waiver of an older file.
+pub(super) fn is_optional_violation(row: &PropertyResult) -> bool {
+    row.is_tolerated() && !row.plan.requires(row.id)
 }
 
 impl Probe {
