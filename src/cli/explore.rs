@@ -21,7 +21,7 @@ use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
 use super::invocation::{default_address, invocation};
-use super::model_args::{ModelArgs, one_model, warn_about_limits};
+use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit_report, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -188,7 +188,7 @@ impl Explore {
             self.search.reject_hosts("explore")?;
             let session = self.search.session(Instant::now(), Some(revision))?;
             self.search.check_plan(plan)?;
-            warn_about_limits(&plan.model);
+            print_problems(&plan.model);
             Ok(session)
         })
     }

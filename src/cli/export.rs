@@ -14,7 +14,7 @@ use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
-use super::model_args::{ModelArgs, one_model, warn_about_limits};
+use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
@@ -93,7 +93,7 @@ impl Export {
         if could_be_faster(&plan.model.program) {
             plan.model = without_lockstep(&plan.model);
         }
-        warn_about_limits(&plan.model);
+        print_problems(&plan.model);
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
         let selected = |query: &Query| PropertyId::selected_in(&query.model.program);
         let cannot_export = |id: PropertyId| {

@@ -67,6 +67,7 @@ impl Margin {
         let overrides = self.model_args.fixed_overrides(&file)?;
         let plan =
             Plan::new(&file, variant, &overrides, &self.key, &self.property).map_err(plan_error)?;
+        super::model_args::print_omissions(&plan.omissions);
         let range = plan
             .range(
                 self.from.as_deref(),

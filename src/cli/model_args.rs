@@ -149,9 +149,16 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 }
 
 /// For the commands whose output has no place for warnings.
-pub(super) fn warn_about_limits(model: &Model) {
+pub(super) fn print_problems(model: &Model) {
+    print_omissions(&model.omissions);
     for limit in broken_limits(model) {
         emit_stderr(&warning::line(&limit.warning));
+    }
+}
+
+pub(super) fn print_omissions(omissions: &[SpecError]) {
+    for omission in omissions {
+        emit_stderr(&omission.render(false));
     }
 }
 

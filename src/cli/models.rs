@@ -12,7 +12,7 @@ use fencepost_report::sanitise::Sanitised;
 use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
-use super::model_args::{ModelArgs, one_model, warn_about_limits};
+use super::model_args::{ModelArgs, one_model, print_problems};
 use super::output::{emit, emit_report, for_stdout, stdout_is_terminal};
 use super::{CliError, CliResult};
 
@@ -117,7 +117,7 @@ impl Models {
             return file.expanded(variant, &overrides).map_err(spec_errors);
         }
         let model = file.model(variant, &overrides).map_err(spec_errors)?;
-        warn_about_limits(&model);
+        print_problems(&model);
         let asked = Property::ALL
             .into_iter()
             .filter(|property| !property.is_about_loops() && model.not_asked(*property).is_none());

@@ -9,7 +9,7 @@ use fencepost_schedule::catalogue;
 use super::CliResult;
 use super::errors::{spec_error, spec_errors};
 use super::invocation::{invocation, report_options};
-use super::model_args::{OverrideArgs, warn_about_limits};
+use super::model_args::{OverrideArgs, print_problems};
 use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use crate::PropertyId;
@@ -52,7 +52,7 @@ impl Run {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
         let mut execution = file.run(&overrides).map_err(spec_errors)?;
-        warn_about_limits(&execution.model);
+        print_problems(&execution.model);
         for &id in &self.property {
             let error = |title: String| SpecError::new(title).in_file(&file.model.origin);
             execution.model.check_name(id, error).map_err(spec_error)?;
@@ -80,10 +80,12 @@ impl Run {
                 self.verbose,
             )
         };
-        let conclusion = if execution.passed() {
+        let conclusion = if !execution.passed() {
+            Conclusion::Fails
+        } else if execution.model.omissions.is_empty() {
             Conclusion::Holds
         } else {
-            Conclusion::Fails
+            Conclusion::Unknown
         };
         self.output.write(text, || {
             report::json(&file, &execution, conclusion.exit_code())

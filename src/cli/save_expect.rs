@@ -2,14 +2,14 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::expectations::{Change, Recording, Update, recorded_word};
+use fencepost_check::expectations::{Change, Recording, Update};
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Waiver};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
 use fencepost_report::block::Block;
-use fencepost_report::{InvocationExt, verdict, warning};
+use fencepost_report::{InvocationExt, omissions, verdict, warning};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
@@ -49,6 +49,10 @@ pub(super) fn save(
 ) -> Result<Conclusion, CliError> {
     if let Some(error) = checks.iter().find_map(CheckResult::model_error) {
         let message = error.render(false) + "\n\nNothing was saved.";
+        return Err(CliError::InvalidInput(message));
+    }
+    if let Some((_, omission)) = omissions::distinct(checks).first() {
+        let message = omission.render(false) + "\n\nNothing was saved.";
         return Err(CliError::InvalidInput(message));
     }
     if checks.iter().any(CheckResult::was_interrupted) {
@@ -98,8 +102,8 @@ fn not_saved(errors: Vec<SpecError>) -> CliError {
 
 fn described(origin: &str, update: &Update) -> String {
     let mut text = printable(origin) + "\n";
-    for addition in &update.additions {
-        let _ = writeln!(text, "  added {addition}");
+    if let Some(name) = update.new_variant {
+        let _ = writeln!(text, "  added the variant `{name}`");
     }
     let widths = update.changes.iter().map(|it| it.property.chars().count());
     let width = widths.fold(0, usize::max);
@@ -125,10 +129,7 @@ fn described(origin: &str, update: &Update) -> String {
 
 fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     let rows = || checks.iter().flat_map(CheckResult::rows);
-    let is_left = |it: &&PropertyResult| {
-        recorded_word(it).is_none()
-            && (it.status.conclusion() != Conclusion::Holds || it.is_warning())
-    };
+    let is_left = |row: &&PropertyResult| row.status == Status::Unknown;
     let empty = checks
         .iter()
         .filter_map(|it| Some((it.plan(), Conclusion::Fails, it.empty_check()?.to_owned())));
@@ -148,21 +149,14 @@ fn block(checks: &[CheckResult], changes: usize, files: usize) -> Block {
     if conclusion == Conclusion::Holds && changes > 0 {
         block.label = "SAVED";
     }
-    for (plan, conclusion, why) in left {
-        let why = why.trim_start_matches("warning: ");
-        let field = match conclusion {
-            Conclusion::Holds => &mut block.warnings,
-            _ => &mut block.cause,
-        };
-        field.push(format!(
+    for (plan, _, why) in left {
+        block.cause.push(format!(
             "Not recorded for {}: {why}.",
             plan.configuration_name()
         ));
     }
-    let is_new_violation = |it: &&PropertyResult| {
-        (it.status.is_failure() || it.waiver.is_some_and(Waiver::is_changed_meaning))
-            && matches!(it.verdict, Verdict::Violated(_))
-    };
+    let is_new_violation =
+        |it: &&PropertyResult| it.status.is_failure() && matches!(it.verdict, Verdict::Violated(_));
     let violation = checks
         .iter()
         .flat_map(CheckResult::rows_by_weight)

@@ -9,10 +9,10 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost_check::released::search::Engine;
 use fencepost_check::{Backend, CheckPlan, Session};
 use fencepost_document::{duration, read};
 use fencepost_explore::CheckRequest;
+use fencepost_search::Engine;
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
 use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
@@ -251,7 +251,7 @@ impl SearchArgs {
         match self.engine {
             EngineKind::Plain => Box::new(Reference),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
-            EngineKind::Fast => Box::new(fencepost_check::released::search::Fast {
+            EngineKind::Fast => Box::new(Fast {
                 threads,
                 reductions: self.reductions(),
             }),

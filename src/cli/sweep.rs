@@ -124,6 +124,7 @@ impl Sweep {
         let cells = self.search.cells(&stop)?;
         let targets = self.targets()?;
         let plan = self.plan(&cells.limits)?;
+        super::model_args::print_omissions(&plan.omissions);
         if plan.is_timed() {
             self.search.check_timed("the model")?;
         }
@@ -165,8 +166,7 @@ impl Sweep {
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.fixed_overrides(&file)?;
         let variant = self.model_args.variant.as_deref();
-        Plan::for_properties(&file, variant, &overrides, axes, &self.property, limits)
-            .map_err(plan_error)
+        Plan::new(&file, variant, &overrides, axes, &self.property, limits).map_err(plan_error)
     }
 
     /// Checks that the destinations are writable before any cell is computed.

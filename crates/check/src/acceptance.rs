@@ -47,7 +47,7 @@ fn search_again(
 ) -> Result<Option<PropertyResult>, SearchError> {
     let plan = CheckPlan {
         properties: vec![row.id],
-        method: Method::Local,
+        method: Method::Ordinary,
         any_clients: None,
         early_end: None,
         ..changed.metered(&check.plan.meter, Some(Purpose::Acceptance))

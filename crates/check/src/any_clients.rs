@@ -6,18 +6,15 @@
 use std::sync::Arc;
 
 use fencepost_search::meter::Purpose;
-use fencepost_search::{Limit, Undecided, Verdict, missing_background, views};
-use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckSet, PropertyId};
+use fencepost_search::{Limit, Undecided, Verdict, views};
+use fencepost_semantics::property::PropertyId;
 use indexmap::{IndexMap, IndexSet};
 
 use crate::clients::{AbstractionFailure, ClientFamily, ClientScope};
-use crate::evidence::Evidence;
 use crate::place::place;
 use crate::plan::CheckPlan;
 use crate::result::{Answer, AnyClients, CheckResult, CheckResultExt, PropertyResult};
 use crate::search::{Method, Query, QueryExt, SearchExt};
-use crate::status::Status;
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;
@@ -32,13 +29,7 @@ struct Open {
     is_vacuous: bool,
     /// `None` if the abstraction gave a proof.
     failure: Option<AbstractionFailure>,
-    /// Whether the failure is one that fails only format 5, and no search has met a model error.
-    passes_in_older_file: bool,
-    /// In an older file, the warning that stands in for a proof in some search. More clients can still refute the property.
-    warning: Option<Cutoff>,
     proved: Vec<usize>,
-    /// The numbers of clients with that warning.
-    warned: Vec<usize>,
     /// Whether searches with more clients are pointless.
     is_finished: bool,
     stopped: Option<(usize, String)>,
@@ -73,10 +64,9 @@ pub(super) fn extend<E>(
         }
     }
     // The proof of a goal is a failure, which stands whatever more clients reach.
-    let proofs = check.rows().filter(|it| {
-        it.verdict.is_proof() && !it.info().is_goal()
-            || it.status.passes() && missing_background(&it.verdict).is_some()
-    });
+    let proofs = check
+        .rows()
+        .filter(|row| row.verdict.is_proof() && !row.info().is_goal());
     let asked = proofs.filter(|it| plan.asked_by_name || is_covered(it.id));
     let asked: Vec<_> = asked.map(|it| it.id).collect();
     if asked.is_empty() {
@@ -90,10 +80,9 @@ pub(super) fn extend<E>(
         ..Query::new(plan.model.clone(), covered.collect()).metered(&plan.meter, None)
     };
     let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
-    // With a reused count the views prove nothing, and only decide whether an older file passes.
-    let needs_views = reused.is_none() || plan.model.format.predates_contenders();
+    // With a reused count the views prove nothing.
     if same.is_ok()
-        && needs_views
+        && reused.is_none()
         && !query.properties.is_empty()
         && let Ok(answer) = search(&query, None)?
     {
@@ -110,28 +99,20 @@ pub(super) fn extend<E>(
         }
     };
     let open = asked.into_iter().map(|id| {
-        let is_in = |set: CheckSet| id.built_in().is_some_and(|it| set.contains(it));
-        let mut of_views = all.views.missing_background.iter();
-        let of_views =
-            of_views.find_map(|&(it, cutoff)| (it.built_in() == id.built_in()).then_some(cutoff));
-        let own = missing_background(&check.properties[&id].verdict);
-        let (warned, proved) = [configured].into_iter().partition(|_| own.is_some());
+        let is_proved = id
+            .built_in()
+            .is_some_and(|property| all.views.proved.contains(property));
         let open = Open {
-            warning: own.or(of_views),
-            warned,
             is_vacuous: check.properties[&id].vacuity().is_some(),
             failure: match is_covered(id) {
-                true if (is_in(all.views.proved) || of_views.is_some()) && scaled.is_none() => None,
+                true if is_proved => None,
                 true => Some(failure.clone()),
                 false => Some(AbstractionFailure::Unsupported(
                     "this property".to_owned(),
                     None,
                 )),
             },
-            passes_in_older_file: !is_covered(id)
-                || is_in(all.views.proved_if_time_passes)
-                || of_views.is_some(),
-            proved,
+            proved: vec![configured],
             is_finished: false,
             stopped: None,
             bounds: all.views.bounds.iter().map(ToString::to_string).collect(),
@@ -144,9 +125,7 @@ pub(super) fn extend<E>(
     for count in (1..=MOST_CLIENTS.max(configured)).filter(|it| *it != configured && same.is_ok()) {
         search_with(count, check, family, &mut open, &mut all, search)?;
     }
-    let is_empty = check.empty_check().is_some();
-    for (id, mut open) in open {
-        open.passes_in_older_file &= !is_empty;
+    for (id, open) in open {
         check.properties[&id].plan = Arc::clone(&plan);
         conclude(&mut check.properties[&id], open, &mut all);
     }
@@ -212,7 +191,7 @@ fn search_with<E>(
     };
     let mut searches = Vec::new();
     for mut query in Query::all(&plan.model, &asked) {
-        (query.method, query.steps) = (Method::Local, plan.steps);
+        query.steps = plan.steps;
         query.hints.meter = plan.meter.part(Some(Purpose::Clients(count)));
         match search(&query, Some(most))? {
             Ok(answer) => {
@@ -225,7 +204,6 @@ fn search_with<E>(
                 let why = format!("the model has an error ({})", error.error.title());
                 for id in &query.properties {
                     open[id].stop(count, why.clone());
-                    open[id].passes_in_older_file = false;
                 }
             }
         }
@@ -241,10 +219,6 @@ fn search_with<E>(
                     check.properties[&id].search = row.search;
                 }
             }
-            Verdict::Unknown(Undecided::Cutoff(it)) if it.may_lack_background() => {
-                open[&id].warning.get_or_insert(*it);
-                open[&id].warned.push(count);
-            }
             Verdict::Unknown(why) => open[&id].stop(count, why.to_string()),
             Verdict::Violated(_) | Verdict::Reached(_) => {
                 open.shift_remove(&id);
@@ -259,29 +233,17 @@ fn search_with<E>(
 /// A proof for any number needs the abstraction's, and an ordinary one for each smaller number.
 fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
     open.bounds.extend(row.search.bounds());
-    if let Some(cutoff) = open.warning {
-        row.verdict = Verdict::Unknown(Undecided::Cutoff(cutoff));
-    } else if !open.bounds.is_empty() {
+    if !open.bounds.is_empty() {
         row.verdict = Verdict::ProvedWithin(open.bounds.iter().cloned().collect());
     }
     all.bounds.extend(open.bounds);
-    (row.status, row.waiver) = row.evidence().decide();
-    if open.failure.is_none()
-        && (1..all.views.from).all(|it| open.proved.contains(&it) || open.warned.contains(&it))
-    {
+    row.status = row.decide();
+    if open.failure.is_none() && (1..all.views.from).all(|count| open.proved.contains(&count)) {
         row.clients = Some(ClientScope::Any);
         return;
     }
     row.verdict = Verdict::Unknown(all.limit.map_or(Undecided::AnyClients, Undecided::Limit));
-    let has_older_proof = (row.status == Status::Good || open.warning.is_some())
-        && open.passes_in_older_file
-        && open.failure.is_some()
-        && all.limit != Some(Limit::Interrupted);
-    (row.status, row.waiver) = Evidence {
-        has_older_proof,
-        ..row.evidence()
-    }
-    .decide();
+    row.status = row.decide();
     open.proved.sort_unstable();
     row.clients = Some(ClientScope::Undecided {
         proved: open.proved,

@@ -246,15 +246,11 @@ impl Budget {
 
     /// Counts the states of a search, and makes it report the user's timeout instead of its allowance.
     fn charge(&mut self, mut answer: Answer) -> Answer {
-        if let Ok(Search {
-            found, findings, ..
-        }) = &mut answer
-        {
+        if let Ok(Search { found, .. }) = &mut answer {
             if let (Stop::Limit(Limit::Time(reported)), Some(timeout)) =
                 (&mut found.stop, self.limits.time)
             {
                 *reported = timeout;
-                *findings = super::released::findings::Findings::of(found);
             }
             if self.sums_states {
                 self.limits.spent.states += found.statistics.states;

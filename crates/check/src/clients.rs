@@ -18,8 +18,6 @@ pub(crate) struct ClientFamily {
     overrides: Vec<Override>,
     /// A parameter behind `copies` that changes with the number.
     parameter: Option<String>,
-    /// Applied to each member, in order.
-    rewrites: Vec<fn(&Model) -> Model>,
 }
 
 /// The numbers of clients that a verdict is about, in a check that asks for any number.
@@ -65,16 +63,7 @@ impl ClientFamily {
                 variant: variant.map(String::from),
                 overrides: others.cloned().collect(),
                 parameter: None,
-                rewrites: Vec::new(),
             })
-        })
-    }
-
-    /// The family of the rewritten members.
-    pub(super) fn rewritten(&self, rewrite: fn(&Model) -> Model) -> Arc<ClientFamily> {
-        Arc::new(ClientFamily {
-            rewrites: [&self.rewrites[..], &[rewrite]].concat(),
-            ..self.clone()
         })
     }
 
@@ -105,11 +94,7 @@ impl ClientFamily {
         let build = |key: &str, value: usize| {
             let overrides = [&self.overrides[..], &set(key, value)].concat();
             let model = self.file.model(self.variant.as_deref(), &overrides);
-            let mut model = model.map_err(fencepost_loader::first)?;
-            for rewrite in &self.rewrites {
-                model = rewrite(&model);
-            }
-            Ok((model, overrides))
+            Ok((model.map_err(fencepost_loader::first)?, overrides))
         };
         let Some(name) = &self.parameter else {
             return build(CLIENT_COUNT, count);

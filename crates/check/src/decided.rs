@@ -10,8 +10,11 @@ impl CheckResult {
     /// Every verdict other than *unknown*, as `expect` spells it.
     ///
     /// # Errors
-    /// If there is none, with the reasons.
+    /// If there is none, with the reasons, or if the model has an omission.
     pub fn decided(&self) -> Result<Vec<(PropertyId, String)>, String> {
+        if let Some(omission) = self.plan.model.omissions.first() {
+            return Err(omission.title().to_owned());
+        }
         let (mut verdicts, mut reasons) = (Vec::new(), Vec::new());
         for row in self.rows() {
             match &row.verdict {

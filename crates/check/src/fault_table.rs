@@ -35,7 +35,5 @@ pub struct FaultTrial {
     pub plan: Arc<CheckPlan>,
     /// Those that survive, break or are undecided, as the outcome says.
     pub properties: Vec<PropertyId>,
-    /// Whether a violation is only a warning in the format of the file.
-    pub is_waived: bool,
     pub states: usize,
 }

@@ -4,8 +4,7 @@
 //! 2. A [`Session`] runs each [`Query`] of the plans within a [`Budget`]. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property. `passing` gives each verdict its [`Status`].
-//! 4. `order` adds the further searches: a storage without the lock, any number of clients, older formats,
-//!    and omitted properties.
+//! 4. `order` adds the further searches: a storage without the lock, any number of clients, and omitted properties.
 //! 5. [`examine_acceptance`], [`ask_of_storage`], [`advise`], [`check_compared`] and [`try_faults()`] add to the result,
 //!    and change no verdict. `derived` runs their checks of changed models.
 
@@ -22,14 +21,12 @@ pub mod compare;
 mod compared;
 mod decided;
 mod derived;
-mod evidence;
 pub mod expectations;
 mod fault_table;
 pub mod faults;
 pub mod fix;
 mod named_properties;
 mod notice;
-mod older_files;
 pub mod omitted;
 mod options;
 mod order;
@@ -37,7 +34,6 @@ mod passing;
 mod place;
 mod plan;
 mod plan_error;
-pub mod released;
 mod request;
 mod result;
 mod runtime_error;
@@ -59,7 +55,6 @@ pub use compared::check_compared;
 pub use fault_table::{FaultOutcome, FaultRow};
 pub use fix::advise;
 pub use notice::Notice;
-pub use older_files::harmless::is_harmless;
 pub use options::{Mode, Options, Plans, WantedFixes};
 pub use place::place;
 pub use plan::CheckPlan;
@@ -69,7 +64,7 @@ pub use result::{Answer, CheckResult, PropertyResult, harm_first, is_harm};
 pub use runtime_error::{RuntimeError, describe_path};
 pub use search::{Query, Search, is_progress};
 pub use session::{Backend, SearchError, Session};
-pub use status::{Conclusion, Status, Waiver};
+pub use status::{Conclusion, Status};
 pub use storage::answer::{Cell, StorageAnswer, StorageRow, WithoutLock};
 pub use storage::table::{announce_storage_table, ask_of_storage, prove_rule_first};
 pub use try_faults::{can_try_faults, try_faults};

@@ -16,7 +16,7 @@ pub fn plan_after(plan: &CheckPlan, result: &CheckResult) -> Option<CheckPlan> {
     if result.error.is_some() || result.rows().any(|row| row.status.is_failure()) {
         return None;
     }
-    // The violation that ended the search has turned out to be tolerated or waived.
+    // The violation that ended the search has turned out to be tolerated.
     let has_ended_early = matches!(plan.method, Method::Refuting(_))
         && (plan.properties.iter()).any(|id| !result.properties.contains_key(id));
     let overlap = Property::BeliefOverlap.into();

@@ -3,17 +3,14 @@
 //! 1. The rule of a storage may be proved without the lock.
 //! 2. The driver answers the plan's other queries.
 //! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
-//! 4. What fails in an older file is checked again by the rules of its format.
-//! 5. A pass that lacks a deciding property is checked again with it.
+//! 4. A pass that lacks a deciding property is checked again with it.
 
 use std::sync::Arc;
 
 use fencepost_search::Limits;
-use fencepost_search::meter::Purpose;
 
 use crate::budget::Budget;
-use crate::older_files::{changed_rules, harmless, lockstep};
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
 use crate::search::Query;
 use crate::storage::alone;
@@ -37,17 +34,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
             (rest, without_lock) = (vec![others], Some(proof));
         }
     }
-    let mut results = or_in_lockstep(budget, &rest, round)?;
-    for (plan, result) in rest.iter().zip(&mut results) {
-        changed_rules::waive(plan, result, |older| {
-            let plans = [Arc::new(
-                older.metered(&plan.meter, Some(Purpose::OlderRules)),
-            )];
-            let again = |budget: &mut Budget| or_in_lockstep(budget, &plans, round);
-            Ok(budget.with_further(&plans, spent_before, again)?.remove(0))
-        })?;
-        harmless::turn_into_notes(result);
-    }
+    let mut results = round(budget, &rest)?;
     if let Some(proof) = without_lock {
         alone::merge(&plans[0], &mut results[0], &proof);
     }
@@ -56,37 +43,6 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
             let plans = [Arc::new(whole)];
             let again = |budget: &mut Budget| check(budget, &plans, round);
             *result = budget.with_further(&plans, spent_before, again)?.remove(0);
-        }
-    }
-    Ok(results)
-}
-
-/// An older file can pass by its proofs in lockstep.
-fn or_in_lockstep<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
-    let spent = budget.spent_states();
-    let older = plans.iter().filter(|plan| plan.may_pass_in_lockstep());
-    budget.release(older.clone().map(|_| 1).sum());
-    // A timeout could leave no time for them afterwards.
-    let early = older.filter(|_| budget.limits_time());
-    let early = Vec::from_iter(early.map(|plan| lockstep::plan(plan, plan.properties.clone())));
-    let mut early = budget
-        .with_further(&early, spent, |budget| round(budget, &early))?
-        .into_iter();
-    let mut results = round(budget, plans)?;
-    for (plan, result) in plans.iter().zip(&mut results) {
-        if plan.may_pass_in_lockstep() {
-            let mut slower = early.next();
-            if slower.is_none()
-                && let Some(again) = lockstep::plan_after(plan, result)
-            {
-                let again = [again];
-                slower = budget
-                    .with_further(&again, spent, |budget| round(budget, &again))?
-                    .pop();
-            }
-            slower
-                .into_iter()
-                .for_each(|slower| lockstep::merge(plan, result, slower));
         }
     }
     Ok(results)
@@ -110,7 +66,6 @@ fn with_any_clients<E>(
     Ok(results)
 }
 
-/// The released entry points.
 impl Budget {
     /// Checks each plan. `search` answers one query.
     ///

@@ -1,140 +1,72 @@
 //! Decides whether a check passes.
 //!
-//! 1. Each verdict gets a strict [`Status`], from what the model requires or its variant expects.
-//! 2. A [`Waiver`] may turn a failure into a note.
-//! 3. The worst status is the [`Conclusion`], unless nothing was checked or a warning is denied.
+//! 1. Each verdict gets a [`Status`], from what its variant expects, or else from what the model requires.
+//! 2. The worst status is the [`Conclusion`], unless the model has an omission, nothing was checked or a warning is denied.
 
 use fencepost_loader::{
     Expected, ExpectedVerdict, Model, lacks_shared_data, shows_harm_of_overlap,
 };
-use fencepost_search::{Verdict, missing_background};
-use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::Unfenced;
-use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::evidence::Evidence;
-use crate::older_files::waivers;
 use crate::plan::CheckPlanExt;
-use crate::plan::{CheckPlan, Criterion};
 use crate::result::CheckResultExt;
 use crate::result::{CheckResult, PropertyResult};
 use crate::search::SearchExt;
 use crate::status::StatusExt;
-use crate::status::{Conclusion, Status, Waiver};
+use crate::status::{Conclusion, Status};
 use crate::warnings::Warnings;
 
-impl CheckPlan {
-    /// Whether the property is `leaked-lock`, and neither the file nor the command asks for it.
-    pub(super) fn is_optional_leak(&self, id: PropertyId) -> bool {
-        id.is_leak(&self.model.program)
-            && self.model.is_note(id)
-            && !self.asked_by_name
-            && self.expectation(id).is_none()
-    }
-
-    /// The status before any [`Waiver`].
-    pub(super) fn strict_status(&self, id: PropertyId, verdict: &Verdict) -> Status {
-        let is_goal = id.is_goal(&self.model.program);
-        let expects_unknown = self.checks_expectations() && self.expected_unknown.contains(&id);
-        if let Verdict::Unknown(why) = verdict {
-            return match expects_unknown && !why.is_limit() {
-                true => Status::Good,
-                false => Status::Unknown,
-            };
-        }
-        let decides = match (&self.criterion, self.expectation(id)) {
-            (_, Some(expected)) if meets(verdict, expected) => return Status::Good,
-            (_, Some(expected)) => return Status::Unexpected(expected),
-            _ if expects_unknown => return Status::NoExpectation,
-            _ if self.is_optional_leak(id) => self.model.listed_requirements().is_empty(),
-            (Criterion::Deciding(deciding), _) => deciding.contains(&id),
-            // These need no expectation, so without one they must hold.
-            _ if id == PropertyId::Starvation || id.is_leak(&self.model.program) => true,
-            _ => return Status::NoExpectation,
-        };
-        let violated = match decides {
-            true => Status::Violated,
-            false if self.model.is_note(id) => Status::Note,
-            false => Status::Finding,
-        };
-        match verdict {
-            Verdict::Proved | Verdict::ProvedWithin(_) if is_goal => violated,
-            Verdict::Reached(_) if is_goal => Status::Good,
-            Verdict::Proved | Verdict::ProvedWithin(_) => Status::Good,
-            Verdict::Reached(_) => Status::Note,
-            Verdict::Violated(_) => violated,
-            Verdict::Unknown(_) => Status::Unknown,
-        }
-    }
-}
-
-fn meets(verdict: &Verdict, expected: Expected) -> bool {
-    matches!(
-        (verdict, expected.verdict),
-        (Verdict::Proved, ExpectedVerdict::Proved)
-            | (
-                Verdict::ProvedWithin(_),
-                ExpectedVerdict::ProvedWithinBounds
-            )
-            | (Verdict::Violated(_), ExpectedVerdict::Violated)
-            | (Verdict::Reached(_), ExpectedVerdict::Reached)
-    )
-}
-
-impl<'a> Evidence<'a> {
-    /// The verdict to report. A counterexample may show only a missing annotation, so it does not fail the check if a
-    /// limit has stopped the search that would tell.
-    pub(super) fn reported(&self) -> &'a Verdict {
-        match self.assumed {
-            Some(stopped @ Verdict::Unknown(why))
-                if why.is_limit() && self.decide().0.is_failure() =>
-            {
-                stopped
-            }
-            _ => self.verdict,
-        }
-    }
-
-    /// The status, and the waiver that it rests on.
-    pub(super) fn decide(&self) -> (Status, Option<Waiver>) {
-        let strict = self.strict();
-        if strict.passes() {
-            return (strict, None);
-        }
-        let has_unclear_work = missing_background(self.verdict) == Some(Cutoff::UnclearWork)
-            && self.may_lack_background();
-        let waiver = has_unclear_work
-            .then_some(Waiver::UnclearWork)
-            .or_else(|| {
-                self.plan
-                    .predates_format_8()
-                    .then(|| waivers::waiver(self))?
-            })
-            .or_else(|| self.is_undecided_note().then_some(Waiver::UndecidedNote));
-        match waiver {
-            Some(_) => (Status::Note, waiver),
-            None if strict == Status::Unknown
-                && self
-                    .as_assumed()
-                    .is_some_and(|it| it.decide().0.is_failure()) =>
-            {
-                (Status::Violated, None)
-            }
-            None => (strict, None),
-        }
-    }
-
-    pub(crate) fn strict(&self) -> Status {
+impl PropertyResult {
+    /// The status of its verdict.
+    pub(super) fn decide(&self) -> Status {
         match self.unfenced() {
             Some(_) => Status::Violated,
-            None => self.plan.strict_status(self.id, self.verdict),
+            None => self.status_of_verdict(),
         }
+    }
+
+    /// The status if the checks of the data excuse what they seem to.
+    fn status_of_verdict(&self) -> Status {
+        let (plan, id) = (&self.plan, self.id);
+        match (plan.expectation(id), &self.verdict) {
+            (_, Verdict::Unknown(why)) if why.is_limit() => Status::Unknown,
+            (Some(expected), verdict) if meets(verdict, expected) => Status::Good,
+            (None, Verdict::Unknown(_)) if plan.model.is_note(id) && !plan.asked_by_name => {
+                Status::Note
+            }
+            (_, Verdict::Unknown(_)) => Status::Unknown,
+            (Some(expected), _) => Status::Unexpected(expected),
+            (None, Verdict::Reached(_)) if !self.info().is_goal() => Status::Note,
+            (None, _) if !self.is_refuted() => Status::Good,
+            (None, _) if plan.deciding.contains(&id) => Status::Violated,
+            (None, _) if plan.model.is_note(id) => Status::Note,
+            (None, _) => Status::Finding,
+        }
+    }
+
+    /// Whether it is a violation or an unreachable goal.
+    fn is_refuted(&self) -> bool {
+        if self.info().is_goal() {
+            self.verdict.is_proof()
+        } else {
+            matches!(self.verdict, Verdict::Violated(_))
+        }
+    }
+
+    /// Whether it is a violation or an unreachable goal, and more than a note. A variant may still expect it.
+    pub fn is_defect(&self) -> bool {
+        self.is_refuted()
+            && (self.status == Status::Violated
+                || !self.plan.model.is_note(self.id) && !self.plan.accepts(self.id)
+                || self.unexcused_overlap().is_some())
     }
 
     /// For two holders that the model tolerates because its data is checked, why that check is no evidence.
-    pub(super) fn unfenced(&self) -> Option<Unfenced> {
-        let is_note = self.plan.strict_status(self.id, self.verdict) == Status::Note;
-        is_note.then(|| self.unexcused_overlap())?
+    pub fn unfenced(&self) -> Option<Unfenced> {
+        let is_tolerated = self.is_refuted() && self.status_of_verdict() == Status::Note;
+        is_tolerated.then(|| self.unexcused_overlap())?
     }
 
     /// Likewise, even if a variant expects the two holders.
@@ -158,37 +90,20 @@ impl<'a> Evidence<'a> {
         (why == Unfenced::WithoutGrant || !others.any(|harm| shows_harm_of_overlap(model, harm)))
             .then_some(why)
     }
+}
 
-    pub(crate) fn is_violated(&self) -> bool {
-        matches!(self.verdict, Verdict::Violated(_))
-    }
-
-    pub(crate) fn as_assumed(&self) -> Option<Evidence<'a>> {
-        Some(Evidence {
-            verdict: self.assumed?,
-            assumed: None,
-            ..*self
-        })
-    }
-
-    /// A correct watchdog cannot be told from a job by the annotations that format 5 requires.
-    pub(crate) fn may_lack_background(&self) -> bool {
-        let expected = self.plan.expectation(self.id);
-        missing_background(self.verdict).is_some()
-            && expected.is_none_or(|expected| expected.verdict != ExpectedVerdict::Violated)
-    }
-
-    /// Before format 4, every property but `leaked-lock` needs a verdict.
-    pub(crate) fn is_undecided_note(&self) -> bool {
-        let (plan, Verdict::Unknown(why)) = (self.plan, self.verdict) else {
-            return false;
-        };
-        let needs_verdict = plan.checks_expectations()
-            || plan.asked_by_name
-            || plan.model.format.predates_require();
-        plan.is_optional_leak(self.id)
-            || plan.model.is_note(self.id) && !needs_verdict && !why.is_limit()
-    }
+fn meets(verdict: &Verdict, expected: Expected) -> bool {
+    matches!(
+        (verdict, expected.verdict),
+        (Verdict::Proved, ExpectedVerdict::Proved)
+            | (
+                Verdict::ProvedWithin(_),
+                ExpectedVerdict::ProvedWithinBounds
+            )
+            | (Verdict::Violated(_), ExpectedVerdict::Violated)
+            | (Verdict::Reached(_), ExpectedVerdict::Reached)
+            | (Verdict::Unknown(_), ExpectedVerdict::Unknown)
+    )
 }
 
 impl CheckResult {
@@ -208,10 +123,13 @@ impl CheckResult {
         if self.empty_check().is_some() {
             return Conclusion::Fails;
         }
+        let best = match self.plan.model.omissions[..] {
+            [] => Conclusion::Holds,
+            _ => Conclusion::Unknown,
+        };
         self.rows()
             .map(|row| row.status.conclusion())
-            .max()
-            .unwrap_or(Conclusion::Holds)
+            .fold(best, Ord::max)
     }
 
     /// The error message if nothing was checked, which is a failure: no property applies to the model, or
@@ -219,7 +137,7 @@ impl CheckResult {
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
         let is_empty =
-            |row: &PropertyResult| row.checks_nothing() && !self.plan.expected.contains(&row.id);
+            |row: &PropertyResult| row.vacuity().is_some() && !self.plan.expected.contains(&row.id);
         if self.error.is_some() {
             None
         } else if self.properties.is_empty() && self.plan.model.program.clients.is_empty() {
@@ -239,27 +157,5 @@ impl CheckResult {
         } else {
             None
         }
-    }
-}
-
-impl PropertyResult {
-    /// Whether it is a violation or an unreachable goal, and more than a note. A variant may still expect it.
-    pub fn is_defect(&self) -> bool {
-        let is_violated = match self.info().is_goal() {
-            true => self.verdict.is_proof(),
-            false => matches!(self.verdict, Verdict::Violated(_)),
-        };
-        is_violated
-            && (self.status == Status::Violated
-                || !self.plan.model.is_note(self.id) && !self.plan.accepts(self.id)
-                || self.evidence().unexcused_overlap().is_some())
-    }
-
-    /// Whether it is a vacuous proof. An older file keeps its exit code if it reaches the code that the property is about.
-    fn checks_nothing(&self) -> bool {
-        let is_unreached = |it| self.search.found.unreached_trigger(it).is_some();
-        self.vacuity().is_some()
-            && (!self.plan.model.format.predates_annotations()
-                || self.id.built_in().is_none_or(is_unreached))
     }
 }

@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use fencepost_language::pace::could_be_faster;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
-    Described, Expected, ExpectedVerdict, IgnoredOption, Model, ModelFile, PartialOption, Settings,
-    SingleFault, VariantKind, accepted_by, described, storage_faults, storage_of,
+    Described, Expected, IgnoredOption, Model, ModelFile, PartialOption, Settings, SingleFault,
+    VariantKind, accepted_by, described, storage_faults, storage_of,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -51,11 +50,13 @@ pub struct CheckPlan {
     pub properties: Vec<PropertyId>,
     /// Whether the properties were selected by name.
     pub asked_by_name: bool,
-    pub(crate) criterion: Criterion,
-    /// The properties for which the variant expects a verdict; empty if anything is overridden.
+    /// Present if the check compares the verdicts with those that the variant expects.
+    pub(crate) expectations: Option<BTreeMap<PropertyId, Expected>>,
+    /// Without an expectation, a violation of these fails the check: the properties selected by name, otherwise those that
+    /// the model requires.
+    pub(crate) deciding: BTreeSet<PropertyId>,
+    /// The properties for which the variant expects a verdict other than *unknown*; empty if anything is overridden.
     pub(crate) expected: BTreeSet<PropertyId>,
-    /// Likewise, those that it expects to be unknown.
-    pub(crate) expected_unknown: BTreeSet<PropertyId>,
     /// Likewise, those whose proof it expects to be vacuous.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
@@ -88,15 +89,6 @@ pub(crate) struct EarlyEnd {
     pub(crate) states: usize,
 }
 
-/// The condition under which a check passes.
-#[derive(Clone, Debug)]
-pub(crate) enum Criterion {
-    /// Every verdict matches the model file's expectation.
-    Expectations(BTreeMap<PropertyId, Expected>),
-    /// None of these is violated: the properties selected by name, otherwise those that the model requires.
-    Deciding(BTreeSet<PropertyId>),
-}
-
 impl CheckPlan {
     /// The searches that the check takes. There is at least one.
     #[must_use]
@@ -106,7 +98,7 @@ impl CheckPlan {
             query.hints.meter = self.meter.part(None);
             (query.steps, query.hints.demand) = (self.steps, self.demand(query));
             let is_built_in = query.model.program.properties.selected.is_none();
-            if is_built_in || matches!(self.method, Method::Local) {
+            if is_built_in {
                 query.method = self.method.clone();
             }
         }
@@ -131,15 +123,10 @@ impl CheckPlan {
         }
     }
 
-    /// Lets the check end soon after it has failed. An older file may still be forgiven.
+    /// Lets the check end soon after it has failed.
     pub(crate) fn end_after_failure(&mut self) {
         let mut decisive = self.properties.clone();
-        decisive.retain(|id| {
-            self.requires(*id)
-                && !id.is_goal(&self.model.program)
-                && self.harmless_if(*id).is_none()
-                && !(*id == Property::WorkDone.into() && self.may_pool_values())
-        });
+        decisive.retain(|id| self.requires(*id) && !id.is_goal(&self.model.program));
         let mut states = AFTER_FAILURE;
         // That report shows no other property.
         if storage_of(&self.model).is_some() && !self.checks_expectations() && !self.asked_by_name {
@@ -150,46 +137,11 @@ impl CheckPlan {
                 states = 2 * AFTER_FAILURE;
             }
         }
-        self.early_end = (!self.asked_by_name && !self.predates_format_8())
-            .then_some(EarlyEnd { decisive, states });
-    }
-
-    /// Whether faster steps can change a verdict, but need not fail a file of this format.
-    pub(super) fn may_pass_in_lockstep(&self) -> bool {
-        self.predates_format_8()
-            && self.steps == Steps::Faster
-            && could_be_faster(&self.model.program)
-    }
-
-    /// Whether `work-done` may fail only by a rule that is newer than the file.
-    pub(super) fn may_pool_values(&self) -> bool {
-        self.model.format.number < 9 && self.model.program.data.len() > 1
-    }
-
-    pub(super) fn predates_format_8(&self) -> bool {
-        self.model.format.number < 8
-    }
-
-    /// A further check of these properties, in a model that is derived from this one.
-    pub(super) fn rewritten(
-        &self,
-        rewrite: fn(&Model) -> Model,
-        properties: Vec<PropertyId>,
-    ) -> CheckPlan {
-        CheckPlan {
-            model: rewrite(&self.model),
-            any_clients: self
-                .any_clients
-                .as_ref()
-                .map(|family| family.rewritten(rewrite)),
-            method: Method::Local,
-            properties,
-            ..self.clone()
-        }
+        self.early_end = (!self.asked_by_name).then_some(EarlyEnd { decisive, states });
     }
 
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
-    /// clients counts as one more, and so does lockstep in an older file.
+    /// clients counts as one more.
     pub(super) fn search_count(&self) -> usize {
         let others = self
             .properties
@@ -199,13 +151,12 @@ impl CheckPlan {
         others
             + usize::from(others == 0 || others < self.properties.len())
             + usize::from(self.any_clients.is_some())
-            + usize::from(self.may_pass_in_lockstep())
     }
 
     /// Tolerates violations of these properties, unless expectations are checked.
     pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
-        if let Criterion::Deciding(deciding) = &mut self.criterion {
-            deciding.retain(|id| !accepted.contains(id));
+        if self.expectations.is_none() {
+            self.deciding.retain(|id| !accepted.contains(id));
             self.accepted.extend(accepted);
         }
     }
@@ -215,18 +166,6 @@ impl CheckPlan {
         id == Property::BeliefOverlap.into()
             && !self.accepts(id)
             && self.model.listed_requirements().is_empty()
-            && !self.model.format.predates_contenders()
-    }
-
-    /// Whether the check needs a proof of a property that a variant need not mention.
-    pub(super) fn must_hold(&self, id: PropertyId) -> bool {
-        match self.expectation(id) {
-            Some(expected) => expected.verdict != ExpectedVerdict::Violated,
-            None if self.checks_expectations() => {
-                self.model.requires(id) && !self.expected_unknown.contains(&id)
-            }
-            None => self.requires(id),
-        }
     }
 
     /// The same check with this many clients.
@@ -303,10 +242,6 @@ pub impl CheckPlan {
         &self.expected
     }
 
-    fn expected_unknown(&self) -> &BTreeSet<PropertyId> {
-        &self.expected_unknown
-    }
-
     fn variant_summary(&self) -> Option<&str> {
         self.variant_summary.as_deref()
     }
@@ -353,23 +288,21 @@ pub impl CheckPlan {
         self.properties.retain(|id| !ids.contains(id));
         self.properties.extend(ids);
         self.asked_by_name |= !ids.is_empty();
-        if let Criterion::Deciding(deciding) = &mut self.criterion {
-            deciding.extend(ids);
-        }
+        self.deciding.extend(ids);
         self
     }
 
     /// The properties that are enough to tell whether the check fails.
     fn deciding_properties(&self) -> Vec<PropertyId> {
         let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
-        let fails_with_another = |id| self.harmless_if(id).is_some_and(decides);
+
         // Even if `stale-overwrite` is accepted, its search tells whether blind writes excuse two holders.
         let overlap = Property::BeliefOverlap.into();
         let judges_overlap = |id| {
             id == Property::StaleOverwrite.into() && decides(overlap) && !self.requires(overlap)
         };
         let all = self.properties.iter().copied();
-        all.filter(|id| decides(*id) && !fails_with_another(*id) || judges_overlap(*id))
+        all.filter(|id| decides(*id) || judges_overlap(*id))
             .collect()
     }
 
@@ -382,20 +315,12 @@ pub impl CheckPlan {
     }
 
     fn checks_expectations(&self) -> bool {
-        matches!(self.criterion, Criterion::Expectations(_))
+        self.expectations.is_some()
     }
 
-    /// Whether expectations are checked, and the variant has none.
-    fn lacks_expect(&self) -> bool {
-        self.checks_expectations() && self.expected.is_empty() && self.expected_unknown.is_empty()
-    }
-
-    /// Whether the check fails if the property is violated.
+    /// Whether the check is of one configuration, and fails if the property is violated.
     fn requires(&self, id: PropertyId) -> bool {
-        match &self.criterion {
-            Criterion::Deciding(deciding) => deciding.contains(&id),
-            Criterion::Expectations(_) => false,
-        }
+        !self.checks_expectations() && self.deciding.contains(&id)
     }
 
     /// The properties, if they were selected by name.
@@ -409,10 +334,7 @@ pub impl CheckPlan {
 
     /// The verdict that a property must have, if expectations are checked and there is one.
     fn expectation(&self, id: PropertyId) -> Option<Expected> {
-        match &self.criterion {
-            Criterion::Expectations(expected) => expected.get(&id).copied(),
-            Criterion::Deciding(_) => None,
-        }
+        self.expectations.as_ref()?.get(&id).copied()
     }
 
     /// "redlock, variant forgetful-restart, ttl=4".

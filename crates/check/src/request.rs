@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use fencepost_document::SpecError;
 use fencepost_document::collections::IntoTree;
 use fencepost_language::settings::Override;
-use fencepost_loader::{Expectation, Model, ModelFile, Settings, Variant};
+use fencepost_loader::{Expectation, ExpectedVerdict, Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::clients::ClientFamily;
-use crate::plan::{CheckPlan, Criterion};
+use crate::plan::CheckPlan;
 use crate::plan_error::RequestError;
 use crate::search::Method;
 
@@ -62,10 +62,10 @@ impl<'a> Request<'a> {
         let mut plans = Vec::new();
         for (variant, model) in variants.zip(&models) {
             let expectations = variant.expectations.iter();
-            let expectations = expectations.filter_map(|(id, it)| Some((*id, it.expected?)));
+            let expectations = expectations.map(|(id, expectation)| (*id, expectation.expected));
             plans.push(self.with_any_clients(CheckPlan {
                 settings: self.file.settings(Some(&variant.name), &[])?,
-                criterion: Criterion::Expectations(expectations.collect()),
+                expectations: Some(expectations.collect()),
                 ..self.plan_for(Some(variant), model.clone())
             }));
         }
@@ -188,9 +188,12 @@ impl<'a> Request<'a> {
             column,
             overrides: self.overrides.to_vec(),
             settings: Settings::default(),
-            criterion: Criterion::Deciding(properties.iter().copied().filter(decides).collect()),
-            expected: expecting(|it| it.expected.is_some()),
-            expected_unknown: expecting(|it| it.expected.is_none()),
+            expectations: None,
+            deciding: properties.iter().copied().filter(decides).collect(),
+            expected: expecting(|expectation| {
+                expectation.expected.verdict != ExpectedVerdict::Unknown
+            }),
+
             expected_vacuous: expecting(|it| it.is_vacuous),
             accepted: Vec::new(),
             denies_warnings: false,

@@ -7,19 +7,17 @@ use fencepost_language::pace::has_fast_steps;
 use fencepost_loader::{ExpectedVerdict, Model, vacuous_word};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Steps, Undecided, Verdict};
-use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
 use crate::advice::{Advice, BlindWrite};
 use crate::clients::ClientScope;
-use crate::evidence::Evidence;
 use crate::fault_table::FaultTable;
 use crate::plan::CheckPlan;
 use crate::runtime_error::RuntimeError;
 use crate::search::{Query, Search, SearchExt};
-use crate::status::{Conclusion, Status, StatusExt, Waiver};
+use crate::status::{Conclusion, Status, StatusExt};
 use crate::storage::answer::{StorageAnswer, WithoutLock};
 use crate::verdict_words;
 
@@ -37,8 +35,6 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub(crate) any_clients: Option<AnyClients>,
-    /// A model error that only warns, because the format of the file promised lockstep.
-    pub(crate) error_with_fast_steps: Option<RuntimeError>,
     /// An accepted `false-rejection` that needs no rival and no fault. Its plan may have fewer clients.
     pub(crate) lone_refusal: Option<Box<PropertyResult>>,
     pub(crate) blind_writes: Vec<BlindWrite>,
@@ -77,8 +73,6 @@ pub struct PropertyResult {
     pub search: Arc<Search>,
     /// Present if the plan asks for any number of clients.
     pub clients: Option<ClientScope>,
-    /// Why it passes, if its strict status does not.
-    pub waiver: Option<Waiver>,
 }
 
 /// Whether a violation damages data or repeats an effect.
@@ -106,7 +100,7 @@ impl CheckResult {
             searches,
             error: None,
             any_clients: None,
-            error_with_fast_steps: None,
+
             lone_refusal: None,
             blind_writes: Vec::new(),
             advice: Advice::default(),
@@ -144,12 +138,6 @@ impl CheckResult {
         }
     }
 
-    /// Takes the result of a derived plan, and keeps the list of all searches.
-    pub(super) fn replace_by(&mut self, mut other: CheckResult) {
-        Arc::make_mut(&mut other.plan).meter = self.plan.meter.clone();
-        *self = other;
-    }
-
     /// Adds the results for other properties of the same configuration.
     pub(super) fn extend(&mut self, other: CheckResult) {
         self.searches.extend(other.searches);
@@ -184,10 +172,7 @@ impl CheckResult {
     /// The limits that stopped searches.
     fn limits(&self) -> impl Iterator<Item = Limit> {
         let own = self.searches.iter().map(|it| it.found.limit());
-        let undecided = self.rows().filter(|it| it.status == Status::Unknown);
-        let assumed = undecided.map(|it| it.search.assumed.as_ref()?.found.limit());
-        own.chain(assumed)
-            .chain(self.any_clients.iter().map(|it| it.limit))
+        own.chain(self.any_clients.iter().map(|it| it.limit))
             .flatten()
     }
 }
@@ -228,10 +213,6 @@ pub impl CheckResult {
 
     fn searches(&self) -> &[Arc<Search>] {
         &self.searches
-    }
-
-    fn error_with_fast_steps(&self) -> Option<&RuntimeError> {
-        self.error_with_fast_steps.as_ref()
     }
 
     fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
@@ -287,7 +268,7 @@ impl PropertyResult {
             id,
             verdict: search.verdict(id),
             status: Status::Unknown,
-            waiver: None,
+
             plan: Arc::clone(plan),
             search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
             clients: None,
@@ -295,42 +276,8 @@ impl PropertyResult {
         if row.needs_fast_steps() {
             Arc::make_mut(&mut row.plan).model.program = Steps::Faster.of(&plan.model.program);
         }
-        let assumed = search.assumed_verdict(id);
-        let mut evidence = Evidence {
-            assumed: assumed.as_ref(),
-            ..row.evidence()
-        };
-        evidence.verdict = evidence.reported();
-        ((row.status, row.waiver), row.verdict) = (evidence.decide(), evidence.verdict.clone());
-        match &search.with_kept_locals {
-            // A goal or an expected violation may need the locals of an ended thread.
-            Some(kept) if row.verdict.is_proof() && !row.status.passes() => {
-                PropertyResult::new(plan, kept, id)
-            }
-            _ => row,
-        }
-    }
-
-    /// The result if a search that it needs ends in a model error.
-    pub(super) fn after_model_error(&self) -> PropertyResult {
-        PropertyResult {
-            verdict: Verdict::Unknown(Undecided::NotSearched),
-            status: Status::Unknown,
-            waiver: None,
-            clients: None,
-            ..self.clone()
-        }
-    }
-
-    pub(super) fn evidence(&self) -> Evidence<'_> {
-        Evidence {
-            plan: &self.plan,
-            search: &self.search,
-            id: self.id,
-            verdict: &self.verdict,
-            assumed: None,
-            has_older_proof: false,
-        }
+        row.status = row.decide();
+        row
     }
 
     pub fn info(&self) -> PropertyInfo<'_> {
@@ -405,16 +352,6 @@ impl PropertyResult {
     /// The replayed counterexample or example, if there is one.
     pub fn trace(&self) -> Option<Trace> {
         Some(self.search.trace(self.verdict.counterexample()?))
-    }
-
-    /// Why a violation of `belief-overlap` counts although the data is checked.
-    pub fn unfenced(&self) -> Option<Unfenced> {
-        self.evidence().unfenced()
-    }
-
-    /// Whether it would fail the check, but the format of the model file is too old for that.
-    pub fn is_warning(&self) -> bool {
-        self.waiver.is_some_and(Waiver::is_warning)
     }
 
     /// The number of clients, if it is proved for that alone although any number was asked for.

@@ -190,6 +190,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
 #[cfg(test)]
 mod tests {
     use super::RuntimeError;
+    use crate::search::{Query, QueryExt};
     use fencepost_loader::ModelFile;
     use fencepost_search::{Limits, Reference};
     use fencepost_semantics::property::Property;
@@ -203,8 +204,8 @@ mod tests {
         let file = ModelFile::parse("full.toml", text);
         let file = file.unwrap_or_else(|found| panic!("{}", found[0]));
         let model = file.model(None, &[]).expect("it can be searched");
-        let asked = [Property::GrantOverlap].into_iter().collect();
-        let found = crate::released::search::explore(&Reference, &model, asked, &Limits::default());
+        let query = Query::new(model.clone(), vec![Property::GrantOverlap.into()]);
+        let found = query.search(&Reference, &Limits::default());
         let failure = found.expect_err("the queue overflows");
         let result = RuntimeError::of(&failure, &model).expect("it is the model's");
         let result = result.render(false);

@@ -9,8 +9,8 @@ use fencepost_search::meter::{Meter, Purpose};
 use fencepost_search::parallel::cluster::{ClusterSession, on_process_0};
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Abort, Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Pass,
-    Steps, Stop, Task, Undecided, Until, Verdict, driver,
+    Checked, Counterexample, Engine, Failure, Findings, Hints, INTERNAL_ERROR, Limits, Steps, Stop,
+    Task, Undecided, Until, Verdict, driver,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckId, CheckSet, Level, Property, PropertyId, PropertyInfo};
@@ -37,9 +37,7 @@ pub struct Query {
 pub(super) enum Method {
     /// By the driver, with the engine that was asked for.
     Ordinary,
-    /// Likewise, as a [`Local`] search.
-    Local,
-    /// Like `Ordinary`, but a large search may end at its first violation, and leave out the other properties.
+    /// Likewise, but a large search may end at its first violation, and leave out the other properties.
     Refuting(Hints),
     /// By view abstraction, for any number of clients.
     Views(Arc<ClientFamily>),
@@ -71,15 +69,10 @@ impl Query {
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
-        let engine = match &self.method {
-            Method::Ordinary | Method::Refuting(_) => engine,
-            Method::Local => &Local(engine),
-            Method::Views(family) => return self.search_views(family, engine, limits),
-        };
-        if self.model.format.number < 8 {
-            return self.search_with_guesses(engine, limits);
+        match &self.method {
+            Method::Ordinary | Method::Refuting(_) => self.search_states(engine, limits),
+            Method::Views(family) => self.search_views(family, engine, limits),
         }
-        self.search_as_written(engine, limits)
     }
 
     /// The findings have only the size of the search and its limit.
@@ -103,11 +96,7 @@ impl Query {
         })
     }
 
-    pub(super) fn search_as_written(
-        &self,
-        engine: &dyn Engine,
-        limits: &Limits,
-    ) -> Result<Search, Failure> {
+    fn search_states(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let (mut hints, mut until) = (self.hints.clone(), Until::AllViolated);
         if let (Method::Refuting(own), Some(_)) = (&self.method, &self.model.program.timing) {
             hints = Hints {
@@ -221,18 +210,8 @@ pub struct Search {
     pub query: Query,
     /// What the driver established.
     pub(crate) found: Findings,
-    /// What the driver established, in the released types. Our own code reads `found`.
-    pub findings: super::released::findings::Findings,
     /// See [`Checked::earlier`].
     pub(crate) earlier: Vec<Arc<Search>>,
-    /// For an older file, the search with the annotations that it is assumed to mean.
-    pub(crate) assumed: Option<Arc<Search>>,
-    /// For an older file, the search that finds which thread is at work without the lock.
-    pub(crate) enforced: Option<Arc<Search>>,
-    /// For an older file, whether its property has another verdict if locals outlive their threads.
-    pub(super) depends_on_reset: bool,
-    /// The search with that other verdict, unless it ends in a model error.
-    pub(super) with_kept_locals: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
@@ -244,13 +223,9 @@ impl Search {
     pub(crate) fn new(query: Query, findings: Findings) -> Search {
         Search {
             query,
-            findings: super::released::findings::Findings::of(&findings),
+
             found: findings,
             earlier: Vec::new(),
-            assumed: None,
-            enforced: None,
-            depends_on_reset: false,
-            with_kept_locals: None,
             views: None,
             witnesses: OnceLock::new(),
             executed: OnceLock::new(),
@@ -278,14 +253,6 @@ pub impl Search {
 
     fn earlier(&self) -> &[Arc<Search>] {
         &self.earlier
-    }
-
-    fn assumed(&self) -> Option<&Search> {
-        self.assumed.as_deref()
-    }
-
-    fn enforced(&self) -> Option<&Search> {
-        self.enforced.as_deref()
     }
 
     /// The properties, each once and in report order.
@@ -332,15 +299,6 @@ pub impl Search {
         Trace::of_choices(&self.product(), &found.choices, found.loop_from)
     }
 
-    /// The verdict with the assumed annotations, if the property needed them.
-    fn assumed_verdict(&self, id: PropertyId) -> Option<Verdict> {
-        let assumed = self
-            .assumed
-            .as_ref()
-            .filter(|it| it.query.properties.contains(&id))?;
-        Some(assumed.verdict(id))
-    }
-
     /// The model with the monitors of the properties.
     fn product(&self) -> Product {
         Product::new(&self.query.model.program, self.query.checks().into())
@@ -349,36 +307,6 @@ pub impl Search {
     /// What prevents a proof of the property, apart from a limit.
     fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
         self.found.obstacle(self.query.check(id))
-    }
-}
-
-/// For passes that follow from findings, which the peers of a [custom](Engine::is_custom) engine
-/// lack.
-pub(super) struct Local<'a>(pub &'a dyn Engine);
-
-impl Engine for Local<'_> {
-    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        self.0.search(
-            &Pass {
-                is_local: true,
-                ..pass.clone()
-            },
-            limits,
-        )
-    }
-
-    fn threads(&self) -> usize {
-        self.0.threads()
-    }
-
-    fn allows_splitting(&self) -> bool {
-        let Local(engine) = self;
-        engine.allows_splitting()
-    }
-
-    fn cluster(&self) -> Option<&ClusterSession> {
-        let Local(engine) = self;
-        engine.cluster()
     }
 }
 

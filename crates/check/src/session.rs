@@ -227,8 +227,9 @@ impl Session {
         let mut subject = String::new();
         for plan in plans {
             let passing = (
-                &plan.criterion,
-                plan.model.format.number,
+                &plan.expectations,
+                &plan.deciding,
+                plan.model.omissions.len(),
                 plan.any_clients.is_some(),
             );
             subject += &format!("{:?}", (&plan.model.program, &plan.properties, passing));

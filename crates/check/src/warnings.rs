@@ -1,16 +1,13 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
-use crate::older_files::harmless::repeats_excused_refusal;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
-use crate::status::Status;
+use crate::status::{Conclusion, StatusExt};
 
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]
 pub enum Warning<'a> {
     /// About the code or the parameters of the model.
     Code(&'a fencepost_loader::Warning),
-    /// A verdict that passes only because the file has an older format.
-    Waived(&'a PropertyResult),
     /// A vacuous proof that the variant does not expect to be vacuous.
     Vacuous(&'a PropertyResult),
     /// An accepted `false-rejection` that needs no rival and no fault.
@@ -22,20 +19,8 @@ impl<'a> Warning<'a> {
     pub fn row(self) -> Option<&'a PropertyResult> {
         match self {
             Warning::Code(_) => None,
-            Warning::Waived(row) | Warning::Vacuous(row) | Warning::LoneRefusal(row) => Some(row),
+            Warning::Vacuous(row) | Warning::LoneRefusal(row) => Some(row),
         }
-    }
-}
-
-impl PropertyResult {
-    /// Whether it has the wanted verdict only because its format resets the locals of an ended thread.
-    pub fn relies_on_reset(&self) -> bool {
-        self.search.depends_on_reset && self.status == Status::Good
-    }
-
-    /// Whether it has a [`Warning::Waived`].
-    pub fn passes_by_format(&self) -> bool {
-        self.is_warning() || self.relies_on_reset()
     }
 }
 
@@ -43,21 +28,14 @@ impl PropertyResult {
 pub impl CheckResult {
     /// Whether it has warnings, and the plan denies them.
     fn has_denied_warnings(&self) -> bool {
-        let is_excused = |row| repeats_excused_refusal(self, row);
-        self.plan.denies_warnings
-            && self
-                .warnings()
-                .any(|warning| !warning.row().is_some_and(is_excused))
+        self.plan.denies_warnings && self.warnings().next().is_some()
     }
 
     /// Those about the code first. A vacuous proof that fails the check anyway has none.
     fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
         let is_empty = self.empty_check().is_some();
         let of_rows = self.rows().filter_map(move |row| {
-            if row.passes_by_format() {
-                return Some(Warning::Waived(row));
-            }
-            let is_reported = is_empty || !row.status.passes();
+            let is_reported = is_empty || row.status.conclusion() != Conclusion::Holds;
             let is_intended = self.plan.expected_vacuous.contains(&row.id);
             (row.vacuity().is_some() && !is_reported && !is_intended)
                 .then_some(Warning::Vacuous(row))

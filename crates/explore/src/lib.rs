@@ -3,8 +3,7 @@
 //! Both pages identify a path by the index of each action among those enabled, so every counterexample
 //! is a link, which [`fencepost_report::address`] writes.
 //!
-//! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
-//! forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
+//! [`Server::serve_with`] serves the timeline, and forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
 //! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and
 //! `labels` are what both pages show, and `page`, `navigation` and `path_view` make up the timeline.
 //! `menu` links to the fix and the variants, `mount` gives each its URLs, and `configurations` checks them on request.
@@ -23,7 +22,6 @@ mod navigation;
 mod page;
 mod path_view;
 mod position;
-mod released;
 mod reload;
 mod routes;
 mod serve;
@@ -33,7 +31,6 @@ pub use configurations::{CheckRequest, Checker};
 pub use error::ServeError;
 pub use host::Address;
 pub use menu::Selection;
-pub use released::{Finding, Listing};
 pub use reload::{Reloadable, ReloadableExt};
 pub use serve::Server;
 pub use stateright::Stateright;

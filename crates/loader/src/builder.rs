@@ -7,16 +7,12 @@ use fencepost_document::node::Node;
 use fencepost_document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::library_work;
 use fencepost_language::pace::state_lockstep;
-use fencepost_language::program::guesses::Guesses;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
-use fencepost_semantics::property::PropertySet;
 
 use super::code::{ParseCache, Source, with_notes};
 use super::directory::Directory;
-use super::file_format::FileFormat;
-use super::model::StorageWork;
-use super::model::{Model, Required};
+use super::model::{Model, StorageWork};
 use super::remarks;
 use super::short;
 use super::storage::branches::{Answers, Chosen};
@@ -30,7 +26,6 @@ pub(super) struct ModelBuilder {
     /// The base directory of included files; `None` if the model is not on disk.
     pub directory: Option<Directory>,
     pub parse_cache: ParseCache,
-    pub format: FileFormat,
 }
 
 impl ModelBuilder {
@@ -48,10 +43,7 @@ impl ModelBuilder {
             None if short::is_long(root) => self.long(root, self.directory.as_ref(), as_written)?,
             None => self.short(root)?,
         };
-        model.check_marks().map_err(|error| vec![error])?;
-        super::threads::check(&model)?;
-        model.check_jobs().map_err(|error| vec![error])?;
-        model.check_handlers().map_err(|error| vec![error])?;
+        model.omissions.extend(model.omissions_in_code());
         let model = model.with_requirements(root).map_err(|error| vec![error])?;
         let model = model.with_accepted(root).map_err(|error| vec![error])?;
         Ok(self.with_printed_lines(model, root))
@@ -97,7 +89,7 @@ impl ModelBuilder {
         let model = self.long(&long, None, true)?;
         Ok(Model {
             fencing: Some(short.fencing),
-            required: Required::Default((self.format.number < 9).then_some(short.fencing)),
+
             line: short::line(&short, &model.environment),
             rounded: [&short.times.rounded[..], &model.rounded].concat(),
             short: Some(Arc::new(short)),
@@ -216,13 +208,7 @@ impl ModelBuilder {
             }
             program.sharing.fair_polling = read.fair_polling;
             state_lockstep(&mut program, read.lockstep.clone());
-            match self.format.predates_background() {
-                true => program.properties.annotations.guesses = Guesses::of(&program),
-                false => program.properties.annotations.work.is_enforced = true,
-            }
-            if self.format.predates_annotations() {
-                super::older_files::assume_wants(&mut program);
-            }
+            program.properties.annotations.work.is_enforced = true;
             let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
             warnings.extend(remarks::about_annotations(&program, &read.sources));
             warnings.extend(read.broken_limits.iter().map(|it| it.warning.clone()));
@@ -239,11 +225,7 @@ impl ModelBuilder {
                 sources: read.sources.into(),
                 parameters: read.decl.parameters,
                 fencing: read.fencing,
-                required: Required::Default(match self.format.number {
-                    ..=3 => read.fencing,
-                    4..=7 => read.library_rule,
-                    _ => None,
-                }),
+                required: None,
                 storage: None,
                 storage_faults: StorageFaults::default(),
                 work,
@@ -252,40 +234,10 @@ impl ModelBuilder {
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),
-                format: self.format,
-                expected: PropertySet::EMPTY,
-                expected_unknown: PropertySet::EMPTY,
-                must_not_leak: false,
+                omissions: Vec::new(),
             }),
             Err(()) => Err(errors.sorted()),
         }
-    }
-}
-
-impl Model {
-    /// Since format 5, a mark names its lock if its client can hold several.
-    fn check_marks(&self) -> Result<(), SpecError> {
-        let unnamed = self
-            .program
-            .unnamed_mark()
-            .filter(|_| !self.format.predates_contenders());
-        let Some((code, pc, lock)) = unnamed else {
-            return Ok(());
-        };
-        let (code, lock) = (
-            &self.program.codes[usize::from(code)],
-            &self.program.locks[usize::from(lock)],
-        );
-        let place = self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]);
-        let error = SpecError::at(
-            &place,
-            "which lock may it keep `indefinitely`?",
-            "its client can hold several",
-        );
-        Err(error.help([format!(
-            "name the lock, as in `indefinitely {}`; separate several with commas",
-            lock.name
-        )]))
     }
 }
 

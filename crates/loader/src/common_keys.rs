@@ -57,8 +57,8 @@ pub(super) const GAP: Key = key("gap", r#""1m""#)
     .takes(words);
 
 /// Unlike the other top-level keys, it cannot be overridden.
-pub(super) const FORMAT: Key<()> = key("format", "4")
-    .about("The file format. Properties added in later formats only produce warnings.");
+pub(super) const FORMAT: Key<()> = key("format", "9")
+    .about("The file format. A release that is older than this format refuses the file.");
 
 pub(super) const VARIANTS: Key<()> =
     key("variant", "[[variant]]").about("Named sets of overrides with expected verdicts.");

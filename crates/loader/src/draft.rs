@@ -45,7 +45,7 @@ pub fn is_model(root: &Node) -> bool {
 /// Loads a model. `directory` is absent if it has never been saved.
 ///
 /// # Errors
-/// Those of [`ModelFile::read`]. With syntax errors in the TOML, also the errors in code that do not follow from them.
+/// Those of [`ModelFile::read`], and the omissions. With syntax errors in the TOML, also the errors in code that do not follow from them.
 pub fn load(
     document: &Recovered,
     directory: Option<Directory>,
@@ -55,7 +55,7 @@ pub fn load(
     }
     let text = document.root.place.text();
     let root = document.root.clone();
-    let file = ModelFile::of_document(&text.origin, root, directory, Validation::Complete);
+    let file = ModelFile::of_document(&text.origin, root, directory, Validation::Strict);
     if document.errors.is_empty() {
         return file;
     }

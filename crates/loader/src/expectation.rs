@@ -26,12 +26,11 @@ pub struct Expected {
 
 /// One entry of an `expect` table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Expectation {
     /// The verdict, as reports spell it.
     pub word: &'static str,
-    /// `None` for `unknown`. An unreachable goal is stored as a proof.
-    pub expected: Option<Expected>,
+    /// An unreachable goal is stored as a proof.
+    pub expected: Expected,
     /// Whether the property is a reachability goal.
     pub is_goal: bool,
     /// Whether the proof may be vacuous without a warning.
@@ -45,13 +44,14 @@ pub(super) struct Bounds<'a> {
     pub complete: bool,
 }
 
-/// `model` is absent if the variant has errors, or is not validated.
+/// `model` is absent if the variant has errors, or is not validated. An expectation that does not apply is added to `omissions`.
 pub(super) fn read(
     field: &Field<'_>,
     root: &Node,
     model: Option<&Model>,
     bounds: &Bounds<'_>,
     errors: &mut Errors,
+    omissions: &mut Vec<SpecError>,
 ) -> BTreeMap<PropertyId, Expectation> {
     let Some(table) = field.node.table() else {
         errors.push(field.must_be("a table of properties and their verdicts"));
@@ -69,6 +69,15 @@ pub(super) fn read(
         }))?;
         if model.is_none() && !PropertyId::predefined().any(|known| known == id) {
             return None; // Its kind, and so its possible verdicts, are not known.
+        }
+        if let Some(reason) = model.and_then(|model| model.why_inapplicable(id)) {
+            let title = format!("`{id}` does not apply to this variant");
+            omissions.push(
+                SpecError::at(&entry.key_place, title, "nothing to expect")
+                    .note(reason)
+                    .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]),
+            );
+            return None;
         }
         Some((id, errors.take(expectation(id, entry, model, bounds))?))
     };
@@ -97,41 +106,19 @@ fn expectation(
     let vacuous = ExpectedVerdict::ALL
         .into_iter()
         .find(|it| !is_goal && crate::vacuous_word(*it).is_some_and(is_written));
-    let verdict = vacuous.map_or_else(|| verdict(id, is_goal, entry, word), Ok);
-    if let Some(model) = model {
-        // An older format may have required an expectation for a property that nothing in the model can
-        // violate. Expecting it to hold is still correct.
-        let expects_proof = matches!(
-            verdict,
-            Ok(ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds)
-        );
-        if let Some(reason) = model.why_inapplicable(id)
-            && !(expects_proof && id.built_in().is_some_and(|it| model.format_asks(it)))
-        {
-            let title = format!("`{id}` does not apply to this variant");
-            return Err(SpecError::at(&entry.key_place, title, "nothing to expect")
-                .note(reason)
-                .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]));
-        }
-    }
-    if is_written(UNKNOWN) {
-        return Ok(Expectation {
-            word: UNKNOWN,
-            expected: None,
-            is_goal,
-            is_vacuous: false,
-        });
-    }
-    let verdict = verdict?;
+    let unknown = is_written(UNKNOWN).then_some(ExpectedVerdict::Unknown);
+    let verdict = vacuous
+        .or(unknown)
+        .map_or_else(|| verdict(id, is_goal, entry, word), Ok)?;
     within_bounds(verdict, entry, bounds, word)?;
     let (line, column) = entry.node.place.line_and_column();
     Ok(Expectation {
         word: word(verdict),
-        expected: Some(Expected {
+        expected: Expected {
             verdict,
             line,
             column,
-        }),
+        },
         is_goal,
         is_vacuous: vacuous.is_some(),
     })

@@ -11,10 +11,12 @@ pub enum ExpectedVerdict {
     Violated,
     /// An informational property has a witness.
     Reached,
+    /// A bound or a guard leaves it undecided.
+    Unknown,
 }
 
 impl ExpectedVerdict {
-    /// Every verdict that can be expected.
+    /// Every verdict but *unknown*.
     pub const ALL: [ExpectedVerdict; 4] = [
         ExpectedVerdict::Proved,
         ExpectedVerdict::ProvedWithinBounds,
@@ -30,6 +32,7 @@ impl ExpectedVerdict {
             ExpectedVerdict::ProvedWithinBounds => "proved within bounds",
             ExpectedVerdict::Violated => "violated",
             ExpectedVerdict::Reached => "reached",
+            ExpectedVerdict::Unknown => UNKNOWN,
         }
     }
 }
@@ -40,7 +43,7 @@ pub fn vacuous_word(verdict: ExpectedVerdict) -> Option<&'static str> {
     match verdict {
         ExpectedVerdict::Proved => Some("proved vacuously"),
         ExpectedVerdict::ProvedWithinBounds => Some("proved vacuously within bounds"),
-        ExpectedVerdict::Violated | ExpectedVerdict::Reached => None,
+        ExpectedVerdict::Violated | ExpectedVerdict::Reached | ExpectedVerdict::Unknown => None,
     }
 }
 
@@ -50,7 +53,9 @@ pub(super) const UNKNOWN: &str = "unknown";
 /// Notes and goals have examples and can be reached; other properties can be violated.
 pub(super) fn fits(verdict: ExpectedVerdict, has_examples: bool) -> bool {
     match verdict {
-        ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => true,
+        ExpectedVerdict::Proved
+        | ExpectedVerdict::ProvedWithinBounds
+        | ExpectedVerdict::Unknown => true,
         ExpectedVerdict::Violated => !has_examples,
         ExpectedVerdict::Reached => has_examples,
     }

@@ -7,7 +7,7 @@ use fencepost_language::settings::range;
 use serde_json::{Value, json};
 
 use crate::common_keys as common;
-use crate::file_format::FileFormat;
+use crate::file_format::FORMATS;
 use crate::key::{
     Key, any_table, array, boolean, bound, budget, client_name, key, list, number,
     number_or_expression, one_of, or_duration, table, words,
@@ -32,7 +32,7 @@ pub(super) const RESERVED: [&str; 10] = [
     "any", "all", "none", "nobody", "majority", "me", "caller", "now", "yes", "no",
 ];
 
-const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FileFormat::range(true)))];
+const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FORMATS))];
 
 /// Keys outside of any table.
 pub(super) const TOP: &[Key] = &[

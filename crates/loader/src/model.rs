@@ -2,15 +2,15 @@
 
 use std::sync::{Arc, OnceLock};
 
+use fencepost_document::SpecError;
 use fencepost_language::analysis::shared_data::SharedData;
 use fencepost_language::pace;
 use fencepost_language::program::{ClientId, Program};
-use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+use fencepost_semantics::property::PropertyId;
 
 use super::broken_limit::BrokenLimit;
 use super::code::Source;
 use super::fencing::Fencing;
-use super::file_format::FileFormat;
 use super::short::shape::{Arrival, Short};
 use super::storage::kinds::Storage;
 use super::storage::procedure::Delivery;
@@ -32,7 +32,8 @@ pub struct Model {
     pub(super) storage: Option<Storage>,
     pub(crate) storage_faults: StorageFaults,
     pub(super) work: Option<StorageWork>,
-    pub(super) required: Required,
+    /// The `require` key. Without it, every property but the notes is required.
+    pub(super) required: Option<Vec<PropertyId>>,
     /// The `accept` key, as far as it applies to this configuration.
     pub(super) accepted: Vec<PropertyId>,
     /// Computed when it is first needed.
@@ -46,14 +47,8 @@ pub struct Model {
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
-    /// The format of the model file.
-    pub format: FileFormat,
-    /// The properties that its variant has an expectation for; empty if anything is overridden.
-    pub expected: PropertySet,
-    /// Likewise, those that it expects to be unknown.
-    pub expected_unknown: PropertySet,
-    /// Whether a job for its built-in properties passes only if `leaked-lock` holds too.
-    pub must_not_leak: bool,
+    /// What the file must still say. A model with any is searched, but cannot pass.
+    pub omissions: Vec<SpecError>,
 }
 
 /// The library's work on a storage, in a model that calls it.
@@ -80,15 +75,6 @@ pub fn work_of(model: &Model) -> Option<&StorageWork> {
     model.work.as_ref()
 }
 
-/// Where the requirements of a model come from.
-#[derive(Clone, Debug)]
-pub(super) enum Required {
-    /// The `require` key.
-    Listed(Vec<PropertyId>),
-    /// Every property, except notes and, in an older file, what this fencing rule does not guarantee.
-    Default(Option<Fencing>),
-}
-
 /// The limits of the real system that the parameters of a model do not meet.
 #[must_use]
 pub fn broken_limits(model: &Model) -> &[BrokenLimit] {
@@ -105,12 +91,6 @@ pub fn without_lockstep(model: &Model) -> Model {
 }
 
 impl Model {
-    /// Whether the property was asked of this model when its file format was current.
-    pub fn format_asks(&self, property: Property) -> bool {
-        self.format
-            .asks(property, &self.program, self.short.as_deref())
-    }
-
     /// The bounds that qualify a proof, one phrase each. A search may add others, such as counter
     /// bounds.
     #[must_use]

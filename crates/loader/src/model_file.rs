@@ -16,14 +16,13 @@ use fencepost_language::settings::{Override, Quantity, file_kind};
 use super::builder::ModelBuilder;
 use super::code::ParseCache;
 use super::directory::Directory;
-use super::file_format::FileFormat;
 use super::formatted::Formatted;
 use super::model::Model;
 use super::origin::{in_full, is_built_in};
 use super::settings::Settings;
 use super::storage::{self, STORAGE};
 use super::variant::{self, Validation, Variant};
-use super::{client_count, form, overrides, short};
+use super::{client_count, file_format, form, overrides, short};
 
 /// The override layer of a schedule.
 const SCHEDULE: usize = 1;
@@ -87,28 +86,28 @@ impl ModelFile {
     ) -> Result<ModelFile, Vec<SpecError>> {
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
         no_file_of_another_command(origin, &document).map_err(|error| vec![error])?;
+        file_format::check(&document).map_err(|error| vec![error])?;
         let builder = Arc::new(ModelBuilder {
             origin: origin.to_string(),
             directory,
             parse_cache: ParseCache::default(),
-            format: FileFormat::of(&document, short::is_long(&document))
-                .map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
         storage::table::check(&document, &mut errors);
-        if validation == Validation::Complete
-            && let Err(failures) = with_any_step(&document, |root| builder.as_written(root))
+        let validated = |built: Result<Model, Vec<SpecError>>| match built? {
+            model if validation == Validation::Strict && !model.omissions.is_empty() => {
+                Err(model.omissions)
+            }
+            model => Ok(model),
+        };
+        if validation != Validation::Skipped
+            && let Err(failures) =
+                with_any_step(&document, |root| validated(builder.as_written(root)))
         {
             errors.extend(failures);
         }
-        let model = |root: &Node| with_any_step(root, |root| builder.model(root));
-        let variants = variant::take_all(
-            &mut document,
-            builder.format,
-            validation,
-            &model,
-            &mut errors,
-        );
+        let model = |root: &Node| with_any_step(root, |root| validated(builder.model(root)));
+        let variants = variant::take_all(&mut document, validation, &model, &mut errors);
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
             words.unwrap_or_default().to_string()
@@ -160,14 +159,23 @@ impl ModelFile {
     ) -> Result<Model, Vec<SpecError>> {
         let variant_flag = variant.map(|it| ("--variant", it.to_string()));
         let flags = variant_flag.into_iter().chain(set_flags(overrides));
-        if let (Some(name), []) = (variant, overrides)
-            && let Some(model) = self.model_of(self.variant(name).map_err(|error| vec![error])?)
-        {
-            return Ok(self.with_commands(model.clone(), flags));
+        let attribute = |errors| self.attribute_errors(errors, variant, overrides);
+        let known = match (variant, overrides) {
+            (Some(name), []) => self.model_of(self.variant(name).map_err(|error| vec![error])?),
+            _ => None,
+        };
+        let mut model = match known {
+            Some(model) => model.clone(),
+            None => {
+                let document = self
+                    .changed(variant, overrides)
+                    .map_err(|error| vec![error])?;
+                self.builder.model(&document).map_err(attribute)?
+            }
+        };
+        if needs_step(&model.omissions) {
+            model.omissions = attribute(model.omissions);
         }
-        let document = self.changed(variant, overrides);
-        let model = self.builder.model(&document.map_err(|error| vec![error])?);
-        let model = model.map_err(|errors| self.attribute_errors(errors, variant, overrides))?;
         Ok(self.with_commands(model, flags))
     }
 
@@ -175,8 +183,7 @@ impl ModelFile {
         let build = || {
             let mut changed = self.document.clone();
             variant.apply(&mut changed).ok()?;
-            let model = with_any_step(&changed, |root| self.builder.model(root));
-            variant.completed(model.ok()?, &changed)
+            with_any_step(&changed, |root| self.builder.model(root)).ok()
         };
         variant.model.get_or_init(build).as_ref()
     }
@@ -490,7 +497,7 @@ fn needs_step(errors: &[SpecError]) -> bool {
     errors.iter().any(|error| error.suggests(NEEDS_STEP))
 }
 
-/// Validates a document that may leave `time.step` to a variant, a schedule or the command line.
+/// Builds a document that may leave `time.step` to a variant, a schedule or the command line. The missing step is then an omission.
 fn with_any_step(
     root: &Node,
     build: impl Fn(&Node) -> Result<Model, Vec<SpecError>>,
@@ -499,7 +506,12 @@ fn with_any_step(
         Err(errors) if needs_step(&errors) => {
             let (mut timed, step) = (root.clone(), Override::new(STEP_KEY, "1ns"));
             let applied = form::apply(&mut timed, step.entry(), FIRST_OVERRIDE);
-            applied.ok().and_then(|()| build(&timed).ok()).ok_or(errors)
+            if applied.is_err() {
+                return Err(errors);
+            }
+            let mut model = build(&timed).map_err(|_| errors.clone())?;
+            model.omissions.extend(errors);
+            Ok(model)
         }
         built => built,
     }

@@ -1,16 +1,10 @@
 //! Which properties apply to a model.
 
-use std::sync::Arc;
-
 use fencepost_document::SpecError;
 use fencepost_document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::properties::LocalReset;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::{Fencing, Model};
-
-/// The last model format whose properties may rely on the reset of a thread's locals at its end.
-const LAST_FORMAT_WITH_RESET: u16 = 6;
 
 impl Model {
     /// Why the property does not apply to this model, if so.
@@ -35,16 +29,13 @@ impl Model {
         }
     }
 
-    /// The model that checks one user property or `starvation`, without the variant's expectations.
+    /// The model that checks one user property or `starvation`.
     #[must_use]
     pub fn select(&self, id: PropertyId) -> Option<Model> {
-        let mut model = self.clone();
-        model.program = id.select(&self.program)?;
-        if self.format.number <= LAST_FORMAT_WITH_RESET && LocalReset::matters(&model.program) {
-            LocalReset::AtStop.apply(Arc::make_mut(&mut model.program));
-        }
-        (model.expected, model.expected_unknown) = Default::default();
-        Some(model)
+        Some(Model {
+            program: id.select(&self.program)?,
+            ..self.clone()
+        })
     }
 
     /// Checks that a property is predefined or declared.

@@ -1,11 +1,8 @@
 //! Requires that each thread of a holder says whether it works under the lock.
 
-use std::sync::Arc;
-
 use fencepost_document::SpecError;
 use fencepost_document::collections::OrderBy;
 use fencepost_document::help::Help;
-use fencepost_language::program::guesses::Guesses;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_language::syntax::ast::{Item, Span};
 
@@ -68,10 +65,9 @@ impl Declaration {
     }
 }
 
-/// Since format 6, a thread that may never be at work is an error unless it says `background`.
-pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
-    let work = &model.program.annotations().work;
-    let undeclared = work.undeclared.iter().filter(|_| work.is_enforced);
+/// One omission for each thread that may never be at work, and does not say `background`.
+pub(crate) fn undeclared(model: &Model) -> Vec<SpecError> {
+    let undeclared = model.program.annotations().work.undeclared.iter();
     let mut threads: Vec<_> = undeclared
         .filter_map(|it| Declaration::of(model, *it))
         .collect();
@@ -93,18 +89,5 @@ pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
             },
         ])
     });
-    match threads.is_empty() {
-        true => Ok(()),
-        false => Err(errors.collect()),
-    }
-}
-
-/// The model of an older file in which work without the lock is a violation, as in format 6.
-#[must_use]
-pub fn enforced(model: &Model) -> Model {
-    let mut model = model.clone();
-    let annotations = &mut Arc::make_mut(&mut model.program).properties.annotations;
-    annotations.work.is_enforced = true;
-    annotations.guesses = Guesses::default();
-    model
+    errors.collect()
 }

@@ -3,20 +3,17 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use fencepost_document::collections::IntoTree;
 use fencepost_document::fields::Field;
-use fencepost_document::help::{Change, Help};
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::wording::quoted;
 use fencepost_document::{Errors, SpecError};
 use fencepost_language::settings::client;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::property::PropertyId;
 
-use super::expectation::{self, Bounds, Expectation, Expected};
+use super::expectation::{self, Bounds, Expectation};
 use super::model::Model;
 use super::variant_kind::VariantKind;
-use super::warning::Warning;
-use super::{FileFormat, form, keys, short};
+use super::{form, keys, short};
 
 /// Variants override the model, and the command line overrides variants.
 pub(super) const LAYER: usize = 1;
@@ -32,8 +29,6 @@ pub struct Variant {
     pub summary: Option<String>,
     /// How it relates to the real system, if the file says. It has no effect on verdicts.
     pub kind: Option<VariantKind>,
-    /// The expected verdicts of the built-in properties, except `unknown`.
-    pub expect: BTreeMap<Property, Expected>,
     /// Every entry of the `expect` table.
     pub expectations: BTreeMap<PropertyId, Expectation>,
     /// The 1-based line of its declaration.
@@ -41,7 +36,7 @@ pub struct Variant {
     /// The column of its first character in that line, from 1.
     pub column: usize,
     pub(super) settings: Vec<Entry>,
-    /// Its model, from its validation or its first use; `None` if it has errors, or needs a step.
+    /// Its model, from its validation or its first use; `None` if it has errors.
     pub(super) model: OnceLock<Option<Model>>,
 }
 
@@ -51,42 +46,25 @@ impl Variant {
         settings.try_for_each(|entry| form::apply(root, entry, LAYER))
     }
 
+    /// Returns the omissions among them.
     fn read_expectations(
         &mut self,
         expect: Option<&Field<'_>>,
         root: &Node,
         model: Option<&Model>,
         errors: &mut Errors,
-    ) {
-        let Some(expect) = expect else { return };
+    ) -> Vec<SpecError> {
+        let Some(expect) = expect else {
+            return Vec::new();
+        };
         let known = model.map_or_else(Vec::new, Model::bounds);
         let bounds = Bounds {
             known: &known,
             complete: model.is_some() && !short::is_long(root),
         };
-        self.expectations = expectation::read(expect, root, model, &bounds, errors);
-        self.expect = (self.expectations.iter())
-            .filter_map(|(id, expectation)| id.built_in().zip(expectation.expected))
-            .into_map();
-    }
-
-    /// Adds its expectations to the model that was built from `changed`, the document with its settings.
-    pub(super) fn completed(&self, mut model: Model, changed: &Node) -> Option<Model> {
-        model.expected = self.expect.keys().copied().collect();
-        let unknown =
-            (self.expectations.iter()).filter(|(_, expectation)| expectation.expected.is_none());
-        model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
-        if model.program.timing.is_none() || changed.entry("time").is_some() {
-            return Some(model);
-        }
-        // A variant that leaves `time.step` to the command line is validated with 1 ns. Only an older file is checked with that.
-        model.warnings.push(Warning {
-            origin: changed.place.text().origin.clone(),
-            line: self.line,
-            column: self.column,
-            message: "nothing sets `time.step`, so a step takes at most 1 ns, which can hide violations; set it, as in `\"time.step\" = \"10ms\"`".to_owned(),
-        });
-        model.format.predates_contenders().then_some(model)
+        let mut omissions = Vec::new();
+        self.expectations = expectation::read(expect, root, model, &bounds, errors, &mut omissions);
+        omissions
     }
 }
 
@@ -94,6 +72,8 @@ impl Variant {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Validation {
     Complete,
+    /// Likewise, and an omission is an error. For a file that is being edited.
+    Strict,
     /// For a file that is known to be valid.
     Skipped,
 }
@@ -102,7 +82,6 @@ pub(super) enum Validation {
 /// each model.
 pub(super) fn take_all(
     root: &mut Node,
-    format: FileFormat,
     validation: Validation,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
@@ -121,7 +100,7 @@ pub(super) fn take_all(
     let nodes = errors.take(client::tables(&field, "variant"));
     let mut variants: Vec<Variant> = Vec::new();
     for node in nodes.unwrap_or_default() {
-        let Some((variant, name)) = read(node, root, format, validation, model, errors) else {
+        let Some((variant, name)) = read(node, root, validation, model, errors) else {
             continue;
         };
         if variants.iter().any(|other| other.name == variant.name) {
@@ -141,7 +120,6 @@ pub(super) fn take_all(
 fn read<'a>(
     node: &'a Node,
     root: &Node,
-    format: FileFormat,
     validation: Validation,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
@@ -155,7 +133,6 @@ fn read<'a>(
         name,
         summary: None,
         kind: None,
-        expect: BTreeMap::new(),
         expectations: BTreeMap::new(),
         line,
         column,
@@ -166,7 +143,7 @@ fn read<'a>(
         variant.summary = errors.take(summary.text()).map(ToString::to_string);
     }
     if let Some(field) = fields.optional("kind") {
-        variant.kind = errors.take(kind(&field, format));
+        variant.kind = errors.take(field.choice(&VariantKind::ALL.map(|kind| (kind.word(), kind))));
     }
     let mut is_known = true;
     if let Some(set) = fields.optional("set") {
@@ -184,25 +161,14 @@ fn read<'a>(
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
     let found = model(&changed).map_err(|failures| errors.extend(failures));
     // Expectations cannot be validated if the overrides failed to apply.
-    let found = found.ok().filter(|_| is_applied);
-    variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
-    variant.model = found
-        .and_then(|model| variant.completed(model, &changed))
-        .into();
-    Some((variant, field.node))
-}
-
-fn kind(field: &Field<'_>, format: FileFormat) -> Result<VariantKind, SpecError> {
-    if format.number < 4 {
-        let label = format!("this file has format {}", format.number);
-        let error = SpecError::at(&field.node.place, "`kind` needs format 4", label);
-        return Err(error.help([Help::new(
-            Change::SetTopLevelKey,
-            "put `{}` at the top of the file",
-            &["format = 4"],
-        )]));
+    let mut found = found.ok().filter(|_| is_applied);
+    let omissions = variant.read_expectations(expect.as_ref(), &changed, found.as_ref(), errors);
+    match &mut found {
+        Some(model) if validation != Validation::Strict => model.omissions.extend(omissions),
+        _ => errors.extend(omissions),
     }
-    field.choice(&VariantKind::ALL.map(|kind| (kind.word(), kind)))
+    variant.model = found.into();
+    Some((variant, field.node))
 }
 
 fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {

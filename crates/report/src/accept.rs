@@ -11,7 +11,7 @@ use fencepost_trace::capital;
 use crate::conclusion;
 
 /// `accept = ["stale-overwrite"]`, with what the model accepts already.
-pub(super) fn line(check: &CheckResult, more: &[PropertyId]) -> String {
+fn line(check: &CheckResult, more: &[PropertyId]) -> String {
     let all = accepted_by(&check.plan().model).iter().chain(more);
     format!(
         "accept = [{}]",
@@ -49,7 +49,7 @@ pub(super) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
         lock.unwrap_or_default(),
         events.join(", and ")
     );
-    let (place, line) = if is_built_in(&plan.origin) || plan.model.format.number < 9 {
+    let (place, line) = if is_built_in(&plan.origin) {
         let names = Vec::from_iter(failed.iter().map(|id| id.name()));
         ("add this option", format!("--accept {}", names.join(",")))
     } else {

@@ -5,8 +5,7 @@ use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
 pub(super) fn of_finding(row: &PropertyResult) -> Option<&'static str> {
-    let is_tolerated = row.is_tolerated() && !row.is_warning();
-    advice(row.id.built_in()?, row.plan.model.fencing()?).filter(|_| is_tolerated)
+    advice(row.id.built_in()?, row.plan.model.fencing()?).filter(|_| row.is_tolerated())
 }
 
 pub fn advice(property: Property, fencing: Fencing) -> Option<&'static str> {

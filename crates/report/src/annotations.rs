@@ -5,7 +5,7 @@ use fencepost_check::prelude::*;
 use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
-use fencepost_search::{Undecided, Verdict, missing_background};
+use fencepost_search::Undecided;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, Property};
@@ -19,17 +19,11 @@ const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` hand
 
 /// Why a guard prevents a proof, with the line to change if that is known.
 pub fn obstacle(row: &PropertyResult) -> Option<String> {
-    if let Some(reason) =
-        super::clients::obstacle(row).or_else(|| Some(threads::obstacle(row)?.message))
-    {
+    if let Some(reason) = super::clients::obstacle(row) {
         return Some(reason);
     }
     let (model, program) = (row.model(), &row.model().program);
-    let Some(obstacle) = row.search.obstacle(row.id) else {
-        // A search with another number of clients has met it.
-        return missing_background(&row.verdict).map(|it| it.reason().to_owned());
-    };
-    let located = match obstacle {
+    let located = match row.search.obstacle(row.id)? {
         Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {
             format!(
                 "the model does not say where a client asks for the lock; add `{}` before {}",
@@ -52,19 +46,6 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
             let remedy = if cutoff == Cutoff::NoticeQueue { WAKEUP } else { "" };
             (!places.is_empty()).then(|| format!("at {}, {}{remedy}", Vec::from_iter(places).join(" or "), cutoff.reason()))
         }
-        Undecided::Unconfirmed | Undecided::UnlistedRates if model.format.predates_annotations() && row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
-            let assumed = &row.search.assumed()?.query.model.program;
-            let is_endless = |code: CodeId, pc: Pc| {
-                let line = &assumed.codes[usize::from(code)].lines[usize::from(pc)];
-                !matches!(line, Instruction::Call(_) | Instruction::NextTick | Instruction::Wait { most: Some(_), .. })
-            };
-            let marks = assumed.annotations().indefinitely.iter().filter(|it| is_endless(it.0, it.1));
-            let places: IndexSet<String> = marks.map(|it| statement(model, it.0, it.1)).collect();
-            Some(format!(
-                "a holder seems to keep the lock for ever. If it may, mark where it stays with `indefinitely`: {}",
-                Vec::from_iter(places).join(" or ")
-            ))
-        }
         _ => None,
     };
     located.or_else(|| row.obstacle().map(str::to_owned))
@@ -72,7 +53,6 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
 
 /// The lines that can cause a cutoff, if only the search knows which one does.
 fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
-    let annotations = program.annotations();
     let lines = |is_cause: &dyn Fn(&Instruction) -> bool| -> Vec<(CodeId, Pc)> {
         let codes = program.reachable_codes().into_iter();
         codes
@@ -85,19 +65,6 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
             .collect()
     };
     match cutoff {
-        Cutoff::EndedSharedHold => Vec::from_iter(
-            annotations
-                .guesses
-                .shared_work
-                .first()
-                .map(|it| (it.0, it.1)),
-        ),
-        Cutoff::LateCallback => annotations
-            .guesses
-            .callbacks
-            .keys()
-            .map(|it| (it.0, it.1))
-            .collect(),
         Cutoff::NoticeQueue => {
             let overflows = |notice| {
                 (0..)
@@ -260,34 +227,4 @@ fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<Strin
             places.join(", and ")
         )
     })
-}
-
-/// What a row lacks, without a full stop.
-pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
-    match row.verdict {
-        Verdict::Unknown(_) => obstacle(row),
-        _ if row.id == Property::ForeignRelease.into() => {
-            shared_hold(row.model(), &row.trace()?, row.check()).or_else(|| late_release(row))
-        }
-        _ => advice(row.model(), &row.trace()?, row.check()),
-    }
-}
-
-/// For an older file, the release that is not late with an `under`.
-fn late_release(row: &PropertyResult) -> Option<String> {
-    let (model, program) = (row.model(), &row.model().program);
-    let assumed = &row.search.assumed()?.query.model.program;
-    let &(code, pc, lock) = assumed
-        .annotations()
-        .under
-        .iter()
-        .find(|(code, pc, lock)| {
-            let call = program.codes[usize::from(*code)].lines[usize::from(*pc)].request();
-            call.is_some_and(|it| program.cleared_by(program.callee(it).code).contains(lock))
-        })?;
-    Some(format!(
-        "a thread releases a grant that another thread has obtained. If it means to, add `{}` before {}",
-        annotation("under", program, lock),
-        statement(model, code, pc)
-    ))
 }

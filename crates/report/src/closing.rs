@@ -11,8 +11,8 @@ use crate::block::Block;
 use crate::command::{Invocation, InvocationExt};
 use crate::property_table::violation_in_brief;
 use crate::{
-    accept, assumptions, conclusion, coverage, explanation, finding, fix, harm, outcome, pace,
-    pass, semantic_rules, storage, verdict, warning,
+    accept, assumptions, conclusion, coverage, explanation, finding, fix, harm, omissions, outcome,
+    pace, pass, semantic_rules, storage, verdict, warning,
 };
 
 /// Where the block of a configuration is shown.
@@ -87,11 +87,17 @@ fn without_commands(
         *cause += " `bar` is the highest token that the store has seen.";
     }
     storage::closing::rewrite(&mut block, check, medium != Medium::Text);
-    for sentence in [coverage::unrun_in_full(check), accept::blind_values(check)]
-        .iter()
-        .flatten()
+    for sentence in [
+        omissions::sentence(std::slice::from_ref(check)),
+        coverage::unrun_in_full(check),
+        accept::blind_values(check),
+    ]
+    .iter()
+    .flatten()
     {
-        block.result += &format!(" {sentence}");
+        block.result = format!("{} {sentence}", block.result)
+            .trim_start()
+            .to_owned();
     }
     if medium == Medium::Page {
         let rows = storage::table::cells(check).into_iter().skip(1);
@@ -180,7 +186,7 @@ pub(super) fn of_property(
     invocation: &Invocation,
 ) -> Block {
     let mut block = Block::new(row.status.conclusion(), verdict::sentence(row));
-    if block.conclusion == Conclusion::Holds && !row.is_warning() {
+    if block.conclusion == Conclusion::Holds {
         return block;
     }
     block.cause.extend(explanation::cause(row));
@@ -232,9 +238,14 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     if check.conclusion() == Conclusion::Holds {
         return pass::result(check, is_brief);
     }
-    let answer = conclusion::lock_and_data(check);
+    // The proofs may be about another model than the user has meant.
+    let is_claimed =
+        check.conclusion() == Conclusion::Fails || check.plan().model.omissions.is_empty();
+    let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
     let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
-    if check.conclusion() == Conclusion::Unknown {
+    if check.conclusion() == Conclusion::Unknown
+        && check.rows().any(|row| row.status == Status::Unknown)
+    {
         sentences.extend(pass::still_possible(check, is_brief));
         sentences.push(match verdict::stopped(check) {
             Some(stopped) => format!("The search {stopped}."),
@@ -270,12 +281,6 @@ pub(super) fn covered(check: &CheckResult) -> String {
     }
     let bounds = check.bounds();
     let findings = || check.searches().iter().map(|it| it.found());
-    if let Some(error) = check.error_with_fast_steps() {
-        return format!(
-            "Every schedule in lockstep was explored, but the search with faster steps ends in a model error: {}",
-            error.error.title()
-        );
-    }
     let within = String::from_iter(bounds.iter().map(|bound| format!("; bound: {bound}")));
     match check.cut_off() {
         Some(limit) if findings().any(|it| !it.finished.is_empty() && it.limit().is_some()) => {

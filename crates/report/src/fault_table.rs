@@ -110,8 +110,8 @@ impl<'a> Row<'a> {
         );
         let command = trial.map(|it| {
             let check = invocation.command("check", &it.plan, &[]);
-            let deny = if it.is_waived { " --deny-warnings" } else { "" };
-            format!("{check} --property {}{deny}", properties.join(","))
+
+            format!("{check} --property {}", properties.join(","))
         });
         Row {
             outcome: row.outcome,

@@ -1,7 +1,7 @@
 //! The counterexample section of the text report: cause, timeline and commands to reproduce it.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, Waiver};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
@@ -128,9 +128,7 @@ fn aligned(lines: &[(String, String)]) -> String {
 }
 
 fn is_drawn(row: &PropertyResult) -> bool {
-    !matches!(row.status, Status::Note | Status::Good)
-        || row.plan.asked_by_name
-        || row.waiver.is_some_and(Waiver::is_changed_meaning)
+    !matches!(row.status, Status::Note | Status::Good) || row.plan.asked_by_name
 }
 
 fn note(case: &Replayed, options: &ReportOptions) -> String {

@@ -1,11 +1,11 @@
-//! What reports say about the pace of clients: what the proofs assume, and which verdicts differ from those in lockstep.
+//! What reports say about the pace of clients: what the proofs assume.
 
 use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
 use fencepost_language::pace;
 use fencepost_language::program::{Instruction, Program, ThreadId};
-use fencepost_search::{Steps, Undecided, Verdict};
+use fencepost_search::Steps;
 use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
@@ -64,23 +64,4 @@ fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
     !pace::can_stall(program, thread)
         && (program.thread_code(thread).lines.iter().any(waits)
             || !program.kind_of_thread(thread).handlers.is_empty())
-}
-
-/// The warning for a verdict that passes only in lockstep, without a full stop. `obstacle` is why it is unknown.
-pub(super) fn warning(row: &PropertyResult, obstacle: Option<String>) -> String {
-    let reason = match &row.verdict {
-        Verdict::Unknown(Undecided::NotSearched) => {
-            " (that search ends in a model error)".to_owned()
-        }
-        Verdict::Unknown(why) => format!(" ({})", obstacle.unwrap_or(why.to_string())),
-        Verdict::ProvedWithin(bounds) => format!(" ({})", bounds.join("; ")),
-        _ => String::new(),
-    };
-    format!(
-        "{} is {} if a step can take less than a tick{reason}. That does not fail a file of format {}: put `format = 8` \
-         at the top to enforce it, or give the clients `pace = \"lockstep\"` if each step really takes a whole tick",
-        row.name(),
-        row.predicate(),
-        row.plan.model.format.number,
-    )
 }

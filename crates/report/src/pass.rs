@@ -1,20 +1,17 @@
 //! What a passing configuration shows: what cannot happen, what still can, and why that passes.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{
-    CheckResult, Conclusion, PropertyResult, Status, Waiver, can_try_faults, is_harmless,
-    is_lone_refusal,
-};
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults};
 use fencepost_document::duration;
 use fencepost_document::wording::joined;
-use fencepost_loader::{Described, Fencing, Tunable, storage_of};
+use fencepost_loader::{Described, Tunable, storage_of};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
 use crate::command::{Invocation, InvocationExt};
 use crate::property_table::needs_no_accept;
-use crate::{accept, changed_meaning, conclusion, fix, harm};
+use crate::{conclusion, fix, harm};
 
 /// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(super) fn result(check: &CheckResult, with_fix: bool) -> String {
@@ -35,7 +32,7 @@ pub(super) fn result(check: &CheckResult, with_fix: bool) -> String {
             .min_by_key(|row| row.id != Property::LostUpdate.into())
             .and_then(|row| why_it_passes(check, row)),
     );
-    sentences.extend(in_format_9(check));
+
     let undecided = check
         .rows()
         .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
@@ -49,26 +46,6 @@ pub(super) fn result(check: &CheckResult, with_fix: bool) -> String {
         sentences.extend((!items.is_empty()).then(|| format!("{label}: {}.", items.join(", "))));
     }
     sentences.join(" ")
-}
-
-/// For an older file that passes by a rule which format 9 lacks.
-fn in_format_9(check: &CheckResult) -> Option<String> {
-    let mut inferred = tolerated(check);
-    inferred.retain(|row| {
-        !row.plan.accepts(row.id) && (row.status == Status::Finding || is_harmless(check, row.id))
-    });
-    let ids = Vec::from_iter(inferred.iter().map(|row| row.id));
-    let condition = if inferred.iter().any(|row| is_lone_refusal(row)) {
-        "because a client is refused without a rival or a fault".to_owned()
-    } else if check
-        .rows()
-        .any(|row| changed_meaning::label(row).is_some())
-    {
-        "as the first line says".to_owned()
-    } else {
-        format!("unless the file had `{}`", accept::line(check, &ids))
-    };
-    (!ids.is_empty()).then(|| format!("Format 9 would fail this check, {condition}."))
 }
 
 /// "faults" or "pauses", if the check passes without any.
@@ -110,10 +87,6 @@ pub(super) fn durations(check: &CheckResult) -> Option<String> {
 }
 
 fn proved(check: &CheckResult) -> String {
-    if changed_meaning::summary(&[check]).is_some() {
-        let format = check.plan().model.format.number;
-        return format!("no required property fails by the rules of format {format}");
-    }
     conclusion::lock_and_data(check).unwrap_or_else(|| "no required property fails".to_owned())
 }
 
@@ -121,18 +94,12 @@ fn proved(check: &CheckResult) -> String {
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
     let rows = check.rows_by_weight();
-    let is_excused = |row: &PropertyResult| {
-        matches!(row.verdict, Verdict::Violated(_))
-            && (is_harmless(check, row.id) || row.waiver.is_some_and(Waiver::is_changed_meaning))
-    };
     // The sentence about the lock names its own defects.
     let is_unrequired = |row: &PropertyResult| {
         row.is_tolerated() && !needs_no_accept(row) && !conclusion::is_of_lock(row)
     };
-    rows.filter(|row| {
-        row.status == Status::Finding || is_harm(row) || is_excused(row) || is_unrequired(row)
-    })
-    .collect()
+    rows.filter(|row| row.status == Status::Finding || is_harm(row) || is_unrequired(row))
+        .collect()
 }
 
 /// "Updates can still be lost; `--fencing reads` prevents that (checked)."
@@ -177,15 +144,14 @@ fn in_words(row: &PropertyResult) -> String {
     }
 }
 
-/// `None` if a warning gives the reason.
 fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
-    let (id, model) = (row.id, &row.plan.model);
+    let id = row.id;
     if row.plan.accepted().contains(&id) {
         let names = Vec::from_iter(row.plan.accepted().iter().map(|it| it.name())).join(",");
         return Some(format!("This passes because of `--accept {names}`."));
     }
-    let reason = match (row.status, model.fencing()) {
-        _ if row.status == Status::Good || row.waiver.is_some() => return None,
+    let reason = match row.status {
+        Status::Good => return None,
         _ if row.plan.accepts(id) => {
             let accepted = tolerated(check)
                 .into_iter()
@@ -193,14 +159,6 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
             let names = accepted.map(|other| other.id.to_string()).collect();
             format!("the model accepts {}", joined(names, "and"))
         }
-        (Status::Finding, Some(Fencing::Cas)) => {
-            "`--fencing cas` only claims to stop lost updates".to_owned()
-        }
-        (Status::Finding, Some(rule)) => format!(
-            "`--fencing {}` only claims to stop stale writes",
-            rule.name()
-        ),
-        _ if is_harmless(check, id) => "format 8 lets another proof excuse it".to_owned(),
         _ => format!("the model does not require {id}"),
     };
     Some(format!(

@@ -1,7 +1,7 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver, is_harm, verdict_words};
+use fencepost_check::{CheckResult, PropertyResult, Status, is_harm, verdict_words};
 use fencepost_language::program::Program;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -52,7 +52,7 @@ pub(super) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
     let is_predefined = row.id.built_in().is_some() || row.id.is_leak(&row.model().program);
     let is_plain = match row.status {
         Status::Good => row.vacuity().is_none(),
-        Status::Note if row.is_warning() => false,
+
         Status::Note => row.verdict.is_proof() || row.is_tolerated() && needs_no_accept(row),
         _ => false,
     };
@@ -89,9 +89,7 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
             let first = hints
                 .entry(hint.clone())
                 .or_insert_with(|| row.name().to_owned());
-            if row.waiver == Some(Waiver::MissingAnnotation) {
-                meaning = meaning.replace(&hint, "see below");
-            } else if first != row.name() {
+            if first != row.name() {
                 meaning = meaning.replace(&hint, &format!("see {first}"));
             }
         }
@@ -199,10 +197,10 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
             }
         }
         Verdict::Violated(_) if row.status == Status::Finding => {
-            let reason = match row.plan.accepted().contains(&row.id) {
-                true => "by --accept",
-                false if row.plan.accepts(row.id) => "the model accepts this",
-                false => "beyond what this rule promises",
+            let reason = if row.plan.accepted().contains(&row.id) {
+                "by --accept"
+            } else {
+                "the model accepts this"
             };
             format!("{} ({reason})", row.info().violation())
         }
@@ -222,7 +220,6 @@ fn brief_meaning(row: &PropertyResult) -> String {
         Verdict::Violated(_) | Verdict::Reached(_) => violation_in_brief(row),
     };
     match row.status {
-        Status::Note if row.is_warning() => text + " (warning)",
         Status::Note if !row.is_tolerated() => text + " (not required)",
         _ => text,
     }

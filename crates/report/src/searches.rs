@@ -91,10 +91,10 @@ fn context(purpose: &Purpose) -> String {
     let phrase = match purpose {
         Purpose::FasterSteps => "without lockstep",
         Purpose::Clients(count) => &format!("with {}", counted(count, "client")),
-        Purpose::OlderRules => "by the rules of the file's format",
-        Purpose::AssumedAnnotations => "with assumed annotations",
-        Purpose::ThreadAtWork => "to find the thread at work",
-        Purpose::KeptLocals => "with the locals of ended threads",
+        Purpose::OlderRules
+        | Purpose::AssumedAnnotations
+        | Purpose::ThreadAtWork
+        | Purpose::KeptLocals => "",
         Purpose::WorkAlone => "without the lock",
         Purpose::Acceptance => "for an accepted violation",
         Purpose::Fix => "for a fix",

@@ -5,7 +5,7 @@ use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
-use crate::{annotations, clients, warning};
+use crate::{annotations, clients};
 
 /// Every verdict, in report order, with its symbol in the table of variants.
 pub(super) const VERDICTS: [(&str, char); 7] = [
@@ -20,11 +20,8 @@ pub(super) const VERDICTS: [(&str, char); 7] = [
 
 /// Includes the reason for a failure. Has no full stop.
 pub fn sentence(row: &PropertyResult) -> String {
-    if let Some(warning) = warning::of_row(row) {
-        return format!("warning: {warning}");
-    }
     let name = row.name();
-    let word = row.word();
+
     let scope = clients::scope(row).map(|it| format!(" for {it}"));
     let scoped = row.predicate().to_owned() + &scope.unwrap_or_default();
     match row.status {
@@ -32,17 +29,6 @@ pub fn sentence(row: &PropertyResult) -> String {
             format!(
                 "{name} is {scoped}, but \"{}\" is expected",
                 row.info().word(expected.verdict.word())
-            )
-        }
-        Status::NoExpectation => format!(
-            "{name} is {scoped}, and variant `{}` has no expectation for it; add {name} = \"{word}\" to its \
-             `expect` if that is right",
-            row.plan.variant.as_deref().unwrap_or_default(),
-        ),
-        Status::Violated if matches!(row.verdict, Verdict::Unknown(_)) => {
-            format!(
-                "{name} is {scoped}, and probably violated: {}",
-                annotations::obstacle(row).unwrap_or_default()
             )
         }
         Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
@@ -98,7 +84,6 @@ pub(super) fn is_among_stopped(check: &CheckResult, row: &PropertyResult) -> boo
     let is_stopped = |it: &PropertyResult| {
         matches!(it.verdict, Verdict::Unknown(why) if why.is_limit())
             && !it.status.is_failure()
-            && !it.is_warning()
             && it.clients.is_none()
     };
     is_stopped(row) && check.rows().filter(|it| is_stopped(it)).count() > 2

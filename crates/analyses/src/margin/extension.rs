@@ -29,7 +29,7 @@ impl Extension {
         (Probe::of(check) == Probe::Passed && !has_violation).then(|| Extension {
             longest,
             is_conclusive: check.rows().any(|it| it.vacuity().is_none())
-                && searches.all(|it| it.found().bounds.is_empty() && it.assumed().is_none()),
+                && searches.all(|it| it.found().bounds.is_empty()),
         })
     }
 

@@ -14,7 +14,6 @@ mod inequality;
 mod json;
 mod notation;
 mod plan;
-mod released;
 mod remedy;
 mod schedule;
 mod switches;
@@ -29,7 +28,6 @@ use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
 use fencepost_document::wording::counted;
 use fencepost_loader::{BrokenLimit, broken_limits};
-use fencepost_report::warning;
 use fencepost_search::Limit;
 use fencepost_search::meter::Meter;
 use indexmap::IndexSet;
@@ -148,6 +146,7 @@ impl Margin<'_> {
         if self.has_model_error() {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
+            || !self.plan.omissions.is_empty()
             || self.values(Probe::Unknown).next().is_some()
             || self.as_configured.as_ref().map(Probe::of) == Some(Probe::Unknown)
             || target.map(Probe::of) == Some(Probe::Unknown)
@@ -289,15 +288,12 @@ impl Margin<'_> {
         names.into_iter().collect()
     }
 
-    /// The warnings about the format of the file and its limits, from all checks.
+    /// The warnings about broken limits, from all checks.
     fn warnings(&self) -> IndexSet<String> {
-        let rows = self.all_checks().flat_map(CheckResult::rows);
         let limits = self
             .all_checks()
             .flat_map(|it| broken_limits(&it.plan().model));
-        rows.filter_map(warning::of_row)
-            .chain(limits.map(limit_warning))
-            .collect()
+        limits.map(limit_warning).collect()
     }
 
     /// Whether a value is safe only because nothing happens that the properties are about.

@@ -28,6 +28,8 @@ pub struct Plan<'a> {
     /// Whether a violation persists at all larger values, by construction.
     pub(super) is_monotone: bool,
     pub(super) by_name: Vec<PropertyId>,
+    /// Those of the model as it is configured.
+    pub omissions: Vec<SpecError>,
 }
 
 impl<'a> Plan<'a> {
@@ -61,6 +63,7 @@ impl<'a> Plan<'a> {
             is_monotone: tunable.is_upper_bound(),
             tunable,
             by_name: by_name.to_vec(),
+            omissions: model.omissions,
         };
         // More executions can repair a goal.
         let mut checked = plan
@@ -75,6 +78,7 @@ impl<'a> Plan<'a> {
         Plan {
             by_name,
             tunable: self.tunable.clone(),
+            omissions: self.omissions.clone(),
             ..*self
         }
     }

@@ -54,7 +54,7 @@ pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -
     let in_full = margin
         .shown_check()
         .filter(|it| needs_verdicts(it, verbose));
-    for message in other_warnings(margin, in_full) {
+    for message in other_warnings(margin) {
         let message = printable(&format!("warning: at some values, {message}"));
         text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
     }
@@ -82,23 +82,18 @@ pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -
 fn needs_verdicts(check: &CheckResult, verbose: bool) -> bool {
     match Verdict::of(check) {
         Verdict::Safe => verbose,
-        // They explain why an older file requires its properties.
-        Verdict::Violated => check.plan().model.format.predates_require(),
+        Verdict::Violated => false,
         _ => true,
     }
 }
 
-/// The shown check prints its own warnings about limits, and with its verdicts those about properties.
-fn other_warnings(margin: &Margin, in_full: Option<&CheckResult>) -> IndexSet<String> {
-    let rows = in_full.into_iter().flat_map(CheckResult::rows);
+/// The shown check prints its own warnings about limits.
+fn other_warnings(margin: &Margin) -> IndexSet<String> {
     let limits = margin
         .shown_check()
         .into_iter()
         .flat_map(|it| broken_limits(&it.plan().model));
-    let printed: IndexSet<_> = rows
-        .filter_map(warning::of_row)
-        .chain(limits.map(limit_warning))
-        .collect();
+    let printed: IndexSet<_> = limits.map(limit_warning).collect();
     &margin.warnings() - &printed
 }
 
@@ -120,6 +115,9 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
             [vec![result], advice.answers].concat().join(" "),
         )
     };
+    if !margin.plan.omissions.is_empty() {
+        block.result += " The model has an error, so no value would pass `check`.";
+    }
     if block.conclusion == Conclusion::Holds {
         block.label = MEASURED;
     }

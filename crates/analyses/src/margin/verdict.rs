@@ -1,7 +1,7 @@
 //! The result at one value: a [`Probe`] steers the search, and a [`Verdict`] is what reports may claim.
 
 use fencepost_check::prelude::*;
-use fencepost_check::{CheckResult, PropertyResult, Status, Waiver, is_progress};
+use fencepost_check::{CheckResult, PropertyResult, Status};
 
 /// Whether a check finds a violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub(super) enum Verdict {
     Invalid,
 }
 
-/// Whether a violation is tolerated because the model does not require the property, and not by a waiver of an older file.
+/// Whether a violation is tolerated because the model does not require the property.
 pub(super) fn is_optional_violation(row: &PropertyResult) -> bool {
     row.is_tolerated() && !row.plan.requires(row.id)
 }
@@ -35,7 +35,10 @@ impl Probe {
         let mut statuses = check.rows().map(|row| row.status);
         if statuses.clone().any(|it| it.is_failure()) {
             Probe::Violated
-        } else if statuses.all(|it| it != Status::Unknown) && check.model_error().is_none() {
+        } else if statuses.all(|it| it != Status::Unknown)
+            && check.model_error().is_none()
+            && check.plan().model.omissions.is_empty()
+        {
             Probe::Passed
         } else {
             Probe::Unknown
@@ -45,13 +48,7 @@ impl Probe {
 
 impl Verdict {
     pub(super) fn of(check: &CheckResult) -> Verdict {
-        let lacks_proof = |row: &PropertyResult| {
-            row.waiver == Some(Waiver::MissingAnnotation)
-                && matches!(row.verdict, fencepost_search::Verdict::Unknown(_))
-                && !is_progress(row.id)
-        };
         match Probe::of(check) {
-            Probe::Passed if check.rows().any(lacks_proof) => Verdict::Unknown,
             Probe::Passed if check.empty_check().is_some() => Verdict::Vacuous,
             Probe::Passed => Verdict::Safe,
             Probe::Violated => Verdict::Violated,

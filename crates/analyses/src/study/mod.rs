@@ -15,7 +15,6 @@ mod lock_faults;
 mod no_expiry;
 mod questions;
 mod recheck;
-mod released;
 mod search;
 mod section;
 mod servers;
@@ -26,7 +25,6 @@ mod vanishing;
 
 pub use body::Body;
 pub use error::StudyError;
-pub use released::{Section, heading, tell};
 pub use search::{SearchOptions, work};
 pub use section::{GuideSection, UnknownSection};
 pub use summary::Summary;

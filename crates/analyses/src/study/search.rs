@@ -7,12 +7,11 @@ use std::time::Instant;
 
 use fencepost_catalogue as catalogue;
 use fencepost_check::prelude::*;
-use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{self as check, Search, verdict_words};
 use fencepost_language::settings::Override;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::meter::{Meter, Work};
-use fencepost_search::{Limits, Verdict};
+use fencepost_search::{Engine, Limits, Verdict};
 use fencepost_semantics::property::Property;
 use fencepost_trace::explanation;
 
@@ -97,7 +96,7 @@ impl<'a> SearchOptions<'a> {
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(StudyError::CutOff(limit));
         }
-        let search = query.search(&*adapted(self.engine), &limits)?;
+        let search = query.search(self.engine, &limits)?;
         self.found
             .set(self.found.get() + search.found().statistics.states);
         if let Some(limit) = search.found().limit() {

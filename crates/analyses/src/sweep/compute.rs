@@ -10,12 +10,10 @@ use std::thread;
 use std::time::Instant;
 
 use fencepost_check::prelude::*;
-use fencepost_check::released::search::{Engine, adapted};
 use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, RuntimeError, Status};
 use fencepost_loader::Model;
-use fencepost_report::warning;
 use fencepost_search::meter::Meter;
-use fencepost_search::{Failure, Limit, Limits, Verdict};
+use fencepost_search::{Engine, Failure, Limit, Limits, Verdict};
 use fencepost_semantics::property::Property;
 
 use super::grid::{Cell, CellResult, CellRow, Grid};
@@ -164,7 +162,6 @@ impl Pool<'_> {
     }
 
     fn explore(&self, number: usize, plan: CheckPlan) -> Result<CellResult, CellFailure> {
-        let engine = adapted(self.options.engine);
         let in_cell = |failure, query: &Query| CellFailure {
             failure,
             model: Box::new(query.model.clone()),
@@ -173,13 +170,16 @@ impl Pool<'_> {
         // The check decides whether a model error counts.
         let mut first_error = None;
         let search = |query: &Query, limits: &Limits| {
-            query.search(&*engine, limits).map(Ok).or_else(|failure| {
-                let Some(error) = RuntimeError::of(&failure, &query.model) else {
-                    return Err(in_cell(failure, query));
-                };
-                first_error.get_or_insert(in_cell(failure, query));
-                Ok(Err(error))
-            })
+            query
+                .search(self.options.engine, limits)
+                .map(Ok)
+                .or_else(|failure| {
+                    let Some(error) = RuntimeError::of(&failure, &query.model) else {
+                        return Err(in_cell(failure, query));
+                    };
+                    first_error.get_or_insert(in_cell(failure, query));
+                    Ok(Err(error))
+                })
         };
         let check = Budget::new(&self.limits).run_one(plan.metered(&self.meter, None), search)?;
         if let Some(error) = first_error.filter(|_| check.model_error().is_some()) {
@@ -218,8 +218,8 @@ fn cell_row(row: &PropertyResult) -> CellRow {
     CellRow {
         id: row.id,
         word: row.verdict.word(),
-        is_excused: is_note || is_inapplicable || row.is_warning(),
-        warning: warning::of_row(row),
+        is_excused: is_note || is_inapplicable,
+        warning: None,
         is_rounded: !row.plan.model.rounded().is_empty(),
         broken_limits: fencepost_loader::broken_limits(&row.plan.model).to_vec(),
     }

@@ -138,7 +138,7 @@ pub struct Grid {
     cells: Vec<Cell>,
     /// One for each checked property.
     pub(super) series: Vec<Series>,
-    /// The warnings about the format of the file and its limits, each with its number of cells.
+    /// The warnings about vacuous proofs and broken limits, each with its number of cells.
     pub(super) warnings: IndexMap<String, usize>,
     /// The number of cells in which a value is rounded.
     pub(super) rounded: usize,
@@ -148,8 +148,8 @@ pub struct Grid {
     pub(super) tolerated: Vec<PropertyId>,
     /// Whether a client has `pace = "lockstep"`.
     pub(super) assumes_lockstep: bool,
-    /// See [`Plan::left_out`].
-    pub(super) left_out: Vec<PropertyId>,
+    /// Whether the model of some cell has an omission.
+    pub(super) has_omissions: bool,
     pub(super) work: Work,
 }
 
@@ -209,7 +209,7 @@ impl Grid {
             asked: plan.asked,
             asked_by_name: plan.asked_by_name,
             tolerated: tolerated.map(|it| it.id).collect(),
-            left_out: plan.left_out.iter().copied().collect(),
+            has_omissions: !plan.omissions.is_empty(),
             series,
             work: Work::default(),
             warnings,

@@ -29,8 +29,8 @@ pub struct Plan {
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
     pub(super) first: Model,
-    /// The properties that are left out although they fail a `check` of this older file.
-    pub(super) left_out: IndexSet<PropertyId>,
+    /// Those of all cells.
+    pub omissions: Vec<SpecError>,
     recipe: Recipe,
 }
 
@@ -95,22 +95,6 @@ impl Plan {
         file: &ModelFile,
         variant: Option<&str>,
         overrides: &[Override],
-        axes: Vec<Axis>,
-        by_name: &[Property],
-        limits: &Limits,
-    ) -> Result<Plan, PlanError> {
-        let by_name: Vec<_> = by_name.iter().copied().map(PropertyId::from).collect();
-        Plan::for_properties(file, variant, overrides, axes, &by_name, limits)
-    }
-
-    /// [`Plan::new`], where any property can be named.
-    ///
-    /// # Errors
-    /// As [`Plan::new`].
-    pub fn for_properties(
-        file: &ModelFile,
-        variant: Option<&str>,
-        overrides: &[Override],
         mut axes: Vec<Axis>,
         by_name: &[PropertyId],
         limits: &Limits,
@@ -128,7 +112,7 @@ impl Plan {
         recipe.check_effects(&axes).map_err(RequestError::from)?;
         let mut asked = PropertySet::EMPTY;
         let mut selected = IndexSet::new();
-        let mut left_out = IndexSet::new();
+        let mut omissions = Vec::new();
         let mut first = None;
         let cells = combinations(&axes);
         let limits = limits.begun();
@@ -141,13 +125,15 @@ impl Plan {
             for &id in &check.properties {
                 match id.built_in() {
                     _ if by_name.is_empty() && model.is_note(id) && !check.can_fail_on(id) => {}
-                    _ if by_name.is_empty() && model.requires_by_older_format(id) => {
-                        left_out.insert(id);
-                    }
                     Some(property) => asked.insert(property),
                     None => {
                         selected.insert(id);
                     }
+                }
+            }
+            for omission in &model.omissions {
+                if !omissions.contains(omission) {
+                    omissions.push(omission.clone());
                 }
             }
             first.get_or_insert(check.model);
@@ -168,7 +154,7 @@ impl Plan {
             asked_by_name: !by_name.is_empty(),
             cells,
             first,
-            left_out,
+            omissions,
             recipe,
         })
     }

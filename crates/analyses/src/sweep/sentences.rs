@@ -86,8 +86,8 @@ fn qualifications(grid: &Grid) -> Vec<String> {
     for id in &grid.tolerated {
         all.push(format!("{id} is tolerated: it does not fail `check`."));
     }
-    for id in &grid.left_out {
-        all.push(format!("Not swept: {}.", warning::older_rule(*id)));
+    if grid.has_omissions {
+        all.push("The model has an error, so no cell would pass `check`.".to_owned());
     }
     for (message, count) in &grid.warnings {
         let cells = cells(*count);

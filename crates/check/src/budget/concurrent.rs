@@ -158,7 +158,7 @@ mod tests {
     fn plans(count: usize) -> Vec<Arc<CheckPlan>> {
         let file = fencepost_catalogue::get("study-guide").unwrap();
         let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
-        let plan = plan.rewritten(fencepost_loader::without_lockstep, plan.properties.clone());
+
         let plans = (1..=count).map(|properties| {
             let mut plan = plan.clone();
             plan.properties.truncate(properties);

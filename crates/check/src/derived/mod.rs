@@ -57,6 +57,9 @@ impl CheckPlan {
         let model = file
             .model(variant, &overrides)
             .map_err(fencepost_loader::first)?;
+        if let Some(omission) = model.omissions_beyond(&self.model).next() {
+            return Err(omission.clone());
+        }
         let variant = variant.and_then(|name| file.variant(name).ok());
         let plan = Request::new(file, &overrides, named).plan_for(variant, model);
         Ok(plan.metered(&self.meter, None))

@@ -13,8 +13,8 @@ use fencepost_document::{Location, SourceText, SpecError, read};
 use fencepost_loader::ModelFile;
 use fencepost_loader::draft::{self, Directory};
 
+use crate::CheckResult;
 use crate::result::CheckResultExt;
-use crate::{CheckResult, PropertyResult, Waiver};
 use edit::Document;
 
 /// The variant that a file without one gets.
@@ -43,16 +43,10 @@ pub struct Change {
 
 /// The new content of a file.
 pub struct Update {
+    /// The name of the variant that a file without one has got.
+    pub new_variant: Option<&'static str>,
     pub content: Vec<u8>,
     pub changes: Vec<Change>,
-    /// What else was added, one phrase each.
-    pub additions: Vec<String>,
-}
-
-/// The word to record. An unknown verdict has none, nor has one that may only show a missing annotation.
-pub fn recorded_word(row: &PropertyResult) -> Option<&'static str> {
-    row.word_to_expect()
-        .filter(|_| row.waiver != Some(Waiver::MissingAnnotation))
 }
 
 impl Recording {
@@ -88,32 +82,16 @@ impl Recording {
         let old = Document::new(self.text.clone()).map_err(|it| vec![it])?;
         let recorded = checks.iter().filter(|it| it.empty_check().is_none());
         let variants = Vec::from_iter(recorded.map(|it| self.changes(it, &old)));
-        let mut document = self.edited(&old, &variants).map_err(|it| vec![it])?;
+        let document = self.edited(&old, &variants).map_err(|it| vec![it])?;
         let changes = Vec::from_iter(variants.into_iter().flat_map(|it| it.1));
-        let mut additions = Vec::new();
-        let saved = load(&self.path, &parse(&self.path, document.text())?)?;
+        load(&self.path, &parse(&self.path, document.text())?)?;
         if changes.is_empty() {
             return Ok(None);
-        }
-        if self.file.variants.is_empty() {
-            additions.push(format!("the variant `{NEW_VARIANT}`"));
-        }
-        // Without the key, the format is inferred from the variants and their expectations.
-        let format = checks[0].plan.model.format;
-        let first = saved.variants.first().map(|it| &*it.name);
-        if saved.model(first, &[]).is_ok_and(|it| it.format != format) {
-            let declared = document.with([document.declare_format(format.number)]);
-            document = declared.map_err(|it| vec![it])?;
-            load(&self.path, &parse(&self.path, document.text())?)?;
-            additions.push(format!(
-                "`format = {}`, so that the file keeps its rules",
-                format.number
-            ));
         }
         Ok(Some(Update {
             content: self.encoding.encode(document.text()),
             changes,
-            additions,
+            new_variant: self.file.variants.is_empty().then_some(NEW_VARIANT),
         }))
     }
 
@@ -135,7 +113,7 @@ impl Recording {
             let (key, old) = (row.name(), document.expectation(variant, row.name()));
             let is_new =
                 |word: &&str| !old.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word));
-            if let Some(word) = recorded_word(row).filter(is_new) {
+            if let Some(word) = row.word_to_expect().filter(is_new) {
                 note(key, old, Some(word));
             }
         }

@@ -288,6 +288,7 @@ impl<'a> Configuration<'a> {
                 .bounds()
                 .iter()
                 .all(|it| own.model.bounds().contains(it))
+            && model.omissions_beyond(&own.model).next().is_none()
             && model.warnings().len() <= own.model.warnings().len();
         if !is_comparable {
             return None;

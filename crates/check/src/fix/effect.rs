@@ -10,7 +10,7 @@ use super::is_harm;
 use crate::advice::{Assessment, Effect};
 use crate::plan::CheckPlanExt;
 use crate::result::CheckResultExt;
-use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable, is_harmless};
+use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable};
 
 impl Assessment {
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
@@ -36,9 +36,7 @@ impl Assessment {
 
 /// Whether it fails a check of this configuration alone, even if a variant expects it.
 fn would_fail(check: &CheckResult, row: &PropertyResult) -> bool {
-    let is_note = is_harmless(check, row.id);
-    row.status == Status::Violated
-        || check.plan.checks_expectations() && row.is_defect() && !is_note
+    row.status == Status::Violated || check.plan.checks_expectations() && row.is_defect()
 }
 
 /// The results of one check.

@@ -23,11 +23,12 @@ pub struct Verdicts<'a> {
 impl<'a> Verdicts<'a> {
     pub fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
         let holds = variant.expectations.iter().map(|(id, it)| {
-            let holds = it.expected.and_then(|expected| match expected.verdict {
+            let holds = match it.expected.verdict {
                 ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => Some(!it.is_goal),
                 ExpectedVerdict::Violated => Some(false),
                 ExpectedVerdict::Reached => it.is_goal.then_some(true),
-            });
+                ExpectedVerdict::Unknown => None,
+            };
             (*id, holds)
         });
         Verdicts {

@@ -24,7 +24,7 @@ use crate::options::WantedFixes;
 use crate::plan::CheckPlanExt;
 use crate::result::{CheckResult, CheckResultExt, PropertyResult, is_harm};
 use crate::session::Session;
-use crate::status::{Conclusion, Status, Waiver};
+use crate::status::{Conclusion, Status};
 use assessor::Assessor;
 use candidates::{Configuration, VariantSettings};
 use selection::Selection;
@@ -102,9 +102,7 @@ fn reported(check: &CheckResult) -> Vec<PropertyId> {
         Conclusion::Fails => Status::Violated,
         _ => Status::Finding,
     };
-    violations(check, |it| {
-        it.status == status || it.waiver.is_some_and(Waiver::is_changed_meaning)
-    })
+    violations(check, |row| row.status == status)
 }
 
 /// The harms of each variant. If none has any, its other violations, except notes.

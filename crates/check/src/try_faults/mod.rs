@@ -16,7 +16,6 @@ use crate::derived::limits::{self, StateLimit};
 use crate::derived::{DerivedCheck, Task};
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::notice::Notice;
-use crate::older_files::harmless;
 use crate::plan::{CheckPlan, CheckPlanExt};
 use crate::result::{CheckResult, CheckResultExt, PropertyResult};
 use crate::search::is_progress;
@@ -47,22 +46,22 @@ pub fn can_try_faults(check: &CheckResult) -> bool {
     why_not_passing(check).is_none()
 }
 
-/// An expected or waived violation is no pass here: every fault would seem to cause it.
+/// An expected violation is no pass here: every fault would seem to cause it.
 fn why_not_passing(check: &CheckResult) -> Option<String> {
     if check.error.is_some() || check.empty_check().is_some() {
         return Some("nothing was checked".to_owned());
     }
-    let plan = &check.plan;
-    let is_required = |id| match plan.checks_expectations() {
-        true => plan.asked_by_name || plan.model.requires(id),
-        false => plan.requires(id),
-    };
-    let mut required = check.rows_by_weight().filter(|it| {
-        is_required(it.id) && !harmless::is_harmless(check, it.id) || it.unfenced().is_some()
-    });
-    let row = required.find(|it| match assessment(it) {
-        Assessment::Undecided => it.waiver.is_none(),
-        other => other == Assessment::Violated,
+    if !check.plan.model.omissions.is_empty() {
+        return Some("the model has an error".to_owned());
+    }
+    let mut required = check
+        .rows_by_weight()
+        .filter(|row| check.plan.deciding.contains(&row.id) || row.unfenced().is_some());
+    let row = required.find(|row| {
+        matches!(
+            assessment(row),
+            Assessment::Undecided | Assessment::Violated
+        )
     })?;
     Some(format!("{} is already {}", row.id, row.word()))
 }
@@ -180,7 +179,7 @@ impl Round<'_> {
                 part => check.extend(part),
             }
         }
-        harmless::turn_into_notes(&mut check);
+
         let row = judge(self.base, fault, &check, &excused);
         let is_cut_off = |row: &PropertyResult| {
             let is_limit = matches!(
@@ -312,7 +311,7 @@ fn judge(
         }
         doubt = doubt.or(reason);
     }
-    let is_waived = broken.iter().any(|it| check.properties[it].is_warning());
+
     let (outcome, properties, notes) = if !broken.is_empty() {
         let note = doubt.map(|_| "others undecided".to_owned());
         (FaultOutcome::Breaks, broken, Vec::from_iter(note))
@@ -345,7 +344,7 @@ fn judge(
     let trial = FaultTrial {
         plan: Arc::clone(&check.plan),
         properties,
-        is_waived,
+
         states: check.statistics().states,
     };
     FaultRow {

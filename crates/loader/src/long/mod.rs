@@ -51,8 +51,6 @@ pub(super) struct LongForm {
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
     pub fencing: Option<Fencing>,
-    /// The fencing rule of the only library component that has one.
-    pub library_rule: Option<Fencing>,
     /// The client types with `pace = "lockstep"`.
     pub lockstep: BTreeSet<String>,
     pub fair_polling: bool,
@@ -117,7 +115,7 @@ pub(super) fn read(
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
     LongForm {
         fencing: reader.fencing(),
-        library_rule: reader.library_rule(),
+
         line: summary::line(&reader.decl, &reader.times),
         fair_polling,
         broken_limits,

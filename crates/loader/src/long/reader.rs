@@ -160,16 +160,10 @@ impl Reader<'_> {
     /// The `fencing` parameter, or else the rule of the only component that has one.
     pub(super) fn fencing(&self) -> Option<Fencing> {
         let named = |parameter: &&Parameter| parameter.name == "fencing";
-        match self.decl.parameters.iter().find(named) {
-            Some(parameter) => rule(parameter),
-            None => self.library_rule(),
-        }
-    }
-
-    pub(super) fn library_rule(&self) -> Option<Fencing> {
-        match self.rules[..] {
-            [rule] => Some(rule),
-            _ => None,
+        match (self.decl.parameters.iter().find(named), &self.rules[..]) {
+            (Some(parameter), _) => rule(parameter),
+            (None, [only]) => Some(*only),
+            (None, _) => None,
         }
     }
 }

@@ -22,7 +22,7 @@ impl Model {
         let Some(entry) = root.entry("accept") else {
             return Ok(self);
         };
-        self.needs_format(entry, 9)?;
+
         let layer = |key| root.get(key).map(|list| list.place.layer());
         for item in field(&entry.node).list(NAMES)? {
             let (mut names, mut applies) = (std::slice::from_ref(item), true);

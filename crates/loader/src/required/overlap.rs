@@ -34,13 +34,9 @@ impl Model {
         self.checks_overlap(self.shared_data())
     }
 
-    pub(super) fn checks_harm(&self) -> bool {
-        Model::HARM.iter().any(|harm| self.shows_harm(*harm, None))
-    }
-
-    /// `None` if all data counts: in an older file, and for a single client.
+    /// `None` if all data counts, as it does for a single client.
     fn shared_data(&self) -> Option<&SharedData> {
-        (self.format.number >= 9 && self.program.clients.len() > 1).then(|| {
+        (self.program.clients.len() > 1).then(|| {
             self.shared_data
                 .get_or_init(|| SharedData::of(&self.program))
         })

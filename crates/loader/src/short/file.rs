@@ -7,6 +7,7 @@ use fencepost_semantics::property::PropertyId;
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Short};
 use super::{bounds, client, faults};
+use crate::CURRENT_FORMAT;
 use crate::library::ComponentParameter;
 
 struct Kind<'a> {
@@ -118,9 +119,7 @@ impl File {
     }
 
     fn front_matter(&mut self, root: &Node, bounds: &[String]) {
-        if let Some(format @ 4..) = root.entry("format").and_then(|it| it.node.whole()) {
-            self.line(&format!("format  = {format}"));
-        }
+        self.line(&format!("format  = {CURRENT_FORMAT}"));
         for key in ["name", "summary", "source"] {
             let words = root.entry(key).and_then(|entry| entry.node.text());
             if let Some(words) = words {

@@ -8,7 +8,7 @@ use super::seeded_fault::SeededFault;
 use super::shape::{Expiry, Reach, Step};
 use crate::common_keys as common;
 use crate::fencing::Fencing;
-use crate::file_format::FileFormat;
+use crate::file_format::FORMATS;
 use crate::key::{
     Key, array, boolean, bound, client_name, described, kebab_case, key, list, number, one_of,
     or_duration, properties, table,
@@ -27,7 +27,7 @@ pub(super) const REACHES: [(&str, Reach); 2] = [("all", Reach::All), ("any", Rea
 
 pub(super) const MAX_STEPS: usize = 32;
 
-const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FileFormat::range(false)))];
+const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FORMATS))];
 
 /// Keys outside of any table, in the order in which files have them.
 pub(super) const MODEL: &[Key] = &[

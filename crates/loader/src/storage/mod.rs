@@ -253,7 +253,7 @@ impl Model {
         }
         let required = storage.required().map(PropertyId::from);
         for id in required {
-            self.check_requirement(id, service(root).unwrap_or(root))?;
+            self.check_requirement(id, service(root).unwrap_or(root));
         }
         let stated = PropertyId::stated_in(&self.program).into_iter();
         // A job that is tried again must not be applied twice.

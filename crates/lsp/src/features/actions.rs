@@ -61,17 +61,6 @@ pub(crate) fn at(
             ..quick_fix(title, missing.diagnostic(analysis))
         }));
     }
-    for edit in annotations::undeclared_threads(analysis)
-        .into_iter()
-        .filter(|it| touch(&it.span, &lines))
-    {
-        let title = format!("Write `{}`", edit.text);
-        let edit = first_that(vec![edit], &|_, after| after.errors.is_empty());
-        actions.extend(edit.map(|edit| CodeAction {
-            edit: Some(edit),
-            ..quick_fix(title, None)
-        }));
-    }
     for missing in expectations::missing(analysis)
         .iter()
         .filter(|it| touch(&it.span(), &lines))

@@ -1,11 +1,10 @@
-//! The `want`, `under` and `background` that `check` asks for when it cannot prove a property without them.
+//! The `want` and `under` that `check` asks for when it cannot prove a property without them.
 
 use std::ops::Range;
 
 use fencepost_language::program::site::Site;
 use fencepost_language::syntax::tokens;
 use fencepost_loader::Model;
-use fencepost_loader::threads::Declaration;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
@@ -55,21 +54,6 @@ pub(super) fn missing(analysis: &Analysis) -> Vec<Missing> {
         }
     }
     found
-}
-
-/// In an older file, the edits that declare a thread `background`. Since format 6, the error offers them.
-pub(super) fn undeclared_threads(analysis: &Analysis) -> Vec<Edit> {
-    let Some(model) = &analysis.model else {
-        return Vec::new();
-    };
-    let undeclared = model.program.annotations().work.undeclared.iter();
-    let mut edits: Vec<Edit> = Vec::new();
-    for thread in undeclared.filter_map(|it| Declaration::of(model, *it)) {
-        let span = analysis.span(&model.sources[thread.source].place(&thread.span));
-        let span = span.filter(|span| edits.iter().all(|it| it.span != *span));
-        edits.extend(span.map(|it| Edit::new(it, thread.as_background)));
-    }
-    edits
 }
 
 fn span(analysis: &Analysis, model: &Model, (code, pc, _): Site) -> Option<Range<usize>> {

@@ -5,7 +5,6 @@ use std::ops::Range;
 
 use fencepost_document::{Location, SpecError, harmless};
 use fencepost_loader::draft;
-use fencepost_semantics::interpreter::cutoff::Cutoff;
 use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};
 
 use super::{annotations, expectations};
@@ -20,18 +19,7 @@ pub(crate) fn all(workspace: &Workspace, analysis: &Analysis) -> Vec<Diagnostic>
     let annotations = annotations.filter_map(|it| it.diagnostic(analysis));
     let expectations = expectations::missing(analysis).into_iter();
     let expectations = expectations.map(|it| it.diagnostic(analysis));
-    let threads = annotations::undeclared_threads(analysis).into_iter();
-    let threads = threads.map(|it| {
-        analysis.diagnostic(
-            &it.span,
-            DiagnosticSeverity::Warning,
-            Cutoff::UndeclaredThread.reason(),
-        )
-    });
-    let warnings = warnings(analysis)
-        .into_iter()
-        .chain(annotations)
-        .chain(threads);
+    let warnings = warnings(analysis).into_iter().chain(annotations);
     errors.chain(warnings).chain(expectations).collect()
 }
 

@@ -28,10 +28,8 @@ pub(crate) fn missing(analysis: &Analysis) -> Vec<Missing<'_>> {
     let variants = file.variants.iter().zip(tables.unwrap_or_default());
     let missing = variants.filter_map(|(variant, table)| {
         let model = file.model(Some(&variant.name), &[]).ok()?;
-        let built_in = Property::ALL
+        let all = Property::ALL
             .into_iter()
-            .filter(|it| model.format_asks(*it));
-        let all = built_in
             .map(PropertyId::from)
             .chain(PropertyId::stated_in(&model.program));
         let properties: Vec<_> = all
@@ -58,7 +56,7 @@ impl Missing<'_> {
         let names = listed(self.properties.iter().map(|it| it.name()), "and");
         let message = format!("the variant has no expectation for {names}");
         let span = self.table.place.span();
-        analysis.diagnostic(&span, DiagnosticSeverity::Warning, &message)
+        analysis.diagnostic(&span, DiagnosticSeverity::Hint, &message)
     }
 
     /// Adds verdicts in the style in which the table is written.

@@ -97,7 +97,7 @@ fn verdict(
     let of_kind = || group.iter().filter(|it| it.variant.kind == kind);
     let with = |holds| of_kind().filter(move |it| it.known().holds(property) == Some(holds));
     let Some(broken) = with(false).next() else {
-        let proofs = with(true).filter_map(|it| it.variant.expectations[&property].expected);
+        let proofs = with(true).map(|it| it.variant.expectations[&property].expected);
         let weakest = proofs.max_by_key(|it| it.verdict == ExpectedVerdict::ProvedWithinBounds);
         return weakest.map(|it| it.verdict.word().to_string());
     };

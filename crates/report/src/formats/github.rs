@@ -12,7 +12,7 @@ use indexmap::IndexSet;
 use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
 use crate::warning::WarningText as _;
 use crate::{
-    Invocation, InvocationExt, closing, explanation, harm, pass, storage, threads, warning,
+    Invocation, InvocationExt, closing, explanation, harm, omissions, pass, storage, warning,
 };
 
 /// A file, a line and a column.
@@ -25,6 +25,11 @@ type Place<'a> = (&'a str, usize, usize);
 #[must_use]
 pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> String {
     let errors = checks.iter().filter_map(|it| runtime_error(it, invocation));
+    let omissions = omissions::distinct(checks)
+        .into_iter()
+        .map(|(check, error)| {
+            Annotation::of_error(error, error.title().to_owned(), variant_place(check.plan()))
+        });
     let empty = checks.iter().filter_map(empty_check);
     let rows = checks.iter().flat_map(|check| {
         let rows = check.rows();
@@ -35,8 +40,12 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
             })
     });
     let warnings = warning::distinct(checks).into_iter();
-    let warnings = warnings.map(|(check, it)| of_warning(check, it, invocation));
-    let all = errors.chain(empty).chain(rows).chain(warnings);
+    let warnings = warnings.map(|(check, it)| of_warning(check, it));
+    let all = errors
+        .chain(omissions)
+        .chain(empty)
+        .chain(rows)
+        .chain(warnings);
     let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
     let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
     let tolerated = checks.iter().flat_map(pass::notices).map(|(row, message)| {
@@ -101,11 +110,7 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
     annotations.map(|it| it.render(base)).collect()
 }
 
-fn of_warning<'a>(
-    check: &CheckResult,
-    warning: Warning<'a>,
-    invocation: &Invocation,
-) -> Annotation<'a> {
+fn of_warning<'a>(check: &CheckResult, warning: Warning<'a>) -> Annotation<'a> {
     let plain = |subject: &str| Annotation {
         severity: Severity::Warning,
         place: warning.place(),
@@ -116,7 +121,6 @@ fn of_warning<'a>(
     let mut annotation = match warning {
         Warning::Code(_) | Warning::LoneRefusal(_) => plain("a warning about the model"),
         Warning::Vacuous(row) => plain(&format!("the check of {} is vacuous", row.name())),
-        Warning::Waived(row) => of_row(check, row, warning.place(), invocation),
     };
     if check.plan().denies_warnings() {
         annotation.severity = Severity::Error;
@@ -170,7 +174,7 @@ fn places(row: &PropertyResult) -> Vec<Place<'_>> {
     let places = match row.status {
         Status::Unexpected(it) => [Some((&*plan.origin, it.line, it.column)), step()],
         Status::Violated => [condition(), step()],
-        _ => [threads::place_of(row), None],
+        _ => [None, None],
     };
     let mut places = Vec::from_iter(places.into_iter().flatten());
     places.retain(|(origin, ..)| !is_option(origin));

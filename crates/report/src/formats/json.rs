@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use fencepost_check::compare::Comparison;
 use fencepost_check::prelude::*;
-use fencepost_check::{
-    CheckResult, CheckedFix, Conclusion, PropertyResult, RuntimeError, Status, Warning,
-};
-use fencepost_loader::Override;
+use fencepost_check::{CheckResult, CheckedFix, Conclusion, PropertyResult, Status, Warning};
+use fencepost_document::SpecError;
+use fencepost_loader::{ExpectedVerdict, Override};
 use fencepost_search::meter::Work;
 use fencepost_semantics::choice::Choice;
 use fencepost_semantics::property::{Level, PropertyId};
@@ -18,7 +17,7 @@ use crate::assumptions::Assumptions;
 use crate::command::InvocationExt;
 use crate::fault_table::Table;
 use crate::warning::WarningText as _;
-use crate::{Invocation, Replayed, address, clients, coverage, warning};
+use crate::{Invocation, Replayed, address, clients, coverage};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -72,6 +71,8 @@ struct RunView<'a> {
     cut_off: Option<String>,
     /// A model error; `properties` is then empty.
     mistake: Option<ErrorView<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    omissions: Vec<ErrorView<'a>>,
     empty_check: Option<&'static str>,
     never_taken: Vec<String>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
@@ -136,8 +137,8 @@ struct PropertyView<'a> {
     violation: String,
     /// Why the proof is vacuous.
     hollow: Option<String>,
-    /// Set if the property is newer than the file format and would otherwise fail the check.
-    warning: Option<String>,
+    /// Always `null`. The run has the warnings, but version 1 of the format requires this field.
+    warning: (),
     /// The limit of the checker, or the bound, that leaves the verdict unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     undecided: Option<String>,
@@ -184,7 +185,15 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         seconds: statistics.time.as_secs_f64(),
         complete: check.cut_off().is_none() && check.model_error().is_none(),
         cut_off: check.cut_off().map(|limit| limit.to_string()),
-        mistake: check.model_error().map(error_view),
+        mistake: check
+            .model_error()
+            .map(|error| error_view(&error.error, &error.path)),
+        omissions: Vec::from_iter(
+            plan.model
+                .omissions
+                .iter()
+                .map(|error| error_view(error, &[])),
+        ),
         empty_check: check.empty_check(),
         never_taken: coverage::lines(check),
         rounded: plan.model.rounded(),
@@ -237,7 +246,7 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
     serde_json::json!({
         "kind": match it {
             Warning::Code(_) | Warning::LoneRefusal(_) => "code",
-            Warning::Waived(_) => "older-format",
+
             Warning::Vacuous(_) => "vacuous",
         },
         "property": it.row().map(PropertyResult::name),
@@ -248,14 +257,14 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
     })
 }
 
-fn error_view(error: &RuntimeError) -> ErrorView<'_> {
-    let place = error.error.line_and_column();
+fn error_view<'a>(error: &'a SpecError, path: &'a [String]) -> ErrorView<'a> {
+    let place = error.line_and_column();
     ErrorView {
-        message: error.error.title(),
-        file: error.error.origin(),
+        message: error.title(),
+        file: error.origin(),
         line: place.map(|(line, _)| line),
         column: place.map(|(_, column)| column),
-        path: &error.path,
+        path,
     }
 }
 
@@ -282,17 +291,14 @@ fn property_view<'a>(
         scope: clients::scope(row),
         proved_up_to_clients: clients::largest_proved(row),
         standing: standing(row.status),
-        expected: expected
-            .map(|expected| row.info().word(expected.verdict.word()))
-            .or_else(|| {
-                (row.plan.checks_expectations() && row.plan.expected_unknown().contains(&row.id))
-                    .then_some("unknown")
-            }),
-        expected_line: expected.map(|expected| expected.line),
+        expected: expected.map(|expected| row.info().word(expected.verdict.word())),
+        expected_line: expected
+            .filter(|expected| expected.verdict != ExpectedVerdict::Unknown)
+            .map(|expected| expected.line),
         promise: info.promise(),
         violation: info.violation(),
         hollow: row.vacuity(),
-        warning: warning::of_row(row),
+        warning: (),
         undecided: crate::annotations::obstacle(row)
             .filter(|_| row.verdict.counterexample().is_none()),
         counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
@@ -307,7 +313,6 @@ fn standing(standing: Status) -> &'static str {
         Status::Note => "note",
         Status::Unknown => "unknown",
         Status::Unexpected(_) => "unexpected",
-        Status::NoExpectation => "no-expectation",
     }
 }
 

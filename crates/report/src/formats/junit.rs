@@ -11,7 +11,7 @@ use quick_junit::SerializeError;
 
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::warning::WarningText as _;
-use crate::{Invocation, closing, finding, pass, warning, wrapped};
+use crate::{Invocation, closing, finding, omissions, pass, warning, wrapped};
 
 /// Renders the report, with a trailing newline.
 ///
@@ -80,6 +80,7 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     for check in checks {
         cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
         cases.extend(model_error(check).map(|it| of_model(check, "model", it)));
+        cases.extend(omitted(check).map(|outcome| of_model(check, "omissions", outcome)));
         cases.extend(warnings(check).map(|it| of_model(check, "warnings", it)));
         cases.extend(pass::notices(check).map(|(row, message)| {
             let name = format!("{} is tolerated", row.name());
@@ -127,6 +128,14 @@ fn warnings(check: &CheckResult) -> Option<Outcome> {
     (!text.is_empty()).then_some(Outcome::Passed(text))
 }
 
+fn omitted(check: &CheckResult) -> Option<Outcome> {
+    Some(Outcome::Error(Problem {
+        kind: "omission".to_owned(),
+        message: check.plan().model.omissions.first()?.title().to_owned(),
+        details: Some(omissions::text(std::slice::from_ref(check), false)),
+    }))
+}
+
 fn model_error(check: &CheckResult) -> Option<Outcome> {
     let error = check.model_error()?;
     Some(Outcome::Error(Problem {
@@ -163,7 +172,7 @@ fn evidence(row: &PropertyResult) -> String {
     let line = match row.status {
         Status::Good | Status::Finding | Status::Note => return String::new(),
         Status::Unexpected(expected) => format!(":{}", expected.line),
-        Status::NoExpectation => format!(":{}", row.plan.line),
+
         Status::Violated | Status::Unknown => String::new(),
     };
     format!(

@@ -12,7 +12,7 @@ use crate::answer::Answer;
 use crate::fault_table::{TITLES, Table};
 use crate::outcome::VariantOutcome;
 use crate::warning::WarningText as _;
-use crate::{ReportOptions, closing, pass, variant_table, verdict, warning};
+use crate::{ReportOptions, closing, omissions, pass, variant_table, verdict, warning};
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
@@ -27,6 +27,9 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     let answered = models().filter(|it| passes && it[0].plan().checks_expectations());
     let mut page = String::from_iter(answered.map(|it| answer(it, it.len() == checks.len())))
         + &code_block(block.trim_start());
+    for (_, omission) in omissions::distinct(checks) {
+        let _ = write!(page, "\n{}", code_block(&omission.render(false)));
+    }
     for (row, message) in checks.iter().flat_map(pass::notices) {
         let name = escaped(&row.plan.configuration_name());
         let _ = writeln!(page, "\n**Notice** for {name}: {}", prose(&message));

@@ -2,7 +2,7 @@
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckResult, Conclusion, PropertyResult, Status, Waiver, can_try_faults, harm_first,
+    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, harm_first,
 };
 use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
@@ -12,7 +12,9 @@ use crate::block::Block;
 use crate::command::InvocationExt;
 use crate::options::ReportOptions;
 use crate::property_table::brief_violation;
-use crate::{explanation, fix, harm, outcome, variant_list, variant_table, verdict, warning};
+use crate::{
+    explanation, fix, harm, omissions, outcome, variant_list, variant_table, verdict, warning,
+};
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
@@ -58,6 +60,7 @@ pub(crate) fn block(
     let sentences = of_configurations(&others)
         .into_iter()
         .chain(of_expectations(&variants))
+        .chain(omissions::sentence(checks))
         .chain(is_denied.then(|| warning::denied(checks)))
         .chain(violations)
         .chain(untried.map(|faults| format!("No {faults} were tried.")));
@@ -98,7 +101,9 @@ pub(crate) fn block(
             .scope
             .push("--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned());
     }
-    let unrecorded = checks.iter().find(|it| lacks_expect(it));
+    let unrecorded = variants
+        .iter()
+        .find(|check| check.rows().any(|row| row.status == Status::Violated));
     block
         .next
         .extend(unrecorded.map(|it| options.invocation.save_expect(it.plan())));
@@ -139,15 +144,9 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         return sentences;
     }
     let rows = || variants.iter().flat_map(|it| it.rows());
-    let unclear = rows()
-        .filter(|row| row.waiver == Some(Waiver::UnclearWork))
-        .count();
-    let verdicts = rows().filter(|row| !row.is_warning()).count();
+    let verdicts = rows().count();
     let unexpected = rows().filter(|row| row.status.is_failure()).count();
-    let unrecorded = rows()
-        .filter(|row| row.status == Status::NoExpectation)
-        .count();
-    let unknown = rows().filter(|row| row.status == Status::Unknown).count() + unclear;
+    let unknown = rows().filter(|row| row.status == Status::Unknown).count();
     let empty = variants.iter().filter_map(|it| it.empty_check()).count();
     let all = format!(
         "{} in {}",
@@ -160,9 +159,6 @@ fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
         (0, 0) if verdicts == 1 => "The only verdict is as expected.".to_owned(),
         (0, 0) => format!("All {all} are as expected."),
         (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
-        _ if unexpected == unrecorded => {
-            format!("No expectation is recorded yet for {unrecorded} of {all}.")
-        }
         _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
     });
     sentences
@@ -202,7 +198,9 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
         _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
-        _ if lacks_expect(check) => "it has no `expect`".to_owned(),
+        Conclusion::Unknown if check.rows().all(|row| row.status != Status::Unknown) => {
+            omissions::in_brief(check)?
+        }
         Conclusion::Unknown => match check.cut_off() {
             Some(limit) => format!("unknown, cut off by {limit}"),
             None => format!("unknown: {}", verdict::deciding(check)),
@@ -230,11 +228,6 @@ fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
         text += &format!(" Also failing: {}.", names.join(", "));
     }
     Some(text)
-}
-
-/// Whether a variant fails because it has no `expect`.
-fn lacks_expect(check: &CheckResult) -> bool {
-    check.plan().lacks_expect() && check.rows().any(|it| it.status == Status::NoExpectation)
 }
 
 fn fixes(variants: &[&CheckResult]) -> Vec<String> {

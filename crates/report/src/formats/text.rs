@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use fencepost_check::prelude::*;
 use fencepost_check::{
-    CheckResult, Conclusion, PropertyResult, RuntimeError, Status, Waiver, describe_path,
+    CheckResult, Conclusion, PropertyResult, RuntimeError, Status, describe_path,
 };
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::{IgnoredOption, Model, PartialOption};
@@ -24,7 +24,7 @@ use crate::options::{ReportOptions, wrapped};
 use crate::outcome::tone_of_result;
 use crate::verdict::{VERDICTS, names_by};
 use crate::{
-    changed_meaning, clients, closing, coverage, property_table, searches, storage, variant_list,
+    clients, closing, coverage, omissions, property_table, searches, storage, variant_list,
     variant_table, verdict, warning,
 };
 
@@ -84,11 +84,12 @@ pub fn verdicts(
     options: &ReportOptions,
     verbose: bool,
 ) -> String {
-    match model[0].plan().checks_expectations() {
-        true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
-        false if verbose => body(&model[0], options, Detail::Verbose),
-        false => body(&model[0], options, Detail::BeforeBlock),
-    }
+    omissions::text(model, options.color)
+        + &match model[0].plan().checks_expectations() {
+            true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
+            false if verbose => body(&model[0], options, Detail::Verbose),
+            false => body(&model[0], options, Detail::BeforeBlock),
+        }
 }
 
 /// The rest: the faults that were tried, the work, and the closing block of a single configuration.
@@ -134,11 +135,8 @@ fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose
     let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
     let (tone, expectations) = expectations(variants);
     let mut lines = Vec::new();
-    let remarks = [
-        coverage::unrun_in_brief(variants),
-        changed_meaning::summary(variants),
-    ];
-    let remarks = String::from_iter(remarks.iter().flatten().map(|text| format!(" ({text})")));
+    let remarks =
+        coverage::unrun_in_brief(variants).map_or_else(String::new, |text| format!(" ({text})"));
     let summary = (!plan.summary.is_empty()).then(|| paragraph(&plan.summary));
     if variants
         .iter()
@@ -183,9 +181,8 @@ fn variants(
     let table_end = text.len();
     text += &warning::about_code(variants, options);
     for variant in variants {
-        let has_warning = variant.rows().any(PropertyResult::passes_by_format)
-            || variant.lone_refusal().is_some();
-        if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
+        if verbose || variant.lone_refusal().is_some() || variant.conclusion() != Conclusion::Holds
+        {
             text += &configuration(variant, options, verbose);
         }
     }
@@ -223,7 +220,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
-        _ if changed_meaning::label(row).is_some() => None,
+
         _ if row.is_skipped() && check.storage_answer().is_some() => None,
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
@@ -233,7 +230,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
         (status, _) if status.is_failure() => Some(row.predicate()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
-    reasons.splice(..0, changed_meaning::summary(&[check]));
+    reasons.splice(..0, omissions::in_brief(check));
     reasons.splice(..0, coverage::unrun_in_brief(&[check]));
     let (plan, partial) = (check.plan(), check.plan().partial_options());
     let ignored = plan.ignored_options().iter().map(IgnoredOption::summary);
@@ -333,51 +330,25 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
             .rows()
             .filter_map(|row| unexpected_verdict(row, options)),
     );
-    let is_shown = |row: &PropertyResult| {
-        row.status.is_failure() || row.waiver.is_some_and(Waiver::is_changed_meaning)
-    };
-    text += &findings(check, is_shown, options, detail);
-    text + &warning::section(check, options) + &missing_expectations(check, options)
+    text + &findings(check, |row| row.status.is_failure(), options, detail)
+        + &warning::section(check, options)
 }
 
-/// A ready-to-paste `expect` table, if the variant's is incomplete.
-fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String {
-    if check.rows().all(|row| row.status != Status::NoExpectation) {
-        return String::new();
-    }
-    let paint = options.paint();
-    let missing = match check.plan().lacks_expect() {
-        true => "`expect`",
-        false => "expectation for some properties",
-    };
-    let sentence = format!(
-        "{}:{}: the variant has no {missing}. If the verdicts are right, run with --save-expect, or \
-         add this to the variant:",
-        printable(&check.plan().origin),
-        check.plan().line,
-    );
-    let rows = check.rows().filter(|row| !row.is_warning());
-    let lines = rows.filter_map(|row| {
-        Some(format!(
-            "{:<18} = \"{}\"\n",
-            row.name(),
-            row.word_to_expect()?
-        ))
-    });
-    format!(
-        "\n{}\n\n[variant.expect]\n{}\n",
-        paint.bad(&wrapped(&sentence, "    ", "    ")),
-        lines.collect::<String>()
-    )
-}
-
-/// `missing_expectations` and the table report the other failures.
+/// The line of a variant that a failing verdict disagrees with, or the line that it lacks.
 fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<String> {
-    let Status::Unexpected(expected) = row.status else {
-        return None;
+    let (line, text) = match row.status {
+        Status::Unexpected(expected) => (expected.line, verdict::sentence(row)),
+        Status::Violated => (
+            row.plan.line,
+            format!(
+                "{0} is {1}; if that is intended, add {0} = \"{1}\" to the variant's `expect`",
+                row.name(),
+                row.word()
+            ),
+        ),
+        _ => return None,
     };
-    let origin = printable(&row.plan.origin);
-    let sentence = format!("{origin}:{}: {}", expected.line, verdict::sentence(row));
+    let sentence = format!("{}:{line}: {text}", printable(&row.plan.origin));
     Some(options.paint().bad(&wrapped(&sentence, "    ", "    ")) + "\n")
 }
 

@@ -51,15 +51,17 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
     )
 }
 
-/// The warnings, and the values that were rounded.
+/// The omissions, the warnings, and the values that were rounded.
 fn remarks(check: &CheckResult) -> String {
     let model = &check.plan().model;
     let warnings = check.warnings().map(|it| ("Warning", it.located()));
     let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
-    warnings
+    let omissions = model.omissions.iter();
+    let omissions = omissions.map(|error| format!("\n<pre>{}</pre>", markup(&error.render(false))));
+    let others = warnings
         .chain(roundings)
-        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text)))
-        .collect()
+        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", prose(&text)));
+    omissions.chain(others).collect()
 }
 
 fn never_taken(check: &CheckResult) -> String {
@@ -95,14 +97,13 @@ fn in_words(row: &PropertyResult) -> String {
     let scope = crate::clients::scope(row).map(|it| format!("for {it}: "));
     let meaning = scope.unwrap_or_default() + &property_table::meaning(row);
     match row.status {
-        _ if row.is_warning() => format!("{meaning} (see the warning below)"),
         Status::Unexpected(expected) => {
             format!(
                 "{meaning}; NOT AS EXPECTED: {}",
                 row.info().word(expected.verdict.word())
             )
         }
-        Status::NoExpectation => format!("{meaning}; the model file has no expectation for it"),
+
         Status::Note if !row.is_tolerated() => format!("{meaning} (not required)"),
         Status::Good | Status::Violated | Status::Finding | Status::Note | Status::Unknown => {
             meaning

@@ -19,7 +19,10 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
     let Some(answer) = check.storage_answer() else {
         return;
     };
-    if check.fails_by_warnings() || check.empty_check().is_some() {
+    if check.fails_by_warnings()
+        || check.empty_check().is_some()
+        || !check.plan().model.omissions.is_empty()
+    {
         return;
     }
     block.result = format!("{} {}", lock(check, answer), data(check));

@@ -1,0 +1,76 @@
+//! Finds the [omissions](Model::omissions) in a model's code: what it must still say, and what no search can check.
+
+use fencepost_document::SpecError;
+use fencepost_language::failed_calls::timeout_in_handler;
+use fencepost_language::program::{Expr, Instruction};
+
+use crate::model::Model;
+use crate::{library, threads};
+
+impl Model {
+    pub(super) fn omissions_in_code(&self) -> Vec<SpecError> {
+        (self.unnamed_lock().into_iter())
+            .chain(threads::undeclared(self))
+            .chain(self.token_as_job())
+            .chain(self.timeout_in_handler())
+            .collect()
+    }
+
+    /// The omissions that a change of another model's settings has brought.
+    pub fn omissions_beyond<'a>(&'a self, other: &'a Model) -> impl Iterator<Item = &'a SpecError> {
+        let is_known = |own: &SpecError| {
+            let mut known = other.omissions.iter();
+            known.any(|known| known.title() == own.title())
+        };
+        self.omissions.iter().filter(move |own| !is_known(own))
+    }
+
+    /// A mark names its lock if its client can hold several.
+    fn unnamed_lock(&self) -> Option<SpecError> {
+        let (code, pc, lock) = self.program.unnamed_mark()?;
+        let code = &self.program.codes[usize::from(code)];
+        let error = SpecError::at(
+            &self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]),
+            "which lock may it keep `indefinitely`?",
+            "its client can hold several",
+        );
+        Some(error.help([format!(
+            "name the lock, as in `indefinitely {}`; separate several with commas",
+            self.program.locks[usize::from(lock)].name
+        )]))
+    }
+
+    fn timeout_in_handler(&self) -> Option<SpecError> {
+        let (code, line) = timeout_in_handler(&self.program)?;
+        let error = SpecError::at(
+            &self.sources[usize::from(code.source)].place(&code.spans[line]),
+            "a handler cannot wait for the timeout of a lost call",
+            "it must finish in one step",
+        );
+        Some(error.help(["let a thread make the call, or remove `within` if it fails at once"]))
+    }
+
+    /// `call` of `library/api` takes a job. With the lock's token, every attempt would be a new one.
+    fn token_as_job(&self) -> Option<SpecError> {
+        let program = &self.program;
+        let place = program.codes.iter().find_map(|code| {
+            let is_token = |value: &Expr| {
+                let mut lines = code.lines.iter();
+                lines.any(|line| matches!(line, Instruction::Hold { with: Some(token), .. } if token == value))
+            };
+            let line = code.lines.iter().position(|line| {
+                let (Instruction::Call(call) | Instruction::Send(call)) = line else {
+                    return false;
+                };
+                let callee = program.callee(call);
+                let source = program.codes[usize::from(callee.code)].source;
+                callee.name == "call"
+                    && self.sources[usize::from(source)].code() == library::API.code
+                    && call.args.first().is_some_and(is_token)
+            })?;
+            Some(self.sources[usize::from(code.source)].place(&code.spans[line]))
+        })?;
+        let error = SpecError::at(&place, "`call` takes the job", "this is the lock's token");
+        Some(error.help(["to send it as the idempotency key, use `call-with-key(job, token)`"]))
+    }
+}
