@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost_check::prelude::*;
 use fencepost_check::{
     Backend, CheckPlan, CheckResult, Conclusion, Mode, Options, Session, WantedFixes,
 };

@@ -11,9 +11,7 @@ use std::{path, slice, thread};
 use anstream::adapter::strip_str;
 use clap::Args;
 use fencepost_check::{CheckPlan, CheckResult, Conclusion, Mode, Options, Session};
-use fencepost_explore::{
-    Address, CheckRequest, Checker, Reloadable, ReloadableExt, Server, Stateright,
-};
+use fencepost_explore::{Address, CheckRequest, Checker, Reloadable, Server, Stateright};
 use fencepost_loader::ModelFile;
 use fencepost_report::ReportOptions;
 use fencepost_report::formats::{links, text};

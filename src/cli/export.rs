@@ -3,12 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use fencepost_check::prelude::*;
 use fencepost_check::{Query, Request};
 use fencepost_document::collections::OrderBy;
 use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
-use fencepost_loader::{DEFAULT_MODEL, ModelFile, without_lockstep};
+use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
 use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
@@ -91,7 +90,7 @@ impl Export {
         let plan = request.plan(self.model_args.variant.as_deref());
         let mut plan = plan.map_err(plan_error)?;
         if could_be_faster(&plan.model.program) {
-            plan.model = without_lockstep(&plan.model);
+            plan.model = plan.model.without_lockstep();
         }
         print_problems(&plan.model);
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);

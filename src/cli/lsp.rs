@@ -4,7 +4,6 @@ use std::io::{self, BufReader};
 use std::time::Duration;
 
 use clap::Args;
-use fencepost_check::prelude::*;
 use fencepost_check::{Backend, PlanError, Request, Session};
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, Verdicts, serve};

@@ -1,7 +1,7 @@
 //! `fencepost margin`: finds the value of one key at which the verdict changes.
 
 use clap::Args;
-use fencepost_analyses::margin::{self, MarginExt, Plan};
+use fencepost_analyses::margin::{self, Plan};
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
@@ -91,7 +91,7 @@ impl Margin {
             session.check_one(plan, Some(zones))
         })?;
         self.output.write(
-            |color| margin::text_in_detail(&found, &report_options(color), self.verbose),
+            |color| margin::text(&found, &report_options(color), self.verbose),
             || margin::json(&found, &invocation()),
         )?;
         Ok(found.conclusion().exit_code())

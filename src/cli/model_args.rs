@@ -7,7 +7,6 @@ use fencepost_document::{Location, SourceText};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
     CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,
-    broken_limits,
 };
 use fencepost_report::warning;
 use fencepost_trace::escape::printable;
@@ -151,7 +150,7 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 /// For the commands whose output has no place for warnings.
 pub(super) fn print_problems(model: &Model) {
     print_omissions(&model.omissions);
-    for limit in broken_limits(model) {
+    for limit in model.broken_limits {
         emit_stderr(&warning::line(&limit.warning));
     }
 }

@@ -71,7 +71,7 @@ impl Run {
         let search =
             report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
         let text = |color| {
-            report::run_in_detail(
+            report::run(
                 &self.schedule,
                 &file,
                 &search,

@@ -3,13 +3,12 @@
 use std::fmt::Write as _;
 
 use fencepost_check::expectations::{Change, Recording, Update};
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
 use fencepost_report::block::Block;
-use fencepost_report::{InvocationExt, omissions, verdict, warning};
+use fencepost_report::{omissions, verdict, warning};
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 

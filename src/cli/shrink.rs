@@ -2,7 +2,6 @@
 
 use std::time::{Duration, Instant};
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Search};
 use fencepost_document::wording::listed;
 use fencepost_language::settings::Override;

@@ -394,8 +394,8 @@ const _: () = { fn f(a: &[check::Run], b: check::Conclusion, c: &report::Invocat
 
 const _: () = { fn f(a: &str, b: &schedule::ScheduleFile, c: &str, d: &schedule::Execution, e: &report::ReportOptions) -> String { report::schedule::run(a, b, c, d, e) } };
 
-use fencepost::{report::schedule::run_in_detail as _};
-const _: () = { fn f(a: &str, b: &schedule::ScheduleFile, c: &str, d: &schedule::Execution, e: &report::ReportOptions, f: bool) -> String { report::schedule::run_in_detail(a, b, c, d, e, f) } };
+use fencepost::{report::schedule::run as _};
+const _: () = { fn f(a: &str, b: &schedule::ScheduleFile, c: &str, d: &schedule::Execution, e: &report::ReportOptions, f: bool) -> String { report::schedule::run(a, b, c, d, e, f) } };
 
 use fencepost::{resolve_each as _};
 const _: () = { fn f(a: &str) -> Vec<Result<spec::ModelFile, LoadError>> { resolve_each(a) } };

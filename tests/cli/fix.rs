@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Backend, Conclusion, Options, Session};
 use fencepost_loader::template;
 use fencepost_pipeline::Stage;

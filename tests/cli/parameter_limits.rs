@@ -1,6 +1,6 @@
 //! `[[limit]]`: its warnings, its errors, and the limits of the catalogue.
 
-use fencepost_loader::{ModelFile, Override, broken_limits};
+use fencepost_loader::{ModelFile, Override};
 
 use super::catalogue_claims::{file, rows, text};
 use super::margin::{MODEL, run_on};
@@ -16,7 +16,11 @@ fn is_broken(file: &ModelFile, variant: Option<&str>, settings: &str) -> bool {
             .split_whitespace()
             .map(|it| Override::parse(it).unwrap()),
     );
-    !broken_limits(&file.model(variant, &overrides).unwrap()).is_empty()
+    !file
+        .model(variant, &overrides)
+        .unwrap()
+        .broken_limits
+        .is_empty()
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::path::Path;
 
 use fencepost::catalogue;
 use fencepost_check::Options;
-use fencepost_check::prelude::*;
 use fencepost_document::SpecError;
 use fencepost_loader::{Model, ModelFile, Override, STORAGE, Variant};
 use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};

@@ -7,7 +7,7 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
-use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::result::{CheckResult, PropertyResult};
 
 /// The defects of a check, if they are just those of a correct conditional write. It loses no
 /// update, but an earlier holder can write first, and the current one is then refused.

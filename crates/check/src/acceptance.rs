@@ -15,9 +15,9 @@ use fencepost_semantics::property::{Property, PropertyId};
 use crate::acceptable::is_lone_refusal;
 use crate::advice::BlindWrite;
 use crate::derived::limits;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::result::{CheckResult, PropertyResult};
-use crate::search::{Method, SearchExt};
+use crate::search::Method;
 use crate::session::{SearchError, Session};
 use crate::status::Conclusion;
 
@@ -68,7 +68,7 @@ fn lone_refusal(
     }
     // No counterexample has fewer faults than the cheapest.
     let needs_fault = row.trace().is_some_and(|trace| trace.faults().total() > 0);
-    let Some(file) = check.plan.file().filter(|_| !needs_fault) else {
+    let Some(file) = check.plan.file.as_deref().filter(|_| !needs_fault) else {
         return Ok(None);
     };
     let with_one = |key| check.plan.with_settings(file, &[format!("{key}=1")]).ok();

@@ -13,8 +13,8 @@ use indexmap::{IndexMap, IndexSet};
 use crate::clients::{AbstractionFailure, ClientFamily, ClientScope};
 use crate::place::place;
 use crate::plan::CheckPlan;
-use crate::result::{Answer, AnyClients, CheckResult, CheckResultExt, PropertyResult};
-use crate::search::{Method, Query, QueryExt, SearchExt};
+use crate::result::{Answer, AnyClients, CheckResult, PropertyResult};
+use crate::search::{Method, Query};
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;

@@ -14,7 +14,7 @@ use web_time::Instant;
 use crate::notice::{Notify, observer};
 use crate::plan::CheckPlan;
 use crate::result::{Answer, CheckResult};
-use crate::search::{Query, Search, SearchExt};
+use crate::search::{Query, Search};
 
 pub(crate) use concurrent::on_threads;
 
@@ -347,7 +347,6 @@ mod tests {
 
     use super::*;
     use crate::Request;
-    use crate::result::CheckResultExt;
 
     thread_local! {
         static NOW: Cell<Instant> = Cell::new(Instant::now());

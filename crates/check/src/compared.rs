@@ -6,8 +6,6 @@ use fencepost_loader::ModelFile;
 use fencepost_search::meter::Purpose;
 
 use crate::fix::DESCRIPTIONS;
-use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
 use crate::{CheckPlan, CheckResult, Request, RequestError, SearchError, Session};
 
 impl CheckPlan {

@@ -4,7 +4,6 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 
 use crate::CheckResult;
-use crate::result::CheckResultExt;
 
 impl CheckResult {
     /// Every verdict other than *unknown*, as `expect` spells it.

@@ -7,7 +7,7 @@ use fencepost_semantics::property::PropertyId;
 use crate::plan::CheckPlan;
 
 /// The rows, or why no fault was tried.
-pub(crate) type FaultTable = Result<Vec<FaultRow>, String>;
+pub type FaultTable = Result<Vec<FaultRow>, String>;
 
 #[derive(Debug)]
 pub struct FaultRow {

@@ -52,7 +52,7 @@ pub use advice::{Advice, Assessment, BlindWrite, Candidate, CheckedFix};
 pub use budget::Budget;
 pub use clients::{AbstractionFailure, ClientScope};
 pub use compared::check_compared;
-pub use fault_table::{FaultOutcome, FaultRow};
+pub use fault_table::{FaultOutcome, FaultRow, FaultTable};
 pub use fix::advise;
 pub use notice::Notice;
 pub use options::{Mode, Options, Plans, WantedFixes};
@@ -70,12 +70,3 @@ pub use storage::table::{announce_storage_table, ask_of_storage, prove_rule_firs
 pub use try_faults::{can_try_faults, try_faults};
 pub use unrun_writes::{UnrunWrite, unrun_writes};
 pub use warnings::Warning;
-
-/// The internal methods of released types. As inherent methods, they would be public in `fencepost` too.
-pub mod prelude {
-    pub use crate::plan::CheckPlanExt;
-    pub use crate::result::CheckResultExt;
-    pub use crate::search::{QueryExt, SearchExt};
-    pub use crate::status::StatusExt;
-    pub use crate::warnings::Warnings;
-}

@@ -8,7 +8,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::result::{CheckResult, PropertyResult};
 use crate::search::Query;
 use crate::status::Status;

@@ -2,13 +2,11 @@
 //!
 //! To save time, they omit `belief-overlap` where the data seems to excuse it, and a timed margin stops at the first violation.
 
-use fencepost_loader::lacks_shared_data;
 use fencepost_semantics::property::Property;
 
 use crate::plan::CheckPlan;
-use crate::result::{CheckResult, CheckResultExt};
+use crate::result::CheckResult;
 use crate::search::Method;
-use crate::status::StatusExt;
 
 /// The plan to check instead, if a result has no failure but lacks a property on which `check` can fail.
 #[must_use]
@@ -22,7 +20,7 @@ pub fn plan_after(plan: &CheckPlan, result: &CheckResult) -> Option<CheckPlan> {
     let overlap = Property::BeliefOverlap.into();
     let needs_overlap = plan.omits_overlap
         && !plan.properties.contains(&overlap)
-        && (result.searches.iter()).any(|search| lacks_shared_data(search.executed_model()));
+        && (result.searches.iter()).any(|search| search.executed_model().lacks_shared_data());
     if !has_ended_early && !needs_overlap {
         return None;
     }

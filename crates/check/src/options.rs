@@ -8,7 +8,7 @@ use fencepost_semantics::property::PropertyId;
 use serde::{Deserialize, Serialize};
 
 use crate::named_properties;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::plan_error::RequestError;
 use crate::request::Request;
 
@@ -112,7 +112,7 @@ impl Options {
     ) {
         let own = plans
             .iter()
-            .filter_map(|plan| Some((plan.file()?, &**plan)));
+            .filter_map(|plan| Some((plan.file.as_deref()?, &**plan)));
         let ignored = |(file, plan): (_, &CheckPlan)| {
             IgnoredOption::all(file, plan.variant.as_deref(), &self.set)
         };

@@ -3,20 +3,13 @@
 //! 1. Each verdict gets a [`Status`], from what its variant expects, or else from what the model requires.
 //! 2. The worst status is the [`Conclusion`], unless the model has an omission, nothing was checked or a warning is denied.
 
-use fencepost_loader::{
-    Expected, ExpectedVerdict, Model, lacks_shared_data, shows_harm_of_overlap,
-};
+use fencepost_loader::{Expected, ExpectedVerdict, Model};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::blind_writes::Unfenced;
 
-use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
 use crate::result::{CheckResult, PropertyResult};
-use crate::search::SearchExt;
-use crate::status::StatusExt;
 use crate::status::{Conclusion, Status};
-use crate::warnings::Warnings;
 
 impl PropertyResult {
     /// The status of its verdict.
@@ -75,7 +68,7 @@ impl PropertyResult {
             return None;
         }
         let model = self.search.executed_model();
-        if lacks_shared_data(model) {
+        if model.lacks_shared_data() {
             return Some(Unfenced::Unshared);
         }
         let overwrite = self.search.verdict(Property::StaleOverwrite.into());
@@ -87,7 +80,7 @@ impl PropertyResult {
         let mut others = Model::HARM
             .into_iter()
             .filter(|it| *it != Property::StaleOverwrite);
-        (why == Unfenced::WithoutGrant || !others.any(|harm| shows_harm_of_overlap(model, harm)))
+        (why == Unfenced::WithoutGrant || !others.any(|harm| model.shows_harm_of_overlap(harm)))
             .then_some(why)
     }
 }

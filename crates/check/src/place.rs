@@ -2,12 +2,12 @@
 
 use fencepost_language::syntax::ast::Span;
 use fencepost_loader::Source;
-use fencepost_loader::origin::{is_expansion, line_number};
+use fencepost_loader::origin::line_number;
 use fencepost_trace::escape::printable;
 
 /// "file:line", or the line in the output of the command that expands a short form.
 pub fn place(source: &Source, span: &Span) -> String {
-    if is_expansion(source) {
+    if source.is_expansion() {
         return printable(&format!("line {}", line_number(source, span)));
     }
     let (line, _) = source.line_and_column(span);

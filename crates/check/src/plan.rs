@@ -7,7 +7,7 @@ use fencepost_document::SpecError;
 use fencepost_language::settings::Override;
 use fencepost_loader::{
     Described, Expected, IgnoredOption, Model, ModelFile, PartialOption, Settings, SingleFault,
-    VariantKind, accepted_by, described, storage_faults, storage_of,
+    VariantKind,
 };
 use fencepost_search::driver::AFTER_FAILURE;
 use fencepost_search::meter::{Meter, Purpose};
@@ -16,14 +16,13 @@ use fencepost_semantics::property::blind_writes::has_blind_write;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use crate::clients::ClientFamily;
-use crate::search::{Method, Query, QueryExt};
+use crate::search::{Method, Query};
 
 /// After the proof of a row without the lock, a search of this size shows whether the work ever runs.
 const TO_SHOW_WORK: usize = 20_000;
 
 /// What to check in one variant with its overrides.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CheckPlan {
     /// The name of the model.
     pub name: String,
@@ -35,7 +34,7 @@ pub struct CheckPlan {
     pub argument: String,
     /// The variant, if one was chosen.
     pub variant: Option<String>,
-    pub(crate) variant_summary: Option<String>,
+    pub variant_summary: Option<String>,
     /// The 1-based line of the variant in the model file, or 1 without a variant.
     pub line: usize,
     /// The 1-based column in that line.
@@ -56,21 +55,21 @@ pub struct CheckPlan {
     /// the model requires.
     pub(crate) deciding: BTreeSet<PropertyId>,
     /// The properties for which the variant expects a verdict other than *unknown*; empty if anything is overridden.
-    pub(crate) expected: BTreeSet<PropertyId>,
+    pub expected: BTreeSet<PropertyId>,
     /// Likewise, those whose proof it expects to be vacuous.
     pub(crate) expected_vacuous: BTreeSet<PropertyId>,
     /// The properties of `--accept`.
-    pub(crate) accepted: Vec<PropertyId>,
+    pub accepted: Vec<PropertyId>,
     /// The options that affect no check of the command.
-    pub(crate) ignored_options: Vec<IgnoredOption>,
+    pub ignored_options: Vec<IgnoredOption>,
     /// Whether a warning fails the check.
-    pub(crate) denies_warnings: bool,
+    pub denies_warnings: bool,
     /// Present if the proofs are to hold for any number of clients.
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
     /// The file, if its variants may supply candidates for a fix.
-    pub(crate) file: Option<Arc<ModelFile>>,
+    pub file: Option<Arc<ModelFile>>,
     /// The variant of `--compare`, which suggested commands repeat.
-    pub(crate) compare: Option<String>,
+    pub compare: Option<String>,
     /// How the built-in properties are decided.
     pub(super) method: Method,
     pub(crate) steps: Steps,
@@ -79,7 +78,7 @@ pub struct CheckPlan {
     /// Whether `belief-overlap` is checked only if a search shows that the data does not excuse it.
     pub(crate) omits_overlap: bool,
     /// Lists its searches, and those of the plans that are derived from it.
-    pub(crate) meter: Meter,
+    pub meter: Meter,
 }
 
 /// After a violation of one of these properties, the others get only so many states.
@@ -113,7 +112,7 @@ impl CheckPlan {
         };
         let end = self.early_end.as_ref();
         let shows_only_work =
-            self.properties.is_empty() && storage_faults(&self.model).only.is_some();
+            self.properties.is_empty() && self.model.storage_faults.only.is_some();
         Demand {
             decisive: checks(&|id| end.is_some_and(|end| end.decisive.contains(&id))),
             states_after_failure: end.map_or(0, |end| end.states),
@@ -129,11 +128,11 @@ impl CheckPlan {
         decisive.retain(|id| self.requires(*id) && !id.is_goal(&self.model.program));
         let mut states = AFTER_FAILURE;
         // That report shows no other property.
-        if storage_of(&self.model).is_some() && !self.checks_expectations() && !self.asked_by_name {
+        if self.model.storage.is_some() && !self.checks_expectations() && !self.asked_by_name {
             let all = std::mem::take(&mut self.properties).into_iter();
             (self.properties, states) = (all.filter(|id| !self.model.is_note(*id)).collect(), 0);
             // A repeated write comes first there, but the row's cell names a lost update if it can.
-            if storage_faults(&self.model).only == Some(SingleFault::LateRequest) {
+            if self.model.storage_faults.only == Some(SingleFault::LateRequest) {
                 states = 2 * AFTER_FAILURE;
             }
         }
@@ -189,39 +188,24 @@ impl CheckPlan {
         let member = member.and_then(Result::ok);
         member.map_or_else(|| self.model.clone(), |it| it.0)
     }
-}
-
-#[easy_ext::ext(CheckPlanExt)]
-pub impl CheckPlan {
-    fn meter(&self) -> &Meter {
-        &self.meter
-    }
 
     /// The same check, whose searches this meter lists too.
-    fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> CheckPlan {
+    pub fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> CheckPlan {
         CheckPlan {
             meter: meter.part(purpose),
             ..self
         }
     }
 
-    fn accepted(&self) -> &[PropertyId] {
-        &self.accepted
-    }
-
     /// Whether `--accept` or the model accepts a violation.
-    fn accepts(&self, id: PropertyId) -> bool {
-        self.accepted.contains(&id) || !self.requires(id) && accepted_by(&self.model).contains(&id)
-    }
-
-    fn ignored_options(&self) -> &[IgnoredOption] {
-        &self.ignored_options
+    pub fn accepts(&self, id: PropertyId) -> bool {
+        self.accepted.contains(&id) || !self.requires(id) && self.model.accepted.contains(&id)
     }
 
     /// The options that a narrower key replaces for some targets, but not for all.
-    fn partial_options(&self) -> Vec<PartialOption> {
+    pub fn partial_options(&self) -> Vec<PartialOption> {
         let of_file = |file| PartialOption::all(file, self.variant.as_deref(), &self.overrides);
-        let mut all = self.file().map(of_file).unwrap_or_default();
+        let mut all = self.file.as_deref().map(of_file).unwrap_or_default();
         all.retain(|option| {
             self.ignored_options
                 .iter()
@@ -230,52 +214,36 @@ pub impl CheckPlan {
         all
     }
 
-    fn compare(&self) -> Option<&str> {
-        self.compare.as_deref()
-    }
-
-    fn denies_warnings(&self) -> bool {
-        self.denies_warnings
-    }
-
-    fn expected(&self) -> &BTreeSet<PropertyId> {
-        &self.expected
-    }
-
-    fn variant_summary(&self) -> Option<&str> {
-        self.variant_summary.as_deref()
-    }
-
-    fn variant_kind(&self) -> Option<VariantKind> {
-        self.file()?.variant(self.variant.as_ref()?).ok()?.kind
+    pub fn variant_kind(&self) -> Option<VariantKind> {
+        self.file
+            .as_deref()?
+            .variant(self.variant.as_ref()?)
+            .ok()?
+            .kind
     }
 
     /// The parameters with their descriptions; empty without the file.
-    fn described(&self) -> Vec<Described> {
-        let of_file = |file| described(file, self.variant.as_deref(), &self.overrides);
-        self.file().map(of_file).unwrap_or_default()
+    pub fn described(&self) -> Vec<Described> {
+        let of_file = |file: &ModelFile| file.described(self.variant.as_deref(), &self.overrides);
+        self.file.as_deref().map(of_file).unwrap_or_default()
     }
 
     /// Whether it has clients that hold a lock, are never paused, and have a bounded pace.
-    fn lacks_pauses(&self) -> bool {
+    pub fn lacks_pauses(&self) -> bool {
         let program = &self.model.program;
         !self.model.has_pauses()
             && !program.locks.is_empty()
             && program.kinds.iter().any(|kind| !kind.any_pace)
     }
 
-    fn file(&self) -> Option<&ModelFile> {
-        self.file.as_deref()
-    }
-
     /// Whether a violation can fail the check. With blind writes, only the search tells whether two
     /// holders do.
-    fn can_fail_on(&self, id: PropertyId) -> bool {
+    pub fn can_fail_on(&self, id: PropertyId) -> bool {
         self.requires(id) || self.excuses_by_data(id) && has_blind_write(&self.model.program)
     }
 
     /// Checks only these properties, unless a pass turns out to need `belief-overlap`.
-    fn narrow_to(&mut self, properties: Vec<PropertyId>) {
+    pub fn narrow_to(&mut self, properties: Vec<PropertyId>) {
         let overlap = Property::BeliefOverlap.into();
         self.omits_overlap = self.excuses_by_data(overlap)
             && self.properties.contains(&overlap)
@@ -284,7 +252,7 @@ pub impl CheckPlan {
     }
 
     /// The same check, which also fails on these properties.
-    fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
+    pub fn also_requiring(mut self, ids: &[PropertyId]) -> CheckPlan {
         self.properties.retain(|id| !ids.contains(id));
         self.properties.extend(ids);
         self.asked_by_name |= !ids.is_empty();
@@ -293,7 +261,7 @@ pub impl CheckPlan {
     }
 
     /// The properties that are enough to tell whether the check fails.
-    fn deciding_properties(&self) -> Vec<PropertyId> {
+    pub fn deciding_properties(&self) -> Vec<PropertyId> {
         let decides = |id| self.can_fail_on(id) && self.properties.contains(&id);
 
         // Even if `stale-overwrite` is accepted, its search tells whether blind writes excuse two holders.
@@ -307,24 +275,24 @@ pub impl CheckPlan {
     }
 
     /// The same check, for a caller to whom one violation is answer enough.
-    fn refuting(self, hints: Hints) -> CheckPlan {
+    pub fn refuting(self, hints: Hints) -> CheckPlan {
         CheckPlan {
             method: Method::Refuting(hints),
             ..self
         }
     }
 
-    fn checks_expectations(&self) -> bool {
+    pub fn checks_expectations(&self) -> bool {
         self.expectations.is_some()
     }
 
     /// Whether the check is of one configuration, and fails if the property is violated.
-    fn requires(&self, id: PropertyId) -> bool {
+    pub fn requires(&self, id: PropertyId) -> bool {
         !self.checks_expectations() && self.deciding.contains(&id)
     }
 
     /// The properties, if they were selected by name.
-    fn named_properties(&self) -> &[PropertyId] {
+    pub fn named_properties(&self) -> &[PropertyId] {
         if self.asked_by_name {
             &self.properties
         } else {
@@ -333,12 +301,12 @@ pub impl CheckPlan {
     }
 
     /// The verdict that a property must have, if expectations are checked and there is one.
-    fn expectation(&self, id: PropertyId) -> Option<Expected> {
+    pub fn expectation(&self, id: PropertyId) -> Option<Expected> {
         self.expectations.as_ref()?.get(&id).copied()
     }
 
     /// "redlock, variant forgetful-restart, ttl=4".
-    fn configuration_name(&self) -> String {
+    pub fn configuration_name(&self) -> String {
         let variant = self.variant.as_ref();
         let variant = variant.map(|name| format!("variant {name}"));
         let set = self.overrides.iter().map(Override::argument);
@@ -346,7 +314,7 @@ pub impl CheckPlan {
         parts.collect::<Vec<_>>().join(", ")
     }
 
-    fn has_any_clients(&self) -> bool {
+    pub fn has_any_clients(&self) -> bool {
         self.any_clients.is_some()
     }
 }

@@ -79,7 +79,6 @@ fn inapplicable(model: &str, property: PropertyId, reason: &str) -> String {
 
 /// Why a [`Request`](super::Request) cannot be planned.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum RequestError {
     /// An error in the model, the overrides or a property's name.
     Spec(Vec<SpecError>),

@@ -16,8 +16,8 @@ use crate::clients::ClientScope;
 use crate::fault_table::FaultTable;
 use crate::plan::CheckPlan;
 use crate::runtime_error::RuntimeError;
-use crate::search::{Query, Search, SearchExt};
-use crate::status::{Conclusion, Status, StatusExt};
+use crate::search::{Query, Search};
+use crate::status::{Conclusion, Status};
 use crate::storage::answer::{StorageAnswer, WithoutLock};
 use crate::verdict_words;
 
@@ -27,26 +27,27 @@ pub type Answer = Result<Search, RuntimeError>;
 /// The result of a [`CheckPlan`].
 #[derive(Debug)]
 pub struct CheckResult {
-    pub(crate) plan: Arc<CheckPlan>,
-    pub(crate) searches: Vec<Arc<Search>>,
+    /// What was checked.
+    pub plan: Arc<CheckPlan>,
+    pub searches: Vec<Arc<Search>>,
     /// In report order.
-    pub(crate) properties: IndexMap<PropertyId, PropertyResult>,
+    pub properties: IndexMap<PropertyId, PropertyResult>,
     /// A model error. There are then no searches and no properties.
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
-    pub(crate) any_clients: Option<AnyClients>,
+    pub any_clients: Option<AnyClients>,
     /// An accepted `false-rejection` that needs no rival and no fault. Its plan may have fewer clients.
-    pub(crate) lone_refusal: Option<Box<PropertyResult>>,
-    pub(crate) blind_writes: Vec<BlindWrite>,
+    pub lone_refusal: Option<Box<PropertyResult>>,
+    pub blind_writes: Vec<BlindWrite>,
     /// Empty unless a fix was searched for.
-    pub(crate) advice: Advice,
+    pub advice: Advice,
     /// The check of the variant that `--compare` names, for the properties with a counterexample here.
     pub(crate) compared: Option<Box<CheckResult>>,
     /// Present if the harm of a storage is ruled out whatever the lock does.
-    pub(crate) without_lock: Option<WithoutLock>,
-    pub(crate) storage_answer: Option<StorageAnswer>,
+    pub without_lock: Option<WithoutLock>,
+    pub storage_answer: Option<StorageAnswer>,
     /// The result of `--try-faults`.
-    pub(crate) fault_table: Option<FaultTable>,
+    pub fault_table: Option<FaultTable>,
 }
 
 /// The searches beyond the configured number of clients.
@@ -68,7 +69,7 @@ pub struct PropertyResult {
     pub verdict: Verdict,
     pub status: Status,
     pub plan: Arc<CheckPlan>,
-    /// The search of the plan's own model. After a proof [without the lock](CheckResultExt::without_lock), that search
+    /// The search of the plan's own model. After a proof [without the lock](CheckResult::without_lock), that search
     /// only shows whether the property is exercised.
     pub search: Arc<Search>,
     /// Present if the plan asks for any number of clients.
@@ -144,12 +145,6 @@ impl CheckResult {
         self.properties.extend(other.properties);
     }
 
-    /// What was checked.
-    #[must_use]
-    pub fn plan(&self) -> &CheckPlan {
-        &self.plan
-    }
-
     /// The model error that ended the check, if any.
     #[must_use]
     pub fn model_error(&self) -> Option<&RuntimeError> {
@@ -175,52 +170,13 @@ impl CheckResult {
         own.chain(self.any_clients.iter().map(|it| it.limit))
             .flatten()
     }
-}
 
-#[easy_ext::ext(CheckResultExt)]
-pub impl CheckResult {
-    fn lone_refusal(&self) -> Option<&PropertyResult> {
-        self.lone_refusal.as_deref()
-    }
-
-    fn blind_writes(&self) -> &[BlindWrite] {
-        &self.blind_writes
-    }
-
-    fn advice(&self) -> &Advice {
-        &self.advice
-    }
-
-    fn any_clients(&self) -> Option<&AnyClients> {
-        self.any_clients.as_ref()
-    }
-
-    fn without_lock(&self) -> Option<WithoutLock> {
-        self.without_lock
-    }
-
-    fn storage_answer(&self) -> Option<&StorageAnswer> {
-        self.storage_answer.as_ref()
-    }
-
-    fn fault_table(&self) -> Option<&FaultTable> {
-        self.fault_table.as_ref()
-    }
-
-    fn properties(&self) -> &IndexMap<PropertyId, PropertyResult> {
-        &self.properties
-    }
-
-    fn searches(&self) -> &[Arc<Search>] {
-        &self.searches
-    }
-
-    fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
+    pub fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
         self.properties.values()
     }
 
     /// Failures first and notes last, each group in the order of [`harm_first`].
-    fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
+    pub fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
         let mut rows: Vec<_> = self.rows().collect();
         rows.order_by(|it| {
             let status = it.status;
@@ -233,12 +189,12 @@ pub impl CheckResult {
         rows.into_iter()
     }
 
-    fn cut_off(&self) -> Option<Limit> {
+    pub fn cut_off(&self) -> Option<Limit> {
         self.limits().next()
     }
 
     /// The sum over all searches.
-    fn statistics(&self) -> Statistics {
+    pub fn statistics(&self) -> Statistics {
         let each = self.searches.iter().map(|it| it.found.statistics);
         let further = self.any_clients.iter().map(|it| it.statistics);
         each.chain(further)
@@ -246,7 +202,7 @@ pub impl CheckResult {
     }
 
     /// Whether it passes, and its model allows none of the faults that it could have.
-    fn passes_without_faults(&self) -> bool {
+    pub fn passes_without_faults(&self) -> bool {
         let program = &self.plan.model.program;
         self.conclusion() == Conclusion::Holds
             && super::faults::are_off(program)
@@ -254,7 +210,7 @@ pub impl CheckResult {
     }
 
     /// The bounds of all searches.
-    fn bounds(&self) -> Vec<String> {
+    pub fn bounds(&self) -> Vec<String> {
         let searched = self.searches.iter().flat_map(|it| it.bounds());
         let bounds = self.plan.model.bounds().into_iter().chain(searched);
         let bounds = bounds.chain(self.any_clients.iter().flat_map(|it| it.bounds.clone()));

@@ -35,7 +35,7 @@ impl RuntimeError {
         let (end, product) = end_in(model);
         // A path that leads to no error in lockstep comes from the search with faster steps.
         if matches!(end, End::Unexplained) && could_be_faster(&model.program) {
-            let faster = fencepost_loader::without_lockstep(model);
+            let faster = model.without_lockstep();
             if !matches!(end_in(&faster), (End::Unexplained, _)) {
                 return RuntimeError::of(failure, &faster);
             }
@@ -190,7 +190,7 @@ fn describe_failing_event(model: &Model, event: &Event) -> String {
 #[cfg(test)]
 mod tests {
     use super::RuntimeError;
-    use crate::search::{Query, QueryExt};
+    use crate::search::Query;
     use fencepost_loader::ModelFile;
     use fencepost_search::{Limits, Reference};
     use fencepost_semantics::property::Property;

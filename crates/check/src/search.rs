@@ -21,7 +21,6 @@ use crate::clients::ClientFamily;
 
 /// Properties that can be searched together: built-in ones, or a single other one.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Query {
     /// The model, specialised for the property unless that is built in.
     pub model: Model,
@@ -162,11 +161,8 @@ impl Query {
             ..Search::new(query, findings)
         })
     }
-}
 
-#[easy_ext::ext(QueryExt)]
-pub impl Query {
-    fn new(model: Model, properties: Vec<PropertyId>) -> Self {
+    pub fn new(model: Model, properties: Vec<PropertyId>) -> Self {
         Query {
             model,
             properties,
@@ -177,18 +173,18 @@ pub impl Query {
     }
 
     /// The same query, whose searches this meter lists.
-    fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> Query {
+    pub fn metered(self, meter: &Meter, purpose: Option<Purpose>) -> Query {
         let mut query = self;
         query.hints.meter = meter.part(purpose);
         query
     }
 
-    fn checks(&self) -> CheckSet {
+    pub fn checks(&self) -> CheckSet {
         self.properties.iter().map(|it| self.check(*it)).collect()
     }
 
     /// What to ask of the driver.
-    fn keyed_task(&self) -> Task {
+    pub fn keyed_task(&self) -> Task {
         Task {
             program: Arc::clone(&self.model.program),
             asked: self.checks().into(),
@@ -196,7 +192,7 @@ pub impl Query {
     }
 
     /// Whether one of these properties is searched with the built-in ones.
-    fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
+    pub fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
         id.built_in().is_some()
             || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
     }
@@ -204,14 +200,13 @@ pub impl Query {
 
 /// The answer to a [`Query`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Search {
     /// The query, with the program in which the counterexamples replay.
     pub query: Query,
     /// What the driver established.
-    pub(crate) found: Findings,
+    pub found: Findings,
     /// See [`Checked::earlier`].
-    pub(crate) earlier: Vec<Arc<Search>>,
+    pub earlier: Vec<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
     pub(crate) witnesses: OnceLock<BTreeMap<CheckId, Witness>>,
@@ -243,25 +238,14 @@ impl Search {
             check => self.found.vacuity(check),
         }
     }
-}
-
-#[easy_ext::ext(SearchExt)]
-pub impl Search {
-    fn found(&self) -> &Findings {
-        &self.found
-    }
-
-    fn earlier(&self) -> &[Arc<Search>] {
-        &self.earlier
-    }
 
     /// The properties, each once and in report order.
-    fn properties(&self) -> impl Iterator<Item = PropertyId> {
+    pub fn properties(&self) -> impl Iterator<Item = PropertyId> {
         let program = &self.query.model.program;
         self.query.checks().iter().map(|it| it.id(program))
     }
 
-    fn verdict(&self, id: PropertyId) -> Verdict {
+    pub fn verdict(&self, id: PropertyId) -> Verdict {
         let findings = self.earlier_with(id).map_or(&self.found, |it| &it.found);
         match findings.verdict(self.query.check(id), &self.query.model.bounds()) {
             Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
@@ -270,19 +254,19 @@ pub impl Search {
     }
 
     /// The bounds within which the proofs hold.
-    fn bounds(&self) -> Vec<String> {
+    pub fn bounds(&self) -> Vec<String> {
         self.found.all_bounds(&self.query.model.bounds())
     }
 
     /// The earlier search that has the counterexample to a property, if this one lacks it.
-    fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
+    pub fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
         let property = self.query.check(id);
         let mut earlier = self.earlier.iter();
         earlier.find(|it| it.found.violations.contains_key(&property))
     }
 
     /// The oracle's witness for a counterexample of this search. Only the first call replays the counterexamples.
-    fn witness(&self, id: PropertyId) -> Option<&Witness> {
+    pub fn witness(&self, id: PropertyId) -> Option<&Witness> {
         let replay = |(&check, found): (&CheckId, &Counterexample)| {
             let events = self.trace(found).steps.into_iter().map(|it| it.event);
             let program = &self.query.model.program;
@@ -295,17 +279,17 @@ pub impl Search {
     }
 
     /// Replays one of the counterexamples.
-    fn trace(&self, found: &Counterexample) -> Trace {
+    pub fn trace(&self, found: &Counterexample) -> Trace {
         Trace::of_choices(&self.product(), &found.choices, found.loop_from)
     }
 
     /// The model with the monitors of the properties.
-    fn product(&self) -> Product {
+    pub fn product(&self) -> Product {
         Product::new(&self.query.model.program, self.query.checks().into())
     }
 
     /// What prevents a proof of the property, apart from a limit.
-    fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
+    pub fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
         self.found.obstacle(self.query.check(id))
     }
 }

@@ -45,13 +45,12 @@ impl Conclusion {
     }
 }
 
-#[easy_ext::ext(StatusExt)]
-pub impl Status {
-    fn is_failure(&self) -> bool {
+impl Status {
+    pub fn is_failure(&self) -> bool {
         self.conclusion() == Conclusion::Fails
     }
 
-    fn conclusion(self) -> Conclusion {
+    pub fn conclusion(self) -> Conclusion {
         match self {
             Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
             Status::Unknown => Conclusion::Unknown,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::analysis::constants::{Access, accesses, enabled_accesses};
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
-use fencepost_loader::{Model, sharing_only};
+use fencepost_loader::Model;
 use fencepost_semantics::coverage::UncoveredKind;
 use fencepost_semantics::property::Uses;
 
@@ -37,7 +37,7 @@ impl Search {
     /// The model, in which code that never runs shares no data.
     pub(crate) fn executed_model(&self) -> &Model {
         let model = &self.query.model;
-        let restrict = || Some(Box::new(sharing_only(model, &self.executed_program()?)));
+        let restrict = || Some(Box::new(model.sharing_only(&self.executed_program()?)));
         self.executed
             .get_or_init(restrict)
             .as_deref()

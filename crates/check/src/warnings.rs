@@ -1,7 +1,7 @@
 //! [`Warning`]: everything that a check warns about. All reports and `--deny-warnings` read this list.
 
-use crate::result::{CheckResult, CheckResultExt, PropertyResult};
-use crate::status::{Conclusion, StatusExt};
+use crate::result::{CheckResult, PropertyResult};
+use crate::status::Conclusion;
 
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]
@@ -24,15 +24,14 @@ impl<'a> Warning<'a> {
     }
 }
 
-#[easy_ext::ext(Warnings)]
-pub impl CheckResult {
+impl CheckResult {
     /// Whether it has warnings, and the plan denies them.
-    fn has_denied_warnings(&self) -> bool {
+    pub fn has_denied_warnings(&self) -> bool {
         self.plan.denies_warnings && self.warnings().next().is_some()
     }
 
     /// Those about the code first. A vacuous proof that fails the check anyway has none.
-    fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
+    pub fn warnings(&self) -> impl Iterator<Item = Warning<'_>> {
         let is_empty = self.empty_check().is_some();
         let of_rows = self.rows().filter_map(move |row| {
             let is_reported = is_empty || row.status.conclusion() != Conclusion::Holds;
@@ -41,12 +40,12 @@ pub impl CheckResult {
                 .then_some(Warning::Vacuous(row))
         });
         let of_code = self.plan.model.warnings().iter().map(Warning::Code);
-        let of_accepted = self.lone_refusal().map(Warning::LoneRefusal);
+        let of_accepted = self.lone_refusal.as_deref().map(Warning::LoneRefusal);
         of_code.chain(of_rows).chain(of_accepted)
     }
 
     /// Whether it fails, and its verdicts alone would not.
-    fn fails_by_warnings(&self) -> bool {
+    pub fn fails_by_warnings(&self) -> bool {
         self.conclusion() != self.conclusion_of_verdicts()
     }
 }

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, ClientScope, Conclusion};
 use fencepost_pipeline::Reports;
 use fencepost_report::sanitise::Sanitised;
@@ -89,8 +88,8 @@ impl Report {
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
         let id = property.into();
-        let Some(row) = self.check().properties().get(&id) else {
-            let reason = self.check().plan().model.why_inapplicable(id);
+        let Some(row) = self.check().properties.get(&id) else {
+            let reason = self.check().plan.model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
         if let Some(reason) = row.vacuity() {
@@ -114,7 +113,7 @@ impl Report {
     /// The number of clients that the verdict on a property is about, if it was checked.
     #[must_use]
     pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
-        let row = self.check().properties().get(&property.into())?;
+        let row = self.check().properties.get(&property.into())?;
         Some(match row.clients {
             Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
             _ => Clients::Exactly(row.model().program.clients.len()),
@@ -123,17 +122,14 @@ impl Report {
 
     /// Every property that was checked, with its verdict.
     pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
-        let ids = self.check().properties().keys();
+        let ids = self.check().properties.keys();
         ids.map(|id| (*id, self.verdict(*id)))
     }
 
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let case = Replayed::of(
-            self.check(),
-            self.check().properties().get(&property.into())?,
-        )?;
+        let case = Replayed::of(self.check(), self.check().properties.get(&property.into())?)?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -143,7 +139,7 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.check().plan().variant.as_deref()
+        self.check().plan.variant.as_deref()
     }
 
     /// The number of distinct states explored, summed over the searches.

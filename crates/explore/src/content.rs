@@ -8,7 +8,6 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_check::verdict_words::TOLERATED;
 use fencepost_check::verdict_words::label;
 use fencepost_check::{CheckResult, PropertyResult, Search};
@@ -192,7 +191,7 @@ impl Content {
             let item = |row: &PropertyResult| Item {
                 id: row.id,
                 verdict: row.verdict.clone(),
-                as_found: search.found().as_found(row.check()).cloned(),
+                as_found: search.found.as_found(row.check()).cloned(),
                 explanation: match row.trace() {
                     Some(trace) => Some(explain_row(row, &trace)),
                     None => fencepost_report::annotations::obstacle(row),
@@ -208,7 +207,7 @@ impl Content {
             (product, rows.map(item).collect())
         });
         let first = listed.next()?;
-        let model = &check.plan().model;
+        let model = &check.plan.model;
         let mut content = Content::new(model.line(), first, &listed.collect::<Vec<_>>());
         content
             .findings
@@ -235,7 +234,7 @@ impl Content {
         };
         let is_decided = |row: &PropertyResult| !matches!(row.verdict, Verdict::Unknown(_));
         Some(Content {
-            name: check.plan().configuration_name(),
+            name: check.plan.configuration_name(),
             header: header::of_check(check, compare),
             verdicts: verdicts::of_check(check, &address),
             menu: Menu::of(check),
@@ -243,7 +242,7 @@ impl Content {
                 && check.cut_off().is_none()
                 && check.rows().all(is_decided)
                 && check.statistics().states <= SMALL,
-            origin: check.plan().origin.clone(),
+            origin: check.plan.origin.clone(),
             sources: Arc::clone(&model.sources),
             ..content
         })
@@ -355,8 +354,8 @@ impl Content {
 /// The searches of a check. One with a counterexample that needs faster steps is first, because it has the most paths.
 fn searches(check: &CheckResult) -> Vec<&Arc<Search>> {
     let fast = check.rows().filter(|it| it.needs_fast_steps());
-    let own = check.searches().iter();
-    let own = own.flat_map(|it| [it].into_iter().chain(it.earlier()));
+    let own = check.searches.iter();
+    let own = own.flat_map(|it| [it].into_iter().chain(&it.earlier));
     let all = fast.map(|it| &it.search).chain(own);
     let mut all = Vec::from_iter(all.chain(check.rows().map(|it| &it.search)));
     let mut seen = HashSet::new();

@@ -31,6 +31,6 @@ pub use configurations::{CheckRequest, Checker};
 pub use error::ServeError;
 pub use host::Address;
 pub use menu::Selection;
-pub use reload::{Reloadable, ReloadableExt};
+pub use reload::Reloadable;
 pub use serve::Server;
 pub use stateright::Stateright;

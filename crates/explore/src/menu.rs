@@ -1,6 +1,5 @@
 //! The other configurations to which a page leads: the fix, and the variants of the model.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
@@ -25,7 +24,7 @@ impl Selection {
         Selection {
             variant: plan.variant.clone(),
             overrides: plan.overrides.clone(),
-            accept: plan.accepted().to_vec(),
+            accept: plan.accepted.to_vec(),
             name: plan.configuration_name(),
         }
     }
@@ -46,12 +45,17 @@ pub(super) struct Menu {
 
 impl Menu {
     pub(super) fn of(check: &CheckResult) -> Menu {
-        let advice = check.advice();
+        let advice = &check.advice;
         let checked = (advice.fix.as_ref()).map(|it| (&it.candidate, "Open the fix"));
         let unchecked = (advice.unchecked.as_ref()).map(|it| (it, "Check a possible fix"));
-        let variants = check.plan().file().into_iter().flat_map(|it| &it.variants);
+        let variants = check
+            .plan
+            .file
+            .as_deref()
+            .into_iter()
+            .flat_map(|it| &it.variants);
         Menu {
-            own: Selection::of(check.plan()),
+            own: Selection::of(&check.plan),
             variants: variants
                 .map(|it| (it.name.clone(), it.summary.clone().unwrap_or_default()))
                 .collect(),

@@ -46,19 +46,15 @@ impl Version {
     }
 }
 
-/// As an inherent method, this would be public in `fencepost` too.
-#[easy_ext::ext(ReloadableExt)]
-pub impl Reloadable {
+impl Reloadable {
     /// Starts with this configuration, and lets pages open its fix and the model's variants.
-    fn with_checker(stateright: Stateright, checker: Checker) -> Reloadable {
+    pub fn with_checker(stateright: Stateright, checker: Checker) -> Reloadable {
         Reloadable(Arc::new(Mutex::new(Version::new(
             stateright,
             Some(checker),
         ))))
     }
-}
 
-impl Reloadable {
     /// Starts with this model.
     #[must_use]
     pub fn new(stateright: Stateright) -> Reloadable {

@@ -13,7 +13,6 @@ use crate::storage::{self, table};
 
 /// A parameter of the model, or the fencing rule of a library component.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Described {
     /// As `--set` takes it.
     pub key: String,
@@ -37,35 +36,33 @@ impl Described {
     }
 }
 
-/// The rules first. Empty for an invalid configuration.
-#[must_use]
-pub fn described(
-    file: &ModelFile,
-    variant: Option<&str>,
-    overrides: &[Override],
-) -> Vec<Described> {
-    let Ok(root) = file.changed(variant, overrides) else {
-        return Vec::new();
-    };
-    if file.is_short() {
-        return short_form_choices(&root);
-    }
-    let mut rules = Vec::from_iter(root.entries_of("service").iter().filter_map(rule));
-    let mut parameters = Vec::from_iter(root.entries_of("parameter").iter().map(parameter));
-    if storage::chosen(&root).is_some() {
-        for rule in &mut rules {
-            add_token(rule, &root, &parameters);
+impl ModelFile {
+    /// The rules first. Empty for an invalid configuration.
+    #[must_use]
+    pub fn described(&self, variant: Option<&str>, overrides: &[Override]) -> Vec<Described> {
+        let Ok(root) = self.changed(variant, overrides) else {
+            return Vec::new();
+        };
+        if self.is_short() {
+            return short_form_choices(&root);
         }
-        parameters.retain(|parameter| !table::replaces(&root, &parameter.key));
+        let mut rules = Vec::from_iter(root.entries_of("service").iter().filter_map(rule));
+        let mut parameters = Vec::from_iter(root.entries_of("parameter").iter().map(parameter));
+        if storage::chosen(&root).is_some() {
+            for rule in &mut rules {
+                add_token(rule, &root, &parameters);
+            }
+            parameters.retain(|parameter| !table::replaces(&root, &parameter.key));
+        }
+        [rules, parameters].concat()
     }
-    [rules, parameters].concat()
-}
 
-/// Whether `--storage` applies to the model.
-#[must_use]
-pub fn takes_storage(file: &ModelFile) -> bool {
-    let any = Override::new(storage::STORAGE, storage::Storage::Sql.name());
-    file.changed(None, &[any]).is_ok()
+    /// Whether `--storage` applies to the model.
+    #[must_use]
+    pub fn takes_storage(&self) -> bool {
+        let any = Override::new(storage::STORAGE, storage::Storage::Sql.name());
+        self.changed(None, &[any]).is_ok()
+    }
 }
 
 fn word(node: &Node) -> String {

@@ -6,7 +6,7 @@ use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
 use crate::storage;
-use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning, broken_limits};
+use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning};
 
 /// An option that does not change the model, although it does not just repeat a value.
 #[derive(Clone, Debug)]
@@ -163,7 +163,7 @@ fn is_same(one: &Model, other: &Model) -> bool {
     let has_same_faults = one.line == other.line && one.parameters == other.parameters;
     (one.program == other.program || one.program.timing.is_some() && has_same_faults)
         && one.accepted == other.accepted
-        && broken_limits(one).len() == broken_limits(other).len()
+        && one.broken_limits.len() == other.broken_limits.len()
         && one.rounded == other.rounded
 }
 

@@ -29,13 +29,16 @@ pub struct Model {
     pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
     pub(super) bounds: Vec<String>,
     pub(super) fencing: Option<Fencing>,
-    pub(super) storage: Option<Storage>,
-    pub(crate) storage_faults: StorageFaults,
-    pub(super) work: Option<StorageWork>,
+    /// The storage that has replaced the model's own.
+    pub storage: Option<Storage>,
+    /// The default for a model without a storage.
+    pub storage_faults: StorageFaults,
+    /// `None` if the model has its own code for the work.
+    pub work: Option<StorageWork>,
     /// The `require` key. Without it, every property but the notes is required.
     pub(super) required: Option<Vec<PropertyId>>,
     /// The `accept` key, as far as it applies to this configuration.
-    pub(super) accepted: Vec<PropertyId>,
+    pub accepted: Vec<PropertyId>,
     /// Computed when it is first needed.
     pub(super) shared_data: OnceLock<SharedData>,
     pub(super) line: String,
@@ -43,7 +46,8 @@ pub struct Model {
     pub(super) environment: Vec<String>,
     pub(super) rounded: Vec<String>,
     pub(super) warnings: Vec<Warning>,
-    pub(super) broken_limits: Vec<BrokenLimit>,
+    /// The limits of the real system that the parameters do not meet.
+    pub broken_limits: Vec<BrokenLimit>,
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
@@ -69,28 +73,16 @@ pub struct StorageWork {
     pub(crate) delivery: Delivery,
 }
 
-/// `None` if the model has its own code for the work.
-#[must_use]
-pub fn work_of(model: &Model) -> Option<&StorageWork> {
-    model.work.as_ref()
-}
-
-/// The limits of the real system that the parameters of a model do not meet.
-#[must_use]
-pub fn broken_limits(model: &Model) -> &[BrokenLimit] {
-    &model.broken_limits
-}
-
-/// The model in which a step takes at most one tick. See [`pace::without_lockstep`].
-#[must_use]
-pub fn without_lockstep(model: &Model) -> Model {
-    Model {
-        program: Arc::new(pace::without_lockstep(&model.program)),
-        ..model.clone()
-    }
-}
-
 impl Model {
+    /// The model in which a step takes at most one tick. See [`pace::without_lockstep`].
+    #[must_use]
+    pub fn without_lockstep(&self) -> Model {
+        Model {
+            program: Arc::new(pace::without_lockstep(&self.program)),
+            ..self.clone()
+        }
+    }
+
     /// The bounds that qualify a proof, one phrase each. A search may add others, such as counter
     /// bounds.
     #[must_use]

@@ -25,18 +25,20 @@ pub(super) fn in_full(origin: &str) -> String {
     format!("{origin}{IN_FULL}")
 }
 
-/// Whether a source is part of the expansion of a short form.
-#[must_use]
-pub fn is_expansion(source: &Source) -> bool {
-    source.origin().ends_with(IN_FULL)
-}
+impl Source {
+    /// Whether a source is part of the expansion of a short form.
+    #[must_use]
+    pub fn is_expansion(&self) -> bool {
+        self.origin().ends_with(IN_FULL)
+    }
 
-/// Where a user finds the lines of a source: the path of a file, or "the output of `fencepost models redlock`".
-#[must_use]
-pub fn file_to_open(source: &Source) -> String {
-    match &source.command {
-        Some(command) => format!("the output of `{command}`"),
-        None => source.origin().to_string(),
+    /// Where a user finds the lines of a source: the path of a file, or "the output of `fencepost models redlock`".
+    #[must_use]
+    pub fn file_to_open(&self) -> String {
+        match &self.command {
+            Some(command) => format!("the output of `{command}`"),
+            None => self.origin().to_string(),
+        }
     }
 }
 
@@ -44,8 +46,8 @@ pub fn file_to_open(source: &Source) -> String {
 #[must_use]
 pub fn line_number(source: &Source, span: &Span) -> String {
     let (line, _) = source.line_and_column(span);
-    match source.is_whole() || is_expansion(source) {
-        true => format!("{line} of {}", file_to_open(source)),
+    match source.is_whole() || source.is_expansion() {
+        true => format!("{line} of {}", source.file_to_open()),
         false => line.to_string(),
     }
 }

@@ -75,14 +75,14 @@ fn collect<'a>(path: Vec<&'a str>, node: &'a Node, leaves: &mut Vec<(String, &'a
     }
 }
 
-/// Whether the real system has this setting, as it does unless the parameter says `configurable = false`.
-#[must_use]
-pub fn is_configurable(settings: &Settings, key: &str) -> bool {
-    let stated = settings.0.get(&format!("{key}.configurable"));
-    stated.is_none_or(|it| it != "false")
-}
-
 impl Settings {
+    /// Whether the real system has this setting, as it does unless the parameter says `configurable = false`.
+    #[must_use]
+    pub fn is_configurable(&self, key: &str) -> bool {
+        let stated = self.0.get(&format!("{key}.configurable"));
+        stated.is_none_or(|it| it != "false")
+    }
+
     pub(super) fn of(root: &Node) -> Settings {
         let written = |(key, node): (String, &Node)| (key, node.value.written());
         Settings(leaves(root).into_iter().map(written).into_map())

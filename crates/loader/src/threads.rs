@@ -14,7 +14,6 @@ const UNNAMED: &str = "thread NAME, background";
 
 /// The declaration of a thread.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Declaration {
     /// The name of the thread, or of its client if it has none.
     pub name: String,

@@ -2,7 +2,6 @@
 
 /// How a variant relates to the system that the model describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum VariantKind {
     /// The system as released, with no option beyond what turns the lock on.
     AsShipped,

@@ -4,7 +4,6 @@ use fencepost_document::{Location, SpecError};
 
 /// Something in a valid model that its author probably did not mean. By itself, it fails no check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Warning {
     /// The file.
     pub origin: String,

@@ -7,7 +7,6 @@ mod reports;
 
 use std::sync::Arc;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckPlan, CheckResult, Conclusion, Options, RequestError, SearchError, Session, WantedFixes,
     advise, announce_storage_table, ask_of_storage, check_compared, examine_acceptance,
@@ -61,7 +60,7 @@ pub fn check<E>(
     session.budget.reserve_for(&plans.all);
     let mut show = |session: &Session, stage, checks: &[CheckResult]| {
         session
-            .check_peers(checks[0].plan())
+            .check_peers(&checks[0].plan)
             .map_err(Error::Search)?;
         if session.is_worker() {
             return Ok(());

@@ -31,7 +31,7 @@ impl Reports {
     pub fn text(&self, invocation: &Invocation, verbose: bool) -> Sanitised {
         let options = ReportOptions::plain(invocation.clone());
         let models = text::models(&self.checks, &options, verbose);
-        Sanitised::plain(&(models + &text::summary_in_detail(&self.checks, &options, verbose)))
+        Sanitised::plain(&(models + &text::summary(&self.checks, &options, verbose)))
     }
 
     /// One self-contained page.

@@ -2,7 +2,6 @@
 
 use std::convert::Infallible;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Backend, PlanError, Session};
 use fencepost_pipeline::{Error, Stage};
 use fencepost_report::ReportOptions;
@@ -39,7 +38,7 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
         .html(&invocation)
         .map_err(|it| Sanitised::plain(&format!("error: {it}")))?;
     let fix = match &reports.checks[..] {
-        [check] => check.advice().fix.as_ref(),
+        [check] => check.advice.fix.as_ref(),
         _ => None,
     };
     // The time can also end during the search for a fix, or among further faults.

@@ -3,8 +3,7 @@
 use fencepost_document::SpecError;
 use fencepost_document::harmless;
 use fencepost_loader::{
-    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, Storage, described, draft,
-    takes_storage,
+    CLIENT_COUNT, Change, Described, ModelFile, Override, Settings, Storage, draft,
 };
 use serde_json::{Value, json};
 
@@ -18,7 +17,7 @@ pub(crate) fn describe(input: &Input) -> Value {
                 .iter()
                 .map(|it| json!({ "name": it.name, "summary": it.summary }));
             let (variant, storage) = (input.variant.as_deref(), input.storage());
-            let parameters = described(&file, variant, &storage);
+            let parameters = file.described(variant, &storage);
             let settings = settings(&file, variant, &storage, &parameters);
             let storages = Storage::ALL.map(Storage::name);
             let rule = parameters.iter().find(|parameter| parameter.is_rule);
@@ -26,7 +25,7 @@ pub(crate) fn describe(input: &Input) -> Value {
                 json!({
                     "variants": Vec::from_iter(variants),
                     "settings": settings,
-                    "storages": if takes_storage(&file) { &storages[..] } else { &[] },
+                    "storages": if file.takes_storage() { &storages[..] } else { &[] },
                     "rules": rule.map_or(&[][..], |rule| &rule.choices),
                 }),
                 Vec::new(),

@@ -1,6 +1,5 @@
 //! [`Input`]: a model with its settings, as the page has them.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_document::SpecError;
 use fencepost_document::wording::for_a_shell;
@@ -106,7 +105,7 @@ impl Input {
                 it.argument().split_once('=')?.1.to_owned(),
             ))
         };
-        let accept = plan.accepted().iter().filter(|_| self.property.is_empty());
+        let accept = plan.accepted.iter().filter(|_| self.property.is_empty());
         Input {
             text: self.text.clone(),
             variant: plan.variant.clone(),

@@ -1,9 +1,7 @@
 //! Words a failure that a correct conditional write has too, and the line that accepts it.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{BlindWrite, CheckResult, Status, acceptable};
 use fencepost_document::wording::quoted;
-use fencepost_loader::accepted_by;
 use fencepost_loader::origin::is_built_in;
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::capital;
@@ -12,7 +10,7 @@ use crate::conclusion;
 
 /// `accept = ["stale-overwrite"]`, with what the model accepts already.
 fn line(check: &CheckResult, more: &[PropertyId]) -> String {
-    let all = accepted_by(&check.plan().model).iter().chain(more);
+    let all = check.plan.model.accepted.iter().chain(more);
     format!(
         "accept = [{}]",
         Vec::from_iter(all.map(|id| format!("\"{id}\""))).join(", ")
@@ -21,11 +19,11 @@ fn line(check: &CheckResult, more: &[PropertyId]) -> String {
 
 /// What happens, and how to accept it. `None` if the check has any other failure.
 pub(super) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
-    let (plan, acceptable) = (check.plan(), acceptable(check));
+    let (plan, acceptable) = (&check.plan, acceptable(check));
     let failed = check.rows().filter(|row| row.status == Status::Violated);
     let failed = Vec::from_iter(failed.map(|row| row.id));
     let refusal = check
-        .properties()
+        .properties
         .get(&PropertyId::from(Property::FalseRejection));
     // A store that can refuse, but never refuses the current holder, is a broken fence.
     let is_fence = refusal.is_some_and(|row| row.verdict.is_proof());
@@ -67,7 +65,7 @@ pub(super) fn proposal(check: &CheckResult) -> Option<(String, Vec<String>)> {
 /// The values that an accepted `stale-overwrite` can hit, and that `lost-update` does not check.
 pub(super) fn blind_values(check: &CheckResult) -> Option<String> {
     let sentence = |write: &BlindWrite| {
-        let name = &check.plan().model.program.data[usize::from(write.values[0])].name;
+        let name = &check.plan.model.program.data[usize::from(write.values[0])].name;
         let (field, _index) = name.split_once('[').unwrap_or((name, ""));
         format!(
             "The accepted stale-overwrite {} hit {}, which is written blind{}, so lost-update does not check it.",
@@ -80,6 +78,6 @@ pub(super) fn blind_values(check: &CheckResult) -> Option<String> {
             }
         )
     };
-    let all = Vec::from_iter(check.blind_writes().iter().map(sentence));
+    let all = Vec::from_iter(check.blind_writes.iter().map(sentence));
     (!all.is_empty()).then(|| all.join(" "))
 }

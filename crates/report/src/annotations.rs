@@ -1,7 +1,6 @@
 //! Names the line at which a model lacks `want`, `under` or `indefinitely`.
 
 use fencepost_check::PropertyResult;
-use fencepost_check::prelude::*;
 use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
@@ -39,7 +38,7 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
             )
         }),
         Undecided::Cutoff(cutoff) => {
-            let pruned = || site(&row.search.found().coverage.as_ref()?.pruned(program), cutoff);
+            let pruned = || site(&row.search.found.coverage.as_ref()?.pruned(program), cutoff);
             let site = site(program, cutoff).or_else(pruned);
             let sites = site.map_or_else(|| candidates(program, cutoff), |(code, pc, _)| vec![(code, pc)]);
             let places: IndexSet<String> = sites.into_iter().map(|(code, pc)| statement(model, code, pc)).collect();

@@ -2,7 +2,6 @@
 //!
 //! All of it follows from the verdicts of this run. A variant's `kind` only decides which variant is named first.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_document::wording::{for_a_shell, joined};
 use fencepost_loader::VariantKind;
@@ -36,11 +35,7 @@ impl Answer {
     /// With several models, only an HTML report has asked for fixes, and that must change no other report.
     pub(crate) fn new(variants: &[&CheckResult], with_fix: bool) -> Answer {
         let mut variants = variants.to_vec();
-        variants.sort_by_key(|it| {
-            it.plan()
-                .variant_kind()
-                .unwrap_or(VariantKind::Configurable)
-        });
+        variants.sort_by_key(|it| it.plan.variant_kind().unwrap_or(VariantKind::Configurable));
         let severities = variants.iter().map(|it| Severity::of(it));
         let severity = severities.fold(Severity::Sound, Ord::max);
         let first = variants[0];
@@ -53,14 +48,14 @@ impl Answer {
                 qualified_name(it)
             )
         };
-        let is_shipped = worst.plan().variant_kind() == Some(VariantKind::AsShipped);
+        let is_shipped = worst.plan.variant_kind() == Some(VariantKind::AsShipped);
         Answer {
             tone: VariantOutcome::of(worst).tone,
             headline: match is_shipped || Severity::of(first) == severity {
                 true => clause(worst),
                 false => format!("{}; {}", clause(first), clause(worst)),
             },
-            variant: worst.plan().variant.clone(),
+            variant: worst.plan.variant.clone(),
             other_triggers: other_triggers(&variants),
             repair: if with_fix {
                 repair(&variants)
@@ -80,7 +75,7 @@ impl Answer {
 pub(crate) fn begins_with_fix(variants: &[&CheckResult]) -> bool {
     let worst = variants.iter().map(|variant| Severity::of(variant)).max();
     let has_fix = |variant: &&CheckResult| {
-        Some(Severity::of(variant)) == worst && variant.advice().fix.is_some()
+        Some(Severity::of(variant)) == worst && variant.advice.fix.is_some()
     };
     let is_expected = |variant: &&CheckResult| variant.conclusion() == Conclusion::Holds;
     variants.iter().all(is_expected) && variants.iter().any(has_fix)
@@ -88,11 +83,7 @@ pub(crate) fn begins_with_fix(variants: &[&CheckResult]) -> bool {
 
 /// Marks a variant that no current release can run.
 fn qualified_name(variant: &CheckResult) -> String {
-    match variant
-        .plan()
-        .variant_kind()
-        .filter(|it| !it.is_available())
-    {
+    match variant.plan.variant_kind().filter(|it| !it.is_available()) {
         Some(kind) => format!("{}, {}", name(variant), kind.word()),
         None => name(variant),
     }

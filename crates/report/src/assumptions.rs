@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
@@ -38,11 +37,10 @@ pub(super) struct Assumptions {
 impl Assumptions {
     /// The searches share their assumptions, except that the one for `starvation` can have more.
     pub(super) fn of_configuration(check: &CheckResult) -> Assumptions {
-        let starvation = check.properties().get(&PropertyId::Starvation);
-        let mut all =
-            Assumptions::of(starvation.map_or(&check.plan().model, PropertyResult::model));
-        all.pace = paces(&fencepost_search::Steps::Faster.of(&check.plan().model.program));
-        if let Some(any) = check.any_clients() {
+        let starvation = check.properties.get(&PropertyId::Starvation);
+        let mut all = Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model));
+        all.pace = paces(&fencepost_search::Steps::Faster.of(&check.plan.model.program));
+        if let Some(any) = check.any_clients.as_ref() {
             all.clients_vary = true;
             all.rules.extend(any.views.assumptions.iter().cloned());
         }
@@ -84,9 +82,9 @@ pub(super) fn in_brief(check: &CheckResult) -> String {
 
 /// The parts of [`in_brief`].
 pub(super) fn main_phrases(check: &CheckResult) -> Vec<String> {
-    let (model, program) = (&check.plan().model, &*check.plan().model.program);
+    let (model, program) = (&check.plan.model, &*check.plan.model.program);
     let mut clients = counted(program.clients.len(), "client");
-    if check.any_clients().is_some() {
+    if check.any_clients.is_some() {
         clients += " unless a verdict says otherwise";
     }
     let services = (0..).zip(&program.services);
@@ -104,7 +102,7 @@ pub(super) fn main_phrases(check: &CheckResult) -> Vec<String> {
             "a test of the time and the action after it are atomic in {steps}"
         ));
     }
-    if program.sharing.fair_polling && check.properties().contains_key(&PropertyId::Starvation) {
+    if program.sharing.fair_polling && check.properties.contains_key(&PropertyId::Starvation) {
         phrases.push("a poller eventually wins a lock that is free infinitely often".to_owned());
     }
     phrases.retain(|it| !it.is_empty());

@@ -1,7 +1,6 @@
 //! A check inside the report of `margin`, which has its own closing block.
 
 use fencepost_check::CheckResult;
-use fencepost_check::prelude::*;
 
 use crate::assumptions::{self, Assumptions};
 use crate::finding::{self, Detail};

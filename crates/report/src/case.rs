@@ -5,7 +5,7 @@ use fencepost_language::settings::Override;
 use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, timeline};
 
-use crate::command::{Invocation, InvocationExt};
+use crate::command::Invocation;
 use crate::explanation::explain_row;
 
 /// A counterexample, or the example of a note or goal.
@@ -44,7 +44,7 @@ pub(super) fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
     timeline::View {
         sources: &row.model().sources,
         // With a storage, the user has not seen the lines.
-        file: if verbose || fencepost_loader::storage_of(row.model()).is_none() {
+        file: if verbose || row.model().storage.is_none() {
             &row.plan.origin
         } else {
             ""

@@ -1,6 +1,5 @@
 //! Says for which numbers of clients a verdict holds, in a check that asks for any number.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
 use fencepost_document::wording::{counted, grouped};
 use fencepost_trace::escape::printable;
@@ -17,7 +16,7 @@ pub(super) fn scope(row: &PropertyResult) -> Option<String> {
 
 /// The heading of the verdicts with this scope, with what their proofs assume.
 pub(super) fn heading(check: &CheckResult, scope: &str) -> String {
-    let all = check.any_clients().filter(|_| scope == ANY);
+    let all = check.any_clients.as_ref().filter(|_| scope == ANY);
     match all.map_or(&[][..], |it| &it.views.assumptions) {
         [] => format!("For {scope}:"),
         assumed => printable(&format!("For {scope}, if {}:", assumed.join(" and "))),
@@ -69,7 +68,7 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
 
 /// The size of the abstraction, as a sentence, if there was one.
 pub(super) fn summary(check: &CheckResult) -> Option<String> {
-    let all = check.any_clients()?;
+    let all = check.any_clients.as_ref()?;
     let count = |number: u64| grouped(usize::try_from(number).unwrap_or(usize::MAX));
     (all.views.views > 0).then(|| {
         format!(

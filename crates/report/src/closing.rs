@@ -1,14 +1,13 @@
 //! Fills the closing block for one configuration, and for one property in a CI report.
 
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Stop, Verdict};
 use fencepost_trace::capital;
 use indexmap::IndexSet;
 
 use crate::block::Block;
-use crate::command::{Invocation, InvocationExt};
+use crate::command::Invocation;
 use crate::property_table::violation_in_brief;
 use crate::{
     accept, assumptions, conclusion, coverage, explanation, finding, fix, harm, omissions, outcome,
@@ -81,7 +80,7 @@ fn without_commands(
     }
     // The user has not written the built-in store, whose code the cause quotes.
     let quotes_bar = |it: &&mut String| it.contains(" bar`");
-    if check.plan().model.fencing().is_some()
+    if check.plan.model.fencing().is_some()
         && let Some(cause) = block.cause.iter_mut().find(quotes_bar)
     {
         *cause += " `bar` is the highest token that the store has seen.";
@@ -116,14 +115,14 @@ fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
         scope.extend(pass::conditions(check));
         scope.extend(pass::durations(check));
         scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
-        assumed.extend(semantic_rules::annotated(&check.plan().model));
+        assumed.extend(semantic_rules::annotated(&check.plan.model));
     } else if let Some(limit) = check.cut_off() {
         scope.push(format!("Other properties may fail too, beyond {limit}."));
     } else if check.rows().any(PropertyResult::is_skipped) {
         scope
             .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
     }
-    if check.plan().asked_by_name && check.conclusion() == Conclusion::Holds {
+    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
         scope.push(format!("Checked only {}.", names.join(", ")));
     }
@@ -159,7 +158,7 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
         commands.extend(fix::commands(check, None, invocation));
     }
     if check.rows().any(PropertyResult::is_skipped) {
-        commands.push(invocation.verbose(check.plan()));
+        commands.push(invocation.verbose(&check.plan));
     }
     let shown = finding::first_drawn(check)
         .filter(|_| is_drawn)
@@ -167,7 +166,7 @@ fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<
     if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
         commands.push(format!("{} explain {id}", invocation.program));
     }
-    if !verbose && !check.plan().asked_by_name {
+    if !verbose && !check.plan.asked_by_name {
         let mut others = check.rows_by_weight().filter(|it| shown != Some(it.id));
         let other = others.find(|it| it.verdict.counterexample().is_some());
         commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
@@ -211,7 +210,7 @@ fn replay(comparison: Comparison) -> String {
 
 /// For a check with `--compare` that draws no counterexample.
 fn nothing_to_compare(check: &CheckResult) -> Option<String> {
-    let variant = check.plan().compare()?;
+    let variant = check.plan.compare.as_deref()?;
     let mut rows = check.rows_by_weight();
     Some(
         match rows.find(|it| it.verdict.counterexample().is_some()) {
@@ -240,7 +239,7 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     }
     // The proofs may be about another model than the user has meant.
     let is_claimed =
-        check.conclusion() == Conclusion::Fails || check.plan().model.omissions.is_empty();
+        check.conclusion() == Conclusion::Fails || check.plan.model.omissions.is_empty();
     let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
     let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
     if check.conclusion() == Conclusion::Unknown
@@ -280,7 +279,7 @@ pub(super) fn covered(check: &CheckResult) -> String {
         return format!("Model error: {}", error.error.title());
     }
     let bounds = check.bounds();
-    let findings = || check.searches().iter().map(|it| it.found());
+    let findings = || check.searches.iter().map(|it| &it.found);
     let within = String::from_iter(bounds.iter().map(|bound| format!("; bound: {bound}")));
     match check.cut_off() {
         Some(limit) if findings().any(|it| !it.finished.is_empty() && it.limit().is_some()) => {

@@ -1,7 +1,6 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_check::arguments::override_arguments;
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Query};
 use fencepost_document::wording::for_a_shell;
 use fencepost_language::settings::Override;
@@ -85,7 +84,7 @@ impl Invocation {
         plan: &CheckPlan,
         properties: &[PropertyId],
     ) -> String {
-        let accepted = plan.accepted().iter().filter(|_| properties.is_empty());
+        let accepted = plan.accepted.iter().filter(|_| properties.is_empty());
         self.command(subcommand, plan, properties)
             + &String::from_iter(accepted.map(|id| format!(" --accept {id}")))
     }
@@ -102,19 +101,16 @@ impl Invocation {
             .map(|id| format!("--property {id} "))
             .collect();
         let compare = plan
-            .compare()
+            .compare
+            .as_deref()
             .map(|it| format!("--compare {} ", for_a_shell(it)));
         let compare = compare.unwrap_or_default();
         let command = format!("{} {subcommand} {model}{compare}{properties}", self.program);
         command.trim_end().to_string()
     }
-}
 
-/// Methods that `fencepost` does not export.
-#[easy_ext::ext(InvocationExt)]
-pub impl Invocation {
     /// The command that checks one property of the plan.
-    fn recheck(&self, plan: &CheckPlan, id: PropertyId) -> String {
+    pub fn recheck(&self, plan: &CheckPlan, id: PropertyId) -> String {
         self.command("check", plan, &[id])
     }
 }

@@ -1,6 +1,5 @@
 //! The first words of the closing block: whether the lock works, and whether the data is safe.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, is_harm};
 use fencepost_document::wording::joined;
 use fencepost_search::Verdict;
@@ -98,7 +97,7 @@ fn lock(check: &CheckResult) -> Option<Clause> {
         return Some(Clause::bad(format!("the lock {verb}: {violation}")));
     }
     let exclusion = exclusion?;
-    let is_complete = !check.plan().asked_by_name && rows.iter().all(|row| row.verdict.is_proof());
+    let is_complete = !check.plan.asked_by_name && rows.iter().all(|row| row.verdict.is_proof());
     let excludes = |row: &&PropertyResult| {
         row.verdict.is_proof() || !row.id.built_in().is_some_and(|id| EXCLUSION.contains(&id))
     };
@@ -115,7 +114,7 @@ fn lock(check: &CheckResult) -> Option<Clause> {
 
 fn data(check: &CheckResult) -> Option<Clause> {
     let words = |harms: Vec<&str>| joined(harms.into_iter().map(String::from).collect(), "and");
-    let failing = harm::found(check).filter(|(id, _)| check.properties()[id].status.is_failure());
+    let failing = harm::found(check).filter(|(id, _)| check.properties[id].status.is_failure());
     let failing = Vec::from_iter(failing.map(|(_, words)| words));
     if !failing.is_empty() {
         let harms = words(failing);
@@ -126,7 +125,7 @@ fn data(check: &CheckResult) -> Option<Clause> {
     let ruled_out = harm::ruled_out(check);
     if ruled_out.is_empty() {
         if !check.rows().any(|row| is_harm(row.id)) {
-            let has_lock = exclusion(check).is_some() && !check.plan().asked_by_name;
+            let has_lock = exclusion(check).is_some() && !check.plan.asked_by_name;
             return has_lock.then(|| Clause::bad("no data is checked"));
         }
         // A sentence of its own names each tolerated harm.

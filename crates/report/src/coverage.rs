@@ -1,6 +1,5 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, UnrunWrite, place, unrun_writes};
 use fencepost_document::wording::joined;
 use fencepost_language::program::{CodeId, Pc};
@@ -9,13 +8,13 @@ use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 use fencepost_trace::escape::printable;
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
-    let Some(first) = check.searches().first() else {
+    let Some(first) = check.searches.first() else {
         return Vec::new();
     };
     let model = &first.query.model;
     let mut lines: Vec<String> = Vec::new();
     let mut last = None;
-    for uncovered in first.found().coverage.iter().flat_map(|it| &it.never) {
+    for uncovered in first.found.coverage.iter().flat_map(|it| &it.never) {
         let (place, text) = source_line(model, uncovered.code, uncovered.pc);
         // Report each source line once.
         if last.as_ref() == Some(&place) {
@@ -30,8 +29,8 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
 /// The location and the quoted text of each `write` or `effect` that never runs in a check that passes.
 fn unrun(check: &CheckResult) -> Vec<(String, String)> {
     let has_passed = check.conclusion() == Conclusion::Holds;
-    let mut searches = check.searches().iter().filter(|_| has_passed);
-    let Some(search) = searches.find(|search| search.found().coverage.is_some()) else {
+    let mut searches = check.searches.iter().filter(|_| has_passed);
+    let Some(search) = searches.find(|search| search.found.coverage.is_some()) else {
         return Vec::new();
     };
     let statement = |write: UnrunWrite| {

@@ -15,7 +15,7 @@ fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanatio
     let view = View {
         sources: &model.sources,
         // With a storage, the user has not seen the lines.
-        file: fencepost_loader::storage_of(model).map_or(file, |_| ""),
+        file: model.storage.map_or(file, |_| ""),
         verbose: false,
     };
     let mut explanation = Explanation::of(trace, property, view);

@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, FaultOutcome, FaultRow};
 use fencepost_document::wording::counted;
 use fencepost_trace::escape::printable;
@@ -36,7 +35,7 @@ pub(super) struct Row<'a> {
 
 impl<'a> Table<'a> {
     pub(super) fn of(check: &'a CheckResult, invocation: &Invocation) -> Option<Table<'a>> {
-        let (table, plan) = (check.fault_table()?, check.plan());
+        let (table, plan) = (check.fault_table.as_ref()?, &check.plan);
         let mut scope = String::new();
         if plan.has_any_clients() {
             scope += &format!(

@@ -1,6 +1,5 @@
 //! The counterexample section of the text report: cause, timeline and commands to reproduce it.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
 use fencepost_search::Verdict;
@@ -8,7 +7,6 @@ use fencepost_semantics::property::Property;
 use fencepost_trace::{Trace, timeline};
 
 use crate::case::{Replayed, view};
-use crate::command::InvocationExt;
 use crate::explanation::{around, excerpt, notes};
 use crate::options::{ReportOptions, ruled, wrapped};
 use crate::terminal::width;
@@ -30,8 +28,8 @@ pub(super) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
 
 /// Whether the report on one configuration has a timeline without `--verbose`.
 pub(super) fn draws_by_default(check: &CheckResult) -> bool {
-    let plan = check.plan();
-    check.conclusion() == Conclusion::Fails || plan.asked_by_name || plan.compare().is_some()
+    let plan = &check.plan;
+    check.conclusion() == Conclusion::Fails || plan.asked_by_name || plan.compare.is_some()
 }
 
 /// How much a report says about its counterexamples.
@@ -60,7 +58,7 @@ pub(super) fn findings(
     let rows = check.rows_by_weight();
     let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
     let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
-    if !verbose && !check.plan().asked_by_name && drawn.len() > 1 {
+    if !verbose && !check.plan.asked_by_name && drawn.len() > 1 {
         others.splice(0..0, drawn.split_off(1));
     }
     let replayed = |row| Replayed::of(check, row);
@@ -70,7 +68,7 @@ pub(super) fn findings(
         text += &aligned(&commands);
         text += &counterexample(&case, options, index == 0, detail);
         commands = ways_to_see(&case, options, verbose);
-        if index == 0 && detail == Detail::BeforeBlock && check.storage_answer().is_none() {
+        if index == 0 && detail == Detail::BeforeBlock && check.storage_answer.is_none() {
             above_block = excerpt(case.row, &case.trace);
         }
     }
@@ -174,7 +172,7 @@ fn counterexample(
         Some(Property::GrantOverlap | Property::DoubleGrant)
     );
     let narrative = match detail {
-        Detail::BeforeBlock if case.check.storage_answer().is_some() => {
+        Detail::BeforeBlock if case.check.storage_answer.is_some() => {
             return format!("\n{heading}\n{}", without_leases());
         }
         Detail::BeforeBlock if is_in_block && !is_about_leases => {
@@ -191,7 +189,7 @@ fn counterexample(
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
 pub(super) fn title(row: &PropertyResult, trace: &Trace) -> String {
-    let (name, is_cheapest) = (row.name(), !row.search.found().may_be_suboptimal);
+    let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
         _ if trace.program().timing.is_some() => match is_cheapest || trace.faults().total() == 0 {

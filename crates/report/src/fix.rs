@@ -1,10 +1,9 @@
 //! Words the advice of a check: its checked fix, or else the commands that may lead to one.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix, verdict_words};
 use fencepost_document::wording::joined;
 use fencepost_loader::origin::is_built_in;
-use fencepost_loader::{Change, Fencing, storage_of};
+use fencepost_loader::{Change, Fencing};
 use fencepost_semantics::property::blind_writes::Unfenced;
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::explanation::Symptom;
@@ -16,7 +15,7 @@ use crate::{explanation, outcome, repair};
 
 /// Adds the advice about all violations of the check, or about one.
 pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
-    let advice = check.advice();
+    let advice = &check.advice;
     let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
     if !is_about(&advice.violated) {
         return;
@@ -49,14 +48,14 @@ pub(super) fn add_to(block: &mut Block, check: &CheckResult, only: Option<Proper
 
 /// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote.
 fn unchecked(check: &CheckResult) -> Option<&Candidate> {
-    let advice = check.advice();
-    let is_split = || explanation::is_split_vote(&check.properties()[&advice.violated[0]]);
+    let advice = &check.advice;
+    let is_split = || explanation::is_split_vote(&check.properties[&advice.violated[0]]);
     advice.unchecked.as_ref().filter(|_| !is_split())
 }
 
 /// What the changes mean for the application, in the model's words.
 fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
-    let described = check.plan().described();
+    let described = check.plan.described();
     let instruction = |Change { key, value }: &Change| {
         let parameter = described.iter().find(|known| known.key == *key)?;
         let summary = parameter.summary.trim_end_matches('.');
@@ -74,20 +73,20 @@ fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
 
 /// Whether a search for a fix has found none. A violation that the user accepts needs none.
 pub(super) fn is_missing(check: &CheckResult) -> bool {
-    let advice = check.advice();
-    advice.fix.is_none() && advice.violated.iter().any(|id| !check.plan().accepts(*id))
+    let advice = &check.advice;
+    advice.fix.is_none() && advice.violated.iter().any(|id| !check.plan.accepts(*id))
 }
 
 /// For a defect without a checked fix: why there is none, and the usual repair.
 pub(super) fn missing(check: &CheckResult) -> Vec<String> {
-    let (advice, plan) = (check.advice(), check.plan());
+    let (advice, plan) = (&check.advice, &check.plan);
     if !is_missing(check) {
         return Vec::new();
     }
-    let mut variants = plan.file().into_iter().flat_map(|it| &it.variants);
+    let mut variants = plan.file.as_deref().into_iter().flat_map(|it| &it.variants);
     let reason = if advice.unchecked.is_some() {
         "the search for one did not finish"
-    } else if storage_of(&plan.model).is_some() {
+    } else if plan.model.storage.is_some() {
         "no rule of this storage helps"
     } else if !is_built_in(&plan.origin)
         && plan
@@ -107,9 +106,9 @@ pub(super) fn missing(check: &CheckResult) -> Vec<String> {
 
 /// For the worst violation that the advice is about, if its counterexample shows what the design lacks.
 pub(super) fn usual_repair(check: &CheckResult) -> Option<String> {
-    let violated = &check.advice().violated;
+    let violated = &check.advice.violated;
     let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
-    let row = worst.or_else(|| check.properties().get(violated.first()?))?;
+    let row = worst.or_else(|| check.properties.get(violated.first()?))?;
     let repair = match row.unfenced() {
         Some(Unfenced::WithoutGrant) => {
             "Act as holder only after the lock has been granted.".to_owned()
@@ -125,18 +124,18 @@ pub(super) fn commands(
     only: Option<PropertyId>,
     invocation: &Invocation,
 ) -> Vec<String> {
-    let (advice, mut commands) = (check.advice(), Vec::new());
+    let (advice, mut commands) = (&check.advice, Vec::new());
     if only.is_some_and(|id| !advice.violated.contains(&id)) {
         return commands;
     }
     if let Some(candidate) = unchecked(check) {
-        let named = check.plan().named_properties();
+        let named = check.plan.named_properties();
         let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
         let named = Vec::from_iter(named.iter().copied().filter(applies));
         commands.push(invocation.with_accepted("check", &candidate.plan, &named));
     }
     if let Some(key) = &advice.margin_key {
-        let plan = &check.properties()[&advice.violated[0]].plan;
+        let plan = &check.properties[&advice.violated[0]].plan;
         commands.push(invocation.margin(plan, key, &advice.violated));
     }
     commands
@@ -144,7 +143,7 @@ pub(super) fn commands(
 
 /// "`--fencing reads` prevents that (checked)", for the tolerated violations of a pass.
 pub(super) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Option<String> {
-    let fix = check.advice().fix.as_ref()?;
+    let fix = check.advice.fix.as_ref()?;
     let (candidate, effect) = (&fix.candidate, &fix.effect);
     let mut proved = tolerated.to_vec();
     proved.retain(|id| effect.proved.contains(id));
@@ -173,7 +172,7 @@ fn how(fix: &CheckedFix) -> &'static str {
 
 /// The fix of a variant, for a list of several.
 pub(super) fn in_brief(check: &CheckResult) -> Option<String> {
-    Some(checked(check.advice().fix.as_ref()?, None))
+    Some(checked(check.advice.fix.as_ref()?, None))
 }
 
 /// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".

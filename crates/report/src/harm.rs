@@ -1,8 +1,6 @@
 //! What the verdicts of a check say about the protected data.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status};
-use fencepost_loader::lacks_shared_data;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
 use fencepost_semantics::property::{Property, PropertyId};
@@ -17,7 +15,7 @@ const HARMS: [(Property, &str); 4] = [
 
 fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
     HARMS.into_iter().filter_map(|(property, words)| {
-        Some((check.properties().get(&PropertyId::from(property))?, words))
+        Some((check.properties.get(&PropertyId::from(property))?, words))
     })
 }
 
@@ -31,7 +29,7 @@ pub(super) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'
 pub(super) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
     found(check).filter(|(id, _)| {
         !(*id == Property::StaleOverwrite.into()
-            && check.plan().accepts(*id)
+            && check.plan.accepts(*id)
             && loses_no_update(check))
     })
 }
@@ -40,7 +38,7 @@ pub(super) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId,
 pub(super) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
     let proved = rows(check).filter(|(row, _)| row.verdict.is_proof() && row.vacuity().is_none());
     let claim = |(row, words): (&PropertyResult, _)| match row.id.built_in() {
-        Some(Property::StaleOverwrite) if has_blind_write(&check.plan().model.program) => {
+        Some(Property::StaleOverwrite) if has_blind_write(&check.plan.model.program) => {
             "stale writes under an older grant"
         }
         _ => words,
@@ -58,31 +56,31 @@ pub(super) fn has_no_stale_write(check: &CheckResult) -> bool {
 
 /// Whether the harm has a proof that is not vacuous, and no write is blind.
 fn excludes(check: &CheckResult, harm: Property) -> bool {
-    let row = check.properties().get(&PropertyId::from(harm));
+    let row = check.properties.get(&PropertyId::from(harm));
     row.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none())
-        && !has_blind_write(&check.plan().model.program)
+        && !has_blind_write(&check.plan.model.program)
 }
 
 /// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
 pub(super) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
-    if ruled_out(check).is_empty() || !has_blind_write(&check.plan().model.program) {
+    if ruled_out(check).is_empty() || !has_blind_write(&check.plan.model.program) {
         return Vec::new();
     }
     let mut all = vec!["the order of a holder's own blind writes"];
     let lacks_grant =
-        rows(check).any(|(row, _)| row.search.found().unfenced == Some(Unfenced::WithoutGrant));
+        rows(check).any(|(row, _)| row.search.found.unfenced == Some(Unfenced::WithoutGrant));
     all.extend(lacks_grant.then_some("blind writes without a grant"));
     all
 }
 
 /// Why the checks of the data do not excuse two holders, and the way out.
 pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
-    let (plan, overlap) = (check.plan(), PropertyId::from(Property::BeliefOverlap));
+    let (plan, overlap) = (&check.plan, PropertyId::from(Property::BeliefOverlap));
     let fails = |row: &PropertyResult| row.id == overlap && row.status == Status::Violated;
     let is_unshared = check.rows().any(fails)
         && !plan.asked_by_name
         && plan.model.listed_requirements().is_empty()
-        && lacks_shared_data(&plan.model);
+        && plan.model.lacks_shared_data();
     let why = is_unshared.then_some(Unfenced::Unshared);
     let reason = match why.or_else(|| check.rows().find_map(PropertyResult::unfenced))? {
         Unfenced::Unshared => {
@@ -105,7 +103,7 @@ pub(super) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
 pub(super) fn is_ruled_out(check: &CheckResult) -> bool {
     let applicable = HARMS
         .iter()
-        .filter(|(it, _)| check.plan().model.why_inapplicable((*it).into()).is_none());
+        .filter(|(it, _)| check.plan.model.why_inapplicable((*it).into()).is_none());
     rows(check).all(|(row, _)| row.verdict.is_proof())
         && rows(check).count() >= applicable.count()
         && !ruled_out(check).is_empty()

@@ -54,7 +54,7 @@ mod work_assumptions;
 pub use advice::advice;
 pub use case::Replayed;
 pub use colour::{Paint, Tone};
-pub use command::{Invocation, InvocationExt};
+pub use command::Invocation;
 pub use options::{ReportOptions, ruled, wrapped};
 pub use terminal::{WIDTH, width};
 pub use trace_format::TraceFormat;

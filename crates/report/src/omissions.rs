@@ -8,7 +8,7 @@ use fencepost_document::wording::counted;
 pub fn distinct(checks: &[CheckResult]) -> Vec<(&CheckResult, &SpecError)> {
     let mut all = Vec::<(&CheckResult, &SpecError)>::new();
     for check in checks {
-        for omission in &check.plan().model.omissions {
+        for omission in &check.plan.model.omissions {
             if all.iter().all(|(_, known)| *known != omission) {
                 all.push((check, omission));
             }
@@ -26,7 +26,7 @@ pub(crate) fn text(checks: &[CheckResult], color: bool) -> String {
 
 /// "1 error in the model", for the first line of a report.
 pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
-    let count = check.plan().model.omissions.len();
+    let count = check.plan.model.omissions.len();
     (count > 0).then(|| format!("{} in the model", counted(count, "error")))
 }
 

@@ -1,6 +1,5 @@
 //! What a check says about its lock, whatever the model file expects: "LOST UPDATES with 1 pause".
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, faults};
 use fencepost_document::wording::joined;
 use fencepost_language::program::Program;
@@ -85,12 +84,12 @@ impl VariantOutcome<'_> {
 
 /// [`VariantOutcome::summary`], without the replay that the other fields need.
 pub(crate) fn confirmed_summary(check: &CheckResult) -> Option<&str> {
-    let plan = check.plan();
+    let plan = &check.plan;
     let is_confirmed = plan.checks_expectations()
         && plan.overrides.is_empty()
         && !plan.asked_by_name
         && check.conclusion() == fencepost_check::Conclusion::Holds;
-    plan.variant_summary().filter(|_| is_confirmed)
+    plan.variant_summary.as_deref().filter(|_| is_confirmed)
 }
 
 /// What a single line must add to [`VariantOutcome::text`]: every verdict but a proof or a further
@@ -102,7 +101,7 @@ pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
     let mut all = names_by(check, |row| {
         lack_of_proof(row).filter(|_| row.id != worst.id)
     });
-    if check.plan().lacks_pauses() {
+    if check.plan.lacks_pauses() {
         return all;
     }
     let bounds = if check.bounds().is_empty() {
@@ -127,7 +126,7 @@ fn is_unknown(row: &PropertyResult) -> bool {
 /// The worst harm, or else the first defect.
 pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
     let harm = harm::unwanted(check).next();
-    let harm = harm.map(|(id, _)| &check.properties()[&id]);
+    let harm = harm.map(|(id, _)| &check.properties[&id]);
     harm.or_else(|| check.rows_by_weight().find(|it| it.is_defect()))
 }
 
@@ -144,7 +143,7 @@ fn sound(check: &CheckResult) -> String {
         true => "no required property fails",
         false => "no violation",
     };
-    if check.plan().asked_by_name {
+    if check.plan.asked_by_name {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name));
         format!("{text} (checked only {})", names.join(", "))
     } else if harm::ruled_out(check).is_empty() {
@@ -156,7 +155,7 @@ fn sound(check: &CheckResult) -> String {
 
 /// " with pauses, within bounds": what the proofs cover.
 fn survived(check: &CheckResult) -> String {
-    let program = &check.plan().model.program;
+    let program = &check.plan.model.program;
     let faults = with(faults::on(program), program);
     match check.bounds().is_empty() {
         true => faults,

@@ -1,6 +1,5 @@
 //! What reports say about the pace of clients: what the proofs assume.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
 use fencepost_language::pace;
@@ -14,7 +13,7 @@ pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per ti
 
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(super) fn assumed(check: &CheckResult) -> Vec<String> {
-    let program = &Steps::Faster.of(&check.plan().model.program);
+    let program = &Steps::Faster.of(&check.plan.model.program);
     let threads = || (0..).take(program.threads.len());
     let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
     let mut phrases = Vec::from_iter(bounds.iter().flatten().map(|bound| {

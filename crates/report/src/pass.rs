@@ -1,21 +1,20 @@
 //! What a passing configuration shows: what cannot happen, what still can, and why that passes.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults};
 use fencepost_document::duration;
 use fencepost_document::wording::joined;
-use fencepost_loader::{Described, Tunable, storage_of};
+use fencepost_loader::{Described, Tunable};
 use fencepost_search::Verdict;
 use fencepost_semantics::property::Property;
 use fencepost_trace::capital;
 
-use crate::command::{Invocation, InvocationExt};
+use crate::command::Invocation;
 use crate::property_table::needs_no_accept;
 use crate::{conclusion, fix, harm};
 
 /// "The lock works, and stale writes cannot happen. Updates can still be lost. This passes because …".
 pub(super) fn result(check: &CheckResult, with_fix: bool) -> String {
-    let mut sentences = vec![match (untried(check), check.fault_table()) {
+    let mut sentences = vec![match (untried(check), check.fault_table.as_ref()) {
         (Some(faults), Some(_)) => format!("Without {faults}, {}.", proved(check)),
         (Some(faults), None) => {
             format!(
@@ -53,7 +52,7 @@ pub(crate) fn untried(check: &CheckResult) -> Option<&'static str> {
     if check.passes_without_faults() {
         return Some("faults");
     }
-    (check.conclusion() == Conclusion::Holds && check.plan().lacks_pauses()).then_some("pauses")
+    (check.conclusion() == Conclusion::Holds && check.plan.lacks_pauses()).then_some("pauses")
 }
 
 /// The same, if it is true of every check.
@@ -67,15 +66,15 @@ pub(crate) fn untried_in_all<'a>(
 
 /// What the application must do for the proofs.
 pub(super) fn conditions(check: &CheckResult) -> Option<String> {
-    let described = check.plan().described();
+    let described = check.plan.described();
     let all = Vec::from_iter(described.iter().filter_map(Described::instruction));
     (!all.is_empty()).then(|| format!("The proof needs this of your system: {}", all.join(" ")))
 }
 
 /// With `--storage`, the durations that the user has perhaps never seen.
 pub(super) fn durations(check: &CheckResult) -> Option<String> {
-    storage_of(&check.plan().model)?;
-    let mut all = check.plan().described();
+    check.plan.model.storage?;
+    let mut all = check.plan.described();
     all.retain(|known| {
         known.value == "any" || duration::parse(&known.value).is_ok_and(|nanos| nanos > 0)
     });
@@ -116,11 +115,11 @@ pub(super) fn still_possible(check: &CheckResult, with_fix: bool) -> Option<Stri
 
 /// For the formats of CI: each harm that a passing configuration tolerates without a warning.
 pub(crate) fn notices(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, String)> {
-    let has_passed = check.conclusion() == Conclusion::Holds && !check.plan().checks_expectations();
+    let has_passed = check.conclusion() == Conclusion::Holds && !check.plan.checks_expectations();
     harm::found(check)
         .filter(move |_| has_passed)
         .filter_map(|(id, _)| {
-            let row = &check.properties()[&id];
+            let row = &check.properties[&id];
             Some((
                 row,
                 format!(
@@ -146,8 +145,8 @@ fn in_words(row: &PropertyResult) -> String {
 
 fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     let id = row.id;
-    if row.plan.accepted().contains(&id) {
-        let names = Vec::from_iter(row.plan.accepted().iter().map(|it| it.name())).join(",");
+    if row.plan.accepted.contains(&id) {
+        let names = Vec::from_iter(row.plan.accepted.iter().map(|it| it.name())).join(",");
         return Some(format!("This passes because of `--accept {names}`."));
     }
     let reason = match row.status {
@@ -168,20 +167,20 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
 
 /// The commands that ask more of a passing configuration.
 pub(super) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<String> {
-    let plan = check.plan();
+    let plan = &check.plan;
     let show = |row: &PropertyResult| invocation.recheck(&row.plan, row.id);
     let unnamed = tolerated(check).into_iter().filter(|_| !plan.asked_by_name);
     let mut commands = Vec::from_iter(unnamed.map(show));
     if untried(check).is_some() && can_try_faults(check) {
         commands.extend(
             has_pause_margin(check)
-                .then(|| invocation.margin(plan, "pause", plan.named_properties())),
+                .then(|| invocation.margin(&plan, "pause", plan.named_properties())),
         );
         commands.extend(
             check
-                .fault_table()
+                .fault_table
                 .is_none()
-                .then(|| invocation.try_faults(plan)),
+                .then(|| invocation.try_faults(&plan)),
         );
     }
     commands
@@ -189,11 +188,11 @@ pub(super) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<Stri
 
 /// Whether `margin` can tell how long a pause may last in real time. It has no `--accept`.
 fn has_pause_margin(check: &CheckResult) -> bool {
-    let (plan, program) = (check.plan(), &check.plan().model.program);
+    let (plan, program) = (&check.plan, &check.plan.model.program);
     let accepts =
         |file| Tunable::new(file, plan.variant.as_deref(), &plan.overrides, "pause").is_ok();
     program.timing.is_some()
         && !program.clients.is_empty()
-        && plan.accepted().is_empty()
-        && plan.file().is_some_and(accepts)
+        && plan.accepted.is_empty()
+        && plan.file.as_deref().is_some_and(accepts)
 }

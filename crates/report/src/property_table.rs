@@ -1,6 +1,5 @@
 //! The table of one configuration in the text report: each property, its verdict, and what that means.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status, is_harm, verdict_words};
 use fencepost_language::program::Program;
 use fencepost_search::{Undecided, Verdict};
@@ -34,7 +33,7 @@ pub(super) const EXCLUSION: [Property; 3] = [
 
 /// The first property of exclusion that has a verdict which is not vacuous, or else the first that was checked.
 pub(super) fn exclusion(check: &CheckResult) -> Option<&PropertyResult> {
-    let rows = EXCLUSION.map(|property| check.properties().get(&PropertyId::from(property)));
+    let rows = EXCLUSION.map(|property| check.properties.get(&PropertyId::from(property)));
     let rows = rows.into_iter().flatten();
     rows.min_by_key(|row| row.vacuity().is_some())
 }
@@ -56,7 +55,7 @@ pub(super) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
         Status::Note => row.verdict.is_proof() || row.is_tolerated() && needs_no_accept(row),
         _ => false,
     };
-    check.plan().asked_by_name
+    check.plan.asked_by_name
         || !is_predefined
         || !is_plain
         || is_harm(row.id)
@@ -159,10 +158,10 @@ impl Columns {
 
 /// A property that `require` lists always gets its reason.
 fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
-    if check.plan().asked_by_name {
+    if check.plan.asked_by_name {
         return String::new();
     }
-    let model = &check.plan().model;
+    let model = &check.plan.model;
     let is_listed = |id: &PropertyId| model.listed_requirements().contains(id);
     let mut text = String::new();
     for id in PropertyId::predefined()
@@ -197,7 +196,7 @@ pub(super) fn meaning(row: &PropertyResult) -> String {
             }
         }
         Verdict::Violated(_) if row.status == Status::Finding => {
-            let reason = if row.plan.accepted().contains(&row.id) {
+            let reason = if row.plan.accepted.contains(&row.id) {
                 "by --accept"
             } else {
                 "the model accepts this"

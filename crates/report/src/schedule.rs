@@ -37,21 +37,9 @@ pub fn search(
 }
 
 /// Renders the report. `name` is the schedule's command-line argument; `search` comes from [`search`].
+/// With `verbose`, it also lists the code and data of every step.
 #[must_use]
 pub fn run(
-    name: &str,
-    file: &ScheduleFile,
-    search: &str,
-    execution: &Execution,
-    options: &ReportOptions,
-) -> String {
-    run_in_detail(name, file, search, execution, options, false)
-}
-
-/// As [`run`]. With `verbose`, it also lists the code and data of every step.
-#[doc(hidden)]
-#[must_use]
-pub fn run_in_detail(
     name: &str,
     file: &ScheduleFile,
     search: &str,

@@ -1,7 +1,6 @@
 //! Lists each search of a check with its reason, work and time, for `--verbose`.
 
 use fencepost_check::CheckResult;
-use fencepost_check::prelude::*;
 use fencepost_document::wording::{counted, grouped};
 use fencepost_search::meter::{End, Entry, Purpose, Unit, Work};
 use fencepost_trace::escape::printable;
@@ -15,7 +14,7 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
 
 /// The work of all searches of a model's checks, and the searches that followed their verdicts.
 pub(super) fn summary(checks: &[CheckResult]) -> String {
-    let each = checks.iter().map(|check| check.plan().meter().total());
+    let each = checks.iter().map(|check| check.plan.meter.total());
     let mut text = total(each.fold(Work::default(), |sum, work| sum + work));
     for line in checks
         .iter()
@@ -54,13 +53,13 @@ fn is_for_advice(entry: &Entry) -> bool {
 }
 
 fn lines_where(check: &CheckResult, is_listed: fn(&Entry) -> bool) -> Vec<String> {
-    let entries = check.plan().meter().entries().into_iter().filter(is_listed);
+    let entries = check.plan.meter.entries().into_iter().filter(is_listed);
     entries.map(|entry| line(check, &entry)).collect()
 }
 
 fn line(check: &CheckResult, entry: &Entry) -> String {
     let names = Vec::from_iter(entry.asked.iter().map(|id| id.name()));
-    let properties = check.plan().properties.iter();
+    let properties = check.plan.properties.iter();
     let mut built_in = properties.filter(|id| id.built_in().is_some());
     let names = match names.len() {
         0 => "no property".to_owned(),

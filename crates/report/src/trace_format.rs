@@ -3,7 +3,6 @@
 use fencepost_trace::{itf, json, mermaid, rounding, svg, timeline};
 
 use crate::case::metadata;
-use crate::command::InvocationExt;
 use crate::{Invocation, Replayed, explanation, finding};
 
 /// An output format for counterexamples.

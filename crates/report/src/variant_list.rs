@@ -1,7 +1,6 @@
 //! The variants of a model in words: one line for each, and what all their proofs assume.
 
 use fencepost_check::CheckResult;
-use fencepost_check::prelude::*;
 use fencepost_trace::escape::printable;
 
 use crate::colour::Paint;
@@ -46,8 +45,8 @@ fn assumed(variant: &CheckResult) -> Option<Vec<String>> {
     let mut phrases = assumptions::main_phrases(variant);
     phrases.extend(super::pace::assumed(variant));
     phrases.extend(variant.bounds());
-    phrases.extend(super::work_assumptions::of(&variant.plan().model));
-    if let Some(any) = variant.any_clients() {
+    phrases.extend(super::work_assumptions::of(&variant.plan.model));
+    if let Some(any) = variant.any_clients.as_ref() {
         phrases.extend_from_slice(&any.views.assumptions);
     }
     phrases.extend(names_by(variant, |row| {

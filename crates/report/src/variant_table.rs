@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Status};
 use fencepost_document::collections::IntoTree;
 use fencepost_semantics::property::PropertyId;
@@ -51,7 +50,7 @@ fn names(variants: &[&CheckResult]) -> Vec<String> {
 }
 
 pub(super) fn name(variant: &CheckResult) -> String {
-    printable(variant.plan().variant.as_deref().unwrap_or("as written"))
+    printable(variant.plan.variant.as_deref().unwrap_or("as written"))
 }
 
 fn table(variants: &[&CheckResult], paint: Paint) -> String {
@@ -71,7 +70,7 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
 
 /// Two characters wide.
 fn cell(variant: &CheckResult, id: PropertyId, paint: Paint) -> String {
-    let Some(row) = variant.properties().get(&id) else {
+    let Some(row) = variant.properties.get(&id) else {
         return format!(
             "{} ",
             variant.model_error().map_or(NOT_ASKED.1, |_| ERROR.1)

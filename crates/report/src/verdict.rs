@@ -1,6 +1,5 @@
 //! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;

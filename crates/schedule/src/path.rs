@@ -113,7 +113,7 @@ impl EventPath {
     /// Executes the path, and the loop once.
     pub(super) fn run(&self, mut model: Model) -> Result<Execution, SpecError> {
         if self.has_fast_steps {
-            model = fencepost_loader::without_lockstep(&model);
+            model = model.without_lockstep();
         }
         let mut walk = Walk::new(&model);
         self.stem.iter().try_for_each(|it| walk.follow(it))?;

@@ -8,7 +8,6 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{CodeId, Instruction, Machine, Pc, ServiceId};
 use fencepost_language::syntax::ast::Span;
 use fencepost_loader::Source;
-use fencepost_loader::origin::file_to_open;
 use fencepost_semantics::interpreter::journal::Scope;
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 use serde::Serialize;
@@ -262,7 +261,7 @@ pub(crate) fn source_line(sources: &[Source], source: u16, span: &Span) -> Optio
     let index = text.code().get(..span.start)?.matches('\n').count();
     Some(SourceLine {
         source,
-        file: plain(&file_to_open(text)),
+        file: plain(&text.file_to_open()),
         line: text.line_and_column(span).0,
         line_in_code: index + 1,
         text: plain(text.code().lines().nth(index)?.trim()),

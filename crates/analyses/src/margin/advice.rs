@@ -1,6 +1,5 @@
 //! The sentences of the text report that say why a configuration fails and what to change.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
 use fencepost_document::wording::{joined, listed};
@@ -246,9 +245,9 @@ fn outcome(check: &CheckResult) -> String {
         (_, Some(row)) => format!("{} fails", row.name()),
         (Verdict::Safe, _) => {
             let bounds = check
-                .searches()
+                .searches
                 .iter()
-                .flat_map(|it| it.found().all_bounds(&[]));
+                .flat_map(|it| it.found.all_bounds(&[]));
             let bounds: IndexSet<_> = bounds.collect();
             bounds.iter().fold("proved safe".to_owned(), |text, it| {
                 format!("{text}; bound: {it}")

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{Hints, PauseRange, Sketch};
 
@@ -68,11 +67,11 @@ impl<'a, E> Checks<'a, E> {
         if pauses.is_some() {
             self.extension = Extension::of(&check);
         }
-        let mut searches = check.searches().iter();
+        let mut searches = check.searches.iter();
         self.separates_wakeups |= searches
             .clone()
-            .any(|search| search.found().separates_wakeups);
-        if let Some(latest) = searches.find_map(|it| it.found().sketches.first()) {
+            .any(|search| search.found.separates_wakeups);
+        if let Some(latest) = searches.find_map(|it| it.found.sketches.first()) {
             self.sketch = Some(Arc::clone(latest));
         }
         Ok(Some(check))

@@ -1,6 +1,5 @@
 //! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, is_progress};
 use fencepost_loader::{Model, Tunable};
 use fencepost_search::Limit;
@@ -54,7 +53,7 @@ impl<'a> Margin<'a> {
     fn explain_violation<E>(&mut self, search: &mut Searcher<E>) -> Result<(), E> {
         let is_complete = self.cut_off().is_none() && !self.has_model_error();
         let is_timed_failure = |it: &&CheckResult| {
-            it.plan().model.program.timing.is_some() && first_failure(it).is_some()
+            it.plan.model.program.timing.is_some() && first_failure(it).is_some()
         };
         let Some(check) = self
             .shown_check()
@@ -158,7 +157,7 @@ impl<'a> Margin<'a> {
         let spares_data = |id| is_progress(id) || has_clock_fault && early_expiry.contains(&id);
         let mut harms = Model::HARM.map(PropertyId::from).to_vec();
         harms.retain(|id| {
-            let mut plans = self.all_checks().map(CheckResult::plan);
+            let mut plans = self.all_checks().map(|check| &check.plan);
             plans.any(|plan| plan.properties.contains(id) && plan.requires(*id))
         });
         if harms.is_empty()
@@ -188,11 +187,13 @@ impl<'a> Margin<'a> {
     }
 }
 
-/// Methods that `fencepost` does not export.
-#[easy_ext::ext(MarginExt)]
-pub impl<'a> Margin<'a> {
+impl<'a> Margin<'a> {
     /// Adds what takes further checks. These change no verdict and no exit code. `max_states` is the limit of the command.
-    fn explain<E>(&mut self, max_states: Option<usize>, search: &mut Searcher<E>) -> Result<(), E> {
+    pub fn explain<E>(
+        &mut self,
+        max_states: Option<usize>,
+        search: &mut Searcher<E>,
+    ) -> Result<(), E> {
         // Any other limit on states is the effort for one question.
         let is_of_command =
             |it: &Limit| !matches!(it, Limit::States(most) if Some(*most) != max_states);
@@ -219,7 +220,7 @@ impl Plan<'_> {
         let property = Vec::from_iter(first_failure(violated).map(|it| it.id));
         let beyond = |it: &Threshold| {
             let key =
-                Tunable::new(self.file, self.variant, &violated.plan().overrides, &it.key).ok()?;
+                Tunable::new(self.file, self.variant, &violated.plan.overrides, &it.key).ok()?;
             let plan = self
                 .check_for(&key.overrides(it.just_beyond()), &property)
                 .ok()??;

@@ -1,6 +1,5 @@
 //! The extension of a proof to longer pauses, which saves checking them.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{LongestPause, pause_length};
 
@@ -20,8 +19,8 @@ pub(super) fn is_pause_length(plan: &CheckPlan, value: i64) -> bool {
 
 impl Extension {
     pub(super) fn of(check: &CheckResult) -> Option<Extension> {
-        let mut searches = check.searches().iter();
-        let longest = searches.clone().find_map(|it| it.found().longest_pause)?;
+        let mut searches = check.searches.iter();
+        let longest = searches.clone().find_map(|it| it.found.longest_pause)?;
         // The proofs that excuse a violation with this pause need not excuse it with a longer one.
         let has_violation = check
             .rows()
@@ -29,7 +28,7 @@ impl Extension {
         (Probe::of(check) == Probe::Passed && !has_violation).then(|| Extension {
             longest,
             is_conclusive: check.rows().any(|it| it.vacuity().is_none())
-                && searches.all(|it| it.found().bounds.is_empty()),
+                && searches.all(|it| it.found.bounds.is_empty()),
         })
     }
 

@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 
 use fencepost_check::CheckResult;
-use fencepost_check::prelude::*;
 use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
@@ -89,17 +88,13 @@ impl Fault {
 impl Plan<'_> {
     /// The faults that a check allows.
     pub(super) fn faults(&self, check: &CheckResult) -> Vec<Fault> {
-        let settings = self.file.settings(self.variant, &check.plan().overrides);
+        let settings = self.file.settings(self.variant, &check.plan.overrides);
         let all = settings.iter().flat_map(fencepost_loader::Settings::faults);
         let allowed = all.filter(|(key, value)| {
             !OFF.contains(&value.trim_matches('"')) && !key.ends_with(".under-way")
         });
         // Pauses can be on without a key.
-        let pauses = check
-            .plan()
-            .model
-            .has_pauses()
-            .then_some("adversary.pauses");
+        let pauses = check.plan.model.has_pauses().then_some("adversary.pauses");
         let mut faults: IndexSet<_> = allowed
             .map(|it| it.0)
             .chain(pauses)
@@ -116,7 +111,7 @@ impl Plan<'_> {
         property: PropertyId,
         trials: &mut Trials<E>,
     ) -> Result<Vec<Fault>, E> {
-        let (mut overrides, sketch) = (check.plan().overrides.clone(), sketch_of(check));
+        let (mut overrides, sketch) = (check.plan.overrides.clone(), sketch_of(check));
         let without = |overrides: &[Override], fault: &Fault| {
             let mut settings = fault.turned_off().into_iter();
             settings.find_map(|it| {
@@ -142,7 +137,7 @@ impl Plan<'_> {
             let check = without(&overrides, &fault).map(|it| trials.refute(it, None));
             match check.transpose()?.flatten() {
                 Some(it) if Probe::of(&it) == Probe::Violated => {
-                    overrides.clone_from(&it.plan().overrides);
+                    overrides.clone_from(&it.plan.overrides);
                 }
                 Some(it) if it.cut_off().is_some() && is_first && !turns.is_empty() => {
                     turns.push_back((fault, false));

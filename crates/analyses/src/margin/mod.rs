@@ -24,10 +24,9 @@ mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
 use fencepost_document::wording::counted;
-use fencepost_loader::{BrokenLimit, broken_limits};
+use fencepost_loader::BrokenLimit;
 use fencepost_search::Limit;
 use fencepost_search::meter::Meter;
 use indexmap::IndexSet;
@@ -40,10 +39,9 @@ use tolerate::Tolerance;
 use verdict::{Probe, Verdict, is_optional_violation};
 
 pub use bisect::Range;
-pub use explain::MarginExt;
 pub use json::json;
 pub use plan::{Plan, Target};
-pub use text::{text, text_in_detail};
+pub use text::text;
 
 /// The result of a margin search.
 #[derive(Debug)]
@@ -292,7 +290,7 @@ impl Margin<'_> {
     fn warnings(&self) -> IndexSet<String> {
         let limits = self
             .all_checks()
-            .flat_map(|it| broken_limits(&it.plan().model));
+            .flat_map(|check| &check.plan.model.broken_limits);
         limits.map(limit_warning).collect()
     }
 

@@ -1,6 +1,5 @@
 //! Validates the arguments of `margin` and plans the check for each value.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, Request, RequestError};
 use fencepost_document::SpecError;
 use fencepost_document::duration;

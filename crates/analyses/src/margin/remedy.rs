@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use fencepost_check::fix::promising_variants;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::duration;
-use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
+use fencepost_loader::{BrokenLimit, Model, Override, Tunable};
 
 use super::adjustment::{Adjustment, round_values};
 use super::inequality::Threshold;
@@ -114,8 +114,7 @@ impl Plan<'_> {
     pub(super) fn not_configurable<'k>(&self, attempt: &'k Attempt) -> Vec<&'k str> {
         let settings = self.file.settings(self.variant, &[]).unwrap_or_default();
         let keys = attempt.settings.iter().map(|it| key_of(it));
-        keys.filter(|it| !fencepost_loader::is_configurable(&settings, it))
-            .collect()
+        keys.filter(|it| !settings.is_configurable(it)).collect()
     }
 
     /// A round value of another duration in a limit, with which both it and `key` are within their limits.
@@ -234,7 +233,7 @@ impl<E> Search<'_, '_, E> {
         first: Option<&str>,
     ) -> Result<Option<Attempt>, E> {
         let (plan, key) = (self.plan, adjustment.threshold.key.clone());
-        let tunable = Tunable::new(plan.file, plan.variant, &violated.plan().overrides, &key);
+        let tunable = Tunable::new(plan.file, plan.variant, &violated.plan.overrides, &key);
         let (Ok(tunable), Some(wanted)) = (tunable, adjustment.propose()) else {
             return Ok(None);
         };
@@ -288,19 +287,20 @@ impl<E> Search<'_, '_, E> {
             return Ok(());
         };
         let variants = promising_variants(violated, plan.file, &[property]);
-        let switches = plan.switches(&violated.plan().model, &variants);
+        let switches = plan.switches(&violated.plan.model, &variants);
         let switches = switches.into_iter().map(|it| (None, it));
         let variants = variants.into_iter().filter(|it| plan.is_comparable(it));
         let variants = variants.map(|it| (Some(it.name.as_str()), Vec::new()));
         for (variant, settings) in switches.chain(variants) {
             let changes = settings.iter().flat_map(|it| Override::parse(it));
-            let overrides = changes.fold(violated.plan().overrides.clone(), |all, it| {
+            let overrides = changes.fold(violated.plan.overrides.clone(), |all, it| {
                 with_setting(&all, it)
             });
             let changed = self.check_plan(&plan.of_variant(variant.or(plan.variant)), &overrides);
             let Some(changed) = changed.filter(|it| {
-                let known = broken_limits(&violated.plan().model);
-                broken_limits(&it.model)
+                let known = &violated.plan.model.broken_limits;
+                it.model
+                    .broken_limits
                     .iter()
                     .all(|new| known.iter().any(|it| it.rule == new.rule))
                     && it.properties.contains(&property)
@@ -347,7 +347,8 @@ fn key_of(setting: &str) -> &str {
 /// A limit on this key. The user's own settings may break others.
 fn broken_limit<'a>(model: &'a Model, key: &str) -> Option<&'a BrokenLimit> {
     let name = key.rsplit('.').next()?;
-    broken_limits(model)
+    model
+        .broken_limits
         .iter()
         .find(|it| it.parameters.iter().any(|it| it == name))
 }

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_check::CheckResult;
-use fencepost_check::prelude::*;
 use fencepost_document::collections::OrderBy;
 use fencepost_document::duration::MAX_DURATION;
 use fencepost_document::fraction::Fraction;
@@ -34,7 +33,7 @@ const IMPLAUSIBLE_REDUCTION: i64 = 20;
 /// safety property.
 pub(super) fn sketch_of(check: &CheckResult) -> Option<&Arc<Sketch>> {
     let row = first_failure(check)?;
-    let mut sketches = row.search.found().sketches.iter();
+    let mut sketches = row.search.found.sketches.iter();
     sketches.find(|it| row.id == it.property.into())
 }
 
@@ -61,17 +60,14 @@ impl<'a> Schedule<'a> {
     /// `None` without a [sketch](sketch_of).
     pub(super) fn of(plan: &'a Plan<'a>, check: &CheckResult) -> Option<Schedule<'a>> {
         let sketch = Arc::clone(sketch_of(check)?);
-        let program = &check.plan().model.program;
+        let program = &check.plan.model.program;
         let mut schedule = Schedule {
             plan,
             constraints: sketch.constraints(program)?,
             sketch,
             durations: Vec::new(),
         };
-        let (overrides, parameters) = (
-            &check.plan().overrides,
-            check.plan().model.parameters.iter(),
-        );
+        let (overrides, parameters) = (&check.plan.overrides, check.plan.model.parameters.iter());
         let zeros = parameters
             .filter(|it| it.value == Constant::Number(0) || it.value.duration() == Some(0));
         let zeros = zeros.flat_map(|it| Tunable::new(plan.file, plan.variant, overrides, &it.name));

@@ -1,13 +1,10 @@
 //! The text report of `margin`.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, Status};
 use fencepost_document::wording::counted;
-use fencepost_loader::{PartialOption, broken_limits};
+use fencepost_loader::PartialOption;
 use fencepost_report::block::{Block, MEASURED};
-use fencepost_report::{
-    InvocationExt, Paint, ReportOptions, brief, explanation, ruled, warning, wrapped,
-};
+use fencepost_report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -17,14 +14,8 @@ use super::tolerate::Tolerance;
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure, limit_warning};
 
-/// Renders the result, how far it can be trusted, and the check at the edge.
-#[must_use]
-pub fn text(margin: &Margin, options: &ReportOptions) -> String {
-    text_in_detail(margin, options, true)
-}
-
 /// Without `verbose`, the check at the edge is shown only if the closing block cannot explain it.
-pub fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
+pub fn text(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
     let (plan, advice) = (&margin.plan, Advice::of(margin));
     let paint = Paint {
         color: options.color,
@@ -92,7 +83,7 @@ fn other_warnings(margin: &Margin) -> IndexSet<String> {
     let limits = margin
         .shown_check()
         .into_iter()
-        .flat_map(|it| broken_limits(&it.plan().model));
+        .flat_map(|check| &check.plan.model.broken_limits);
     let printed: IndexSet<_> = limits.map(limit_warning).collect();
     &margin.warnings() - &printed
 }
@@ -198,7 +189,7 @@ fn notes(margin: &Margin) -> Vec<String> {
     }
     if margin
         .all_checks()
-        .any(|it| !it.plan().model.rounded().is_empty())
+        .any(|it| !it.plan.model.rounded().is_empty())
     {
         notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
     }
@@ -206,8 +197,8 @@ fn notes(margin: &Margin) -> Vec<String> {
         .all_checks()
         .chain(margin.data.iter().flat_map(|it| it.all_checks()))
         .filter(|it| Probe::of(it) == Probe::Passed);
-    let searches = proofs.flat_map(CheckResult::searches);
-    let bounds: IndexSet<_> = searches.flat_map(|it| it.found().all_bounds(&[])).collect();
+    let searches = proofs.flat_map(|check| &check.searches);
+    let bounds: IndexSet<_> = searches.flat_map(|it| it.found.all_bounds(&[])).collect();
     if !bounds.is_empty() {
         let bounds = printable(&Vec::from_iter(bounds).join("; "));
         notes.push(format!(

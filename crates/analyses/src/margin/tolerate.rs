@@ -1,6 +1,5 @@
 //! `--tolerate`: settings that make one value of the key safe.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::Hints;
 

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::{Hints, Limit, Sketch};
 

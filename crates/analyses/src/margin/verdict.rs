@@ -1,6 +1,5 @@
 //! The result at one value: a [`Probe`] steers the search, and a [`Verdict`] is what reports may claim.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 
 /// Whether a check finds a violation.
@@ -37,7 +36,7 @@ impl Probe {
             Probe::Violated
         } else if statuses.all(|it| it != Status::Unknown)
             && check.model_error().is_none()
-            && check.plan().model.omissions.is_empty()
+            && check.plan.model.omissions.is_empty()
         {
             Probe::Passed
         } else {

@@ -9,7 +9,6 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use fencepost_check::prelude::*;
 use fencepost_loader::Fencing;
 use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;

@@ -6,7 +6,6 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use fencepost_catalogue as catalogue;
-use fencepost_check::prelude::*;
 use fencepost_check::{self as check, Search, verdict_words};
 use fencepost_language::settings::Override;
 use fencepost_loader::{Model, ModelFile};
@@ -98,8 +97,8 @@ impl<'a> SearchOptions<'a> {
         }
         let search = query.search(self.engine, &limits)?;
         self.found
-            .set(self.found.get() + search.found().statistics.states);
-        if let Some(limit) = search.found().limit() {
+            .set(self.found.get() + search.found.statistics.states);
+        if let Some(limit) = search.found.limit() {
             return Err(StudyError::CutOff(limit));
         }
         for id in query.properties {

@@ -9,7 +9,6 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Budget, CheckPlan, PropertyResult, Query, RuntimeError, Status};
 use fencepost_loader::Model;
 use fencepost_search::meter::Meter;
@@ -186,7 +185,7 @@ impl Pool<'_> {
             return Err(error);
         }
         let mut cell = Cell {
-            is_bounded: !check.plan().model.bounds().is_empty(),
+            is_bounded: !check.plan.model.bounds().is_empty(),
             states: check.statistics().states,
             cut_off: check.cut_off(),
             ..Cell::default()
@@ -221,6 +220,6 @@ fn cell_row(row: &PropertyResult) -> CellRow {
         is_excused: is_note || is_inapplicable,
         warning: None,
         is_rounded: !row.plan.model.rounded().is_empty(),
-        broken_limits: fencepost_loader::broken_limits(&row.plan.model).to_vec(),
+        broken_limits: row.plan.model.broken_limits.to_vec(),
     }
 }

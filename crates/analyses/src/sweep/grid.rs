@@ -2,7 +2,7 @@
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_language::pace::states_lockstep;
-use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
+use fencepost_loader::{BrokenLimit, Fencing};
 use fencepost_search::Limit;
 use fencepost_search::meter::Work;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
@@ -87,12 +87,6 @@ impl Cell {
     pub fn is_violated(&self, property: Property) -> Option<bool> {
         let violated = self.violated.contains(property);
         (violated || self.proved.contains(property)).then_some(violated)
-    }
-
-    /// Whether one of these properties is violated; `None` if that is unknown.
-    #[must_use]
-    pub fn violates_any(&self, properties: PropertySet) -> Option<bool> {
-        series::any(properties.iter().map(|it| self.is_violated(it)))
     }
 
     /// The verdict on a property, as reports spell it.
@@ -188,7 +182,8 @@ impl Grid {
         }
         let mut code_warnings = plan.first.warnings().to_vec();
         code_warnings.retain(|it| {
-            broken_limits(&plan.first)
+            plan.first
+                .broken_limits
                 .iter()
                 .all(|limit| limit.warning != *it)
         });

@@ -2,7 +2,6 @@
 
 use std::time::Instant;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, PlanError, Request, RequestError};
 use fencepost_document::SpecError;
 use fencepost_language::settings::{Override, Quantity};

@@ -151,7 +151,6 @@ mod tests {
     use fencepost_search::{Findings, Stop};
 
     use super::*;
-    use crate::result::CheckResultExt;
     use crate::{Request, Search};
 
     /// Plans whose only queries have one property, two, and so on.

@@ -10,8 +10,6 @@ use fencepost_search::Verdict;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{CheckSet, PropertyId};
 
-use crate::result::CheckResultExt;
-use crate::search::QueryExt;
 use crate::{CheckPlan, CheckResult, PropertyResult, Query, verdict_words};
 
 pub(super) struct Other<'a> {
@@ -49,7 +47,7 @@ impl<'a> Other<'a> {
     pub(super) fn prepared(&self, id: PropertyId, original: &Program) -> (Model, Product) {
         let mut model = self.plan.model_for(original.clients.len());
         if has_fast_steps(original) {
-            model = fencepost_loader::without_lockstep(&model);
+            model = model.without_lockstep();
         }
         let mut checks = CheckSet::default();
         if model.why_inapplicable(id).is_none()

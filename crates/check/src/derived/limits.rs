@@ -1,10 +1,9 @@
 //! How many states each kind of derived check may search. The limits are counts, so the results are repeatable.
 
-use fencepost_loader::storage_of;
 use fencepost_search::STATES_PER_ZONE;
 
 use crate::plan::CheckPlan;
-use crate::result::{CheckResult, CheckResultExt};
+use crate::result::CheckResult;
 
 /// What a derived check may search, within the user's limits.
 #[derive(Clone, Copy, Default)]
@@ -62,7 +61,7 @@ pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
     let (least, most) = (OF_VARIANT_FIXES.states, 1_200_000);
     // A fence adds tokens to the state, so a fixed model is often several times as large.
     let grown = own.saturating_mul(by_engine(plan, 10, 5) * weight(plan));
-    let states = if storage_of(&plan.model).is_some() {
+    let states = if plan.model.storage.is_some() {
         // Most rules are proved without the lock, and only progress is left.
         200_000
     } else if by_engine(plan, false, own > 25_000) {

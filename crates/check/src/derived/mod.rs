@@ -16,9 +16,9 @@ use fencepost_semantics::property::PropertyId;
 
 use crate::advice::Assessment;
 use crate::budget::limited;
-use crate::plan::{CheckPlan, CheckPlanExt, EarlyEnd};
+use crate::plan::{CheckPlan, EarlyEnd};
 use crate::request::Request;
-use crate::result::{CheckResult, CheckResultExt};
+use crate::result::CheckResult;
 use crate::session::{Backend, Session, answer};
 use limits::StateLimit;
 

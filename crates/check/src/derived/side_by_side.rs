@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use fencepost_search::{Fast, Limits};
 
 use crate::budget::on_threads;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::session::{Backend, Session};
 
 /// Runs derived checks of the plan that it gets.

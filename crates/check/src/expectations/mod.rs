@@ -14,7 +14,6 @@ use fencepost_loader::ModelFile;
 use fencepost_loader::draft::{self, Directory};
 
 use crate::CheckResult;
-use crate::result::CheckResultExt;
 use edit::Document;
 
 /// The variant that a file without one gets.

@@ -6,7 +6,7 @@ use fencepost_semantics::property::PropertyId;
 use super::effect::Assessments;
 use crate::derived::DerivedCheck;
 use crate::derived::limits::StateLimit;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::session::Session;
 
 pub(super) struct Assessor<'a> {

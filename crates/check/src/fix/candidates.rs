@@ -7,7 +7,6 @@ use std::sync::Arc;
 use fencepost_document::collections::OrderBy;
 use fencepost_loader::{
     CLIENT_COUNT, Change, FENCING, ModelFile, Override, STORAGE, Settings, Variant, VariantKind,
-    is_configurable, storage_of,
 };
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
@@ -16,7 +15,6 @@ use super::effect::{Assessments, Goal};
 use super::expected::Verdicts;
 use crate::advice::{Assessment, Candidate};
 use crate::arguments::fencing_rules;
-use crate::plan::CheckPlanExt;
 use crate::{CheckResult, Request, faults};
 
 /// A variant that differs in more is another scenario.
@@ -96,7 +94,7 @@ impl<'a> Configuration<'a> {
             .changes_to(&without_options(self.check.plan.variant.as_deref()));
         let mut sources = Vec::new();
         // The variants are about the model's own store.
-        if storage_of(&self.check.plan.model).is_some() {
+        if self.check.plan.model.storage.is_some() {
             return Vec::new();
         }
         for (variant, settings, all) in &self.variants {
@@ -367,7 +365,7 @@ pub(super) fn is_of_system(key: &str, own: &Settings) -> bool {
         Some("client") => [".program", ".code"].iter().any(|it| key.ends_with(it)),
         _ => true,
     };
-    is_of_system && !is_used_by_faults(key, own) && is_configurable(own, key)
+    is_of_system && !is_used_by_faults(key, own) && own.is_configurable(key)
 }
 
 fn is_used_by_faults(key: &str, settings: &Settings) -> bool {

@@ -1,15 +1,13 @@
 //! Compares the verdicts with and without a candidate: whether it is a fix, and what it costs.
 
 use fencepost_document::wording::counted;
-use fencepost_loader::{Model, storage_of};
+use fencepost_loader::Model;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
 use super::is_harm;
 use crate::advice::{Assessment, Effect};
-use crate::plan::CheckPlanExt;
-use crate::result::CheckResultExt;
 use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable};
 
 impl Assessment {
@@ -169,7 +167,7 @@ impl<'a> Goal<'a> {
     /// Whether a new violation of the property rules out a fix. A fix may cost progress. It may cost safety only if it
     /// ends a harm, and never causes one.
     pub(super) fn forbids(&self, id: PropertyId) -> bool {
-        if storage_of(self.model).is_some() && self.model.is_note(id) {
+        if self.model.storage.is_some() && self.model.is_note(id) {
             return false;
         }
         let program = &self.model.program;

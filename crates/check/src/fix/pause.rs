@@ -7,7 +7,7 @@ use fencepost_semantics::property::blind_writes::has_blind_write;
 use super::assessor::Assessor;
 use super::is_harm;
 use crate::advice::{Assessment, CheckedFix};
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::request::Request;
 
 const ONE_PAUSE: &str = r#"adversary.pauses={count=1,length="any"}"#;
@@ -18,7 +18,7 @@ pub(super) fn assess(
     own: &CheckPlan,
     assessor: &mut Assessor,
 ) -> Option<Assessment> {
-    let (plan, file) = (&fix.candidate.plan, own.file()?);
+    let (plan, file) = (&fix.candidate.plan, own.file.as_deref()?);
     let mut harms = Vec::from_iter(fix.effect.proved.iter().copied().filter(|id| is_harm(*id)));
     if harms.contains(&Property::LostUpdate.into()) && !has_blind_write(&plan.model.program) {
         harms.retain(|id| *id != Property::StaleOverwrite.into());

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::{Change, Override, storage_of};
+use fencepost_loader::{Change, Override};
 
 use super::assessor::Assessor;
 use super::candidates::{Configuration, Source, is_of_system};
 use super::{pause, switches};
 use crate::advice::{Assessment, Candidate, CheckedFix};
-use crate::plan::CheckPlanExt;
 
 enum Trial {
     Fixes(Box<CheckedFix>),
@@ -165,7 +164,7 @@ fn without_needless_settings(
 }
 
 fn trial(own: &Configuration, mut candidate: Candidate, assessor: &mut Assessor) -> Trial {
-    let has_storage = storage_of(&candidate.plan.model).is_some();
+    let has_storage = candidate.plan.model.storage.is_some();
     if has_storage {
         let plan = Arc::make_mut(&mut candidate.plan);
         plan.properties

@@ -3,7 +3,7 @@
 use fencepost_loader::origin::is_built_in;
 use fencepost_loader::{Change, Described};
 
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 
 /// The rules of the storage.
 pub(super) fn rules(plan: &CheckPlan) -> Vec<Change> {

@@ -3,18 +3,15 @@
 use std::sync::Arc;
 
 use fencepost_language::library_work;
-use fencepost_loader::{
-    CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage, storage_faults, storage_of,
-    work_alone,
-};
+use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::PropertyId;
 
 use super::answer::WithoutLock;
 use crate::clients::ClientScope;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::request::Request;
-use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::result::{CheckResult, PropertyResult};
 
 /// Those that a storage must prevent, as far as they apply.
 pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
@@ -26,8 +23,8 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
 
 /// The check of the work alone, if that stands for this one.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
-    let file = ModelFile::parse("work-alone", &work_alone(&own.model, is_late)?).ok()?;
-    let has_views = !is_late && storage_of(&own.model) != Some(Storage::Api);
+    let file = ModelFile::parse("work-alone", &own.model.work_alone(is_late)?).ok()?;
+    let has_views = !is_late && own.model.storage != Some(Storage::Api);
     let overrides = Vec::from_iter(has_views.then(|| Override::new(CLIENT_COUNT, "any")));
     let request = Request::new(&file, &overrides, &[]);
     let mut plan = request.with_any_clients(request.plan(None).ok()?);
@@ -44,7 +41,7 @@ pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
     let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
     // A row of the table is proved as its cell is, and has no progress to check.
-    let is_row = storage_faults(&own.model).only.is_some();
+    let is_row = own.model.storage_faults.only.is_some();
     let late = || plan(own, true).filter(|_| is_row && !own.has_any_clients());
     let alone = prompt.or_else(late)?;
     let alone = alone.metered(&own.meter, Some(Purpose::WorkAlone));

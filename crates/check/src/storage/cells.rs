@@ -2,7 +2,7 @@
 
 use fencepost_document::duration;
 use fencepost_language::library_work;
-use fencepost_loader::{FENCING, HARMS, Override, SingleFault, storage_faults, work_of};
+use fencepost_loader::{FENCING, HARMS, Override, SingleFault};
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -10,8 +10,7 @@ use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
 use crate::advice::Assessment;
 use crate::derived::{DerivedCheck, limits};
-use crate::plan::{CheckPlan, CheckPlanExt};
-use crate::result::CheckResultExt;
+use crate::plan::CheckPlan;
 use crate::session::Session;
 
 const NO_DELAY: &str = "storage-delay=0";
@@ -47,7 +46,9 @@ impl<'a> Cells<'a> {
     /// `restrictions` apply to the fault itself, and so come after it.
     fn load(&self, settings: &[String], restrictions: &[String]) -> Option<CheckPlan> {
         let all = [settings, &[self.only()], restrictions].concat();
-        self.base.with_settings(self.base.file()?, &all).ok()
+        self.base
+            .with_settings(self.base.file.as_deref()?, &all)
+            .ok()
     }
 
     /// Whether the work alone is safe with late messages, which cover every other fault.
@@ -72,7 +73,12 @@ impl<'a> Cells<'a> {
         &mut self,
         originals: impl Iterator<Item = String>,
     ) -> (Cell, Vec<Override>) {
-        let stated = work_of(&self.base.model).map_or(&[][..], |work| &work.repairs);
+        let stated = self
+            .base
+            .model
+            .work
+            .as_ref()
+            .map_or(&[][..], |work| &work.repairs);
         let mut repairs = (stated.iter().cloned()).chain(originals.map(|setting| vec![setting]));
         let mut lock = |settings: &[String]| {
             let unfenced = self.load(&[settings, &[format!("{FENCING}=off")]].concat(), &[]);
@@ -103,7 +109,7 @@ impl<'a> Cells<'a> {
             (is_known_harm && fault == SingleFault::LateRequest).then(|| ONE_IN_FLIGHT.to_owned());
         let mut plan = self.load(settings, one.as_slice());
         let is_absent =
-            fault == SingleFault::Restart && !storage_faults(&self.base.model).has_restart;
+            fault == SingleFault::Restart && !self.base.model.storage_faults.has_restart;
         let as_it_is = match &mut plan {
             _ if known == Some(Cell::Holds) => Cell::Holds,
             None if is_absent => Cell::NotModelled,
@@ -225,7 +231,7 @@ pub(super) fn check(
 
 /// The setting with which each message of the storage takes twice its timeout, and so outlasts most leases.
 fn fixed_late_delay(plan: &CheckPlan) -> Option<String> {
-    let timeout = &work_of(&plan.model)?.timeout;
+    let timeout = &plan.model.work.as_ref()?.timeout;
     let delay = match duration::parse(timeout) {
         Ok(nanos) => duration::literal(nanos.saturating_mul(2)),
         Err(_) => (2 * u32::from(timeout.parse::<u16>().ok()?)).to_string(),

@@ -9,7 +9,7 @@ use super::alone::{self, harms};
 use super::answer::{Cell, StorageRow};
 use super::cells;
 use crate::advice::Assessment;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::result::CheckResult;
 use crate::session::Session;
 
@@ -44,7 +44,7 @@ pub(super) fn with_rule(
         base.with_settings(file, std::slice::from_ref(&setting))
             .ok()
     };
-    match base.file().and_then(load) {
+    match base.file.as_deref().and_then(load) {
         None => Cell::Error,
         Some(plan) if needs_no_lock && alone::plan(&plan, true).is_some() => Cell::Holds,
         Some(plan) => cells::check(

@@ -1,16 +1,15 @@
 //! Finds the user's options that break the lock, so that the fix can take them back.
 
-use fencepost_loader::{Described, Override, described, is_configurable, work_of};
+use fencepost_loader::{Described, Override};
 use fencepost_search::Verdict;
 use fencepost_search::meter::Purpose;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::answer::{Cell, Restored};
 use super::cells;
-use crate::plan::{CheckPlan, CheckPlanExt};
-use crate::result::{CheckResult, CheckResultExt};
+use crate::plan::CheckPlan;
+use crate::result::CheckResult;
 use crate::session::Session;
-use crate::status::StatusExt;
 
 /// A parameter as it would be without the user's option.
 pub(super) struct Original {
@@ -22,21 +21,19 @@ pub(super) struct Original {
 /// Those that the user has changed, and can change back in the real system.
 pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
     let original = |own: Described| {
-        let (file, variant) = (plan.file()?, plan.variant.as_deref());
+        let (file, variant) = (plan.file.as_deref()?, plan.variant.as_deref());
         let mut others = plan.overrides.clone();
         others.retain(|option| option.key() != own.key);
         (others.len() < plan.overrides.len() && !own.is_rule).then_some(())?;
-        let mut all = described(file, variant, &others).into_iter();
+        let mut all = file.described(variant, &others).into_iter();
         let known = all.find(|known| known.key == own.key && known.value != own.value)?;
         let settings = file.settings(variant, &others).ok()?;
-        (is_configurable(&settings, &known.key) || known.instruction().is_some()).then(|| {
-            Original {
-                setting: format!("{}={}", known.key, known.value),
-                is_number: known.choices.is_empty(),
-            }
+        (settings.is_configurable(&known.key) || known.instruction().is_some()).then(|| Original {
+            setting: format!("{}={}", known.key, known.value),
+            is_number: known.choices.is_empty(),
         })
     };
-    let early = work_of(&plan.model).filter(|work| work.unlocks_early);
+    let early = plan.model.work.as_ref().filter(|work| work.unlocks_early);
     let unlock = early.map(|_| Original {
         setting: "unlock=after-commit".to_owned(),
         is_number: false,
@@ -62,7 +59,9 @@ pub(super) fn restored(
     let restore = |original: Original| {
         let option = Override::parse(&original.setting).ok()?;
         (repair.iter().all(|known| known.key() != option.key())).then_some(())?;
-        let plan = base.with_settings(base.file()?, &[original.setting]).ok()?;
+        let plan = base
+            .with_settings(base.file.as_deref()?, &[original.setting])
+            .ok()?;
         let mut cell = |plan: &CheckPlan, properties: &[PropertyId]| {
             cells::check(
                 session,

@@ -1,6 +1,6 @@
 //! Lists the checks of a lock and its storage: one for each single fault, the rule's proof, and the fix.
 
-use fencepost_loader::{FENCING, SingleFault, storage_of, work_of};
+use fencepost_loader::{FENCING, SingleFault};
 
 use super::answer::{Cell, StorageAnswer, StorageRow};
 use super::cells::Cells;
@@ -8,12 +8,12 @@ use super::{configured, restore};
 use crate::advice::Advice;
 use crate::derived::Task;
 use crate::fix;
-use crate::plan::{CheckPlan, CheckPlanExt};
+use crate::plan::CheckPlan;
 use crate::result::CheckResult;
 use crate::session::{Backend, Session};
 
 fn has_table(plan: &CheckPlan) -> bool {
-    storage_of(&plan.model).is_some() && !plan.checks_expectations()
+    plan.model.storage.is_some() && !plan.checks_expectations()
 }
 
 /// Under a timeout, proves the configured rule before the check itself can use up the time. The proof is cheap,
@@ -40,14 +40,18 @@ pub fn announce_storage_table(check: &mut CheckResult) -> bool {
 pub fn ask_of_storage(check: &mut CheckResult, session: &mut Session) {
     let base = &*check.plan;
     session.remember(check);
-    let own_rule = work_of(&base.model).map(|work| &*work.rule);
-    let best = storage_of(&base.model).map(|storage| storage.rules()[1]);
+    let own_rule = base.model.work.as_ref().map(|work| &*work.rule);
+    let best = base.model.storage.map(|storage| storage.rules()[1]);
     let rule = best.filter(|best| own_rule != Some(best));
     let with_rule = Vec::from_iter(rule.map(|rule| format!("{FENCING}={rule}")));
     let is_safe = Cells::without_fault(session, base).needs_no_lock(&[]);
 
     // An early unlock needs no fault, and multiplies the states of every other row.
-    let unlocks_early = work_of(&base.model).is_some_and(|work| work.unlocks_early);
+    let unlocks_early = base
+        .model
+        .work
+        .as_ref()
+        .is_some_and(|work| work.unlocks_early);
     let known = if is_safe {
         Some(Cell::Holds)
     } else {

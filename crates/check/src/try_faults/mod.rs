@@ -5,7 +5,7 @@ mod kinds;
 use std::sync::Arc;
 
 use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
-use fencepost_loader::{ModelFile, lacks_shared_data};
+use fencepost_loader::ModelFile;
 use fencepost_search::meter::Purpose;
 use fencepost_search::{Limit, Undecided, Verdict};
 use fencepost_semantics::coverage::UncoveredKind;
@@ -16,8 +16,8 @@ use crate::derived::limits::{self, StateLimit};
 use crate::derived::{DerivedCheck, Task};
 use crate::fault_table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
 use crate::notice::Notice;
-use crate::plan::{CheckPlan, CheckPlanExt};
-use crate::result::{CheckResult, CheckResultExt, PropertyResult};
+use crate::plan::CheckPlan;
+use crate::result::{CheckResult, PropertyResult};
 use crate::search::is_progress;
 use crate::session::Session;
 use kinds::{Fault, Kind};
@@ -235,7 +235,7 @@ fn with_fault(
     let lacks_excuse = |id| {
         let row = base.properties.get(&id);
         plan.excuses_by_data(id)
-            && row.is_some_and(|row| lacks_shared_data(row.search.executed_model()))
+            && row.is_some_and(|row| row.search.executed_model().lacks_shared_data())
     };
     let required = plan.properties.iter().copied().filter(|id| {
         deciding.contains(id) || (plan.can_fail_on(*id) || lacks_excuse(*id)) && is_proved(*id)

@@ -20,7 +20,6 @@ use crate::http::{self, Response};
 
 /// A running instance of stateright's Explorer, for [`Server::serve_with`](crate::Server::serve_with).
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Stateright {
     pub(crate) content: Arc<Content>,
     addr: SocketAddr,

@@ -10,12 +10,6 @@ use crate::{Fencing, Model, Settings, Warning, form};
 
 const NAMES: &str = "properties such as `\"stale-overwrite\"`";
 
-/// The properties that the model accepts in its configuration.
-#[must_use]
-pub fn accepted_by(model: &Model) -> &[PropertyId] {
-    &model.accepted
-}
-
 impl Model {
     /// Applies the `accept` key of the document. A storage keeps its own requirements.
     pub(crate) fn with_accepted(mut self, root: &Node) -> Result<Model, SpecError> {

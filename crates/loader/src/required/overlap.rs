@@ -8,28 +8,28 @@ use fencepost_semantics::property::Property;
 
 use crate::Model;
 
-/// Whether the model has this property of data or effects, and it is about something that two holders share.
-#[must_use]
-pub fn shows_harm_of_overlap(model: &Model, property: Property) -> bool {
-    model.shows_harm(property, model.shared_data())
-}
-
-/// Whether two holders would be excused, if they shared the data.
-#[must_use]
-pub fn lacks_shared_data(model: &Model) -> bool {
-    model.checks_overlap(None) && !model.excuses_overlap()
-}
-
-/// The model in which only that data is shared which this part of its program shares.
-#[must_use]
-pub fn sharing_only(model: &Model, part: &Program) -> Model {
-    Model {
-        shared_data: OnceLock::from(SharedData::of(part)),
-        ..model.clone()
-    }
-}
-
 impl Model {
+    /// Whether the model has this property of data or effects, and it is about something that two holders share.
+    #[must_use]
+    pub fn shows_harm_of_overlap(&self, property: Property) -> bool {
+        self.shows_harm(property, self.shared_data())
+    }
+
+    /// Whether two holders would be excused, if they shared the data.
+    #[must_use]
+    pub fn lacks_shared_data(&self) -> bool {
+        self.checks_overlap(None) && !self.excuses_overlap()
+    }
+
+    /// The model in which only that data is shared which this part of its program shares.
+    #[must_use]
+    pub fn sharing_only(&self, part: &Program) -> Model {
+        Model {
+            shared_data: OnceLock::from(SharedData::of(part)),
+            ..self.clone()
+        }
+    }
+
     pub(super) fn excuses_overlap(&self) -> bool {
         self.checks_overlap(self.shared_data())
     }

@@ -17,58 +17,59 @@ use super::single_fault::LATE_MESSAGES;
 use super::unlock;
 use crate::Model;
 
-/// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
-/// `is_late`, each message can take any time, so that a write can outlast its timeout. That
-/// covers lost messages too.
-#[must_use]
-pub fn work_alone(model: &Model, is_late: bool) -> Option<String> {
-    let (storage, work, program) = (model.storage?, model.work.as_ref()?, &model.program);
-    let store = library_work::storage(program)?;
-    let service = &program.services[usize::from(store)];
-    let of_store = BTreeSet::from_iter(service_codes(service));
-    let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
-    let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
-        let code = &program.codes[usize::from(*id)];
-        let own = model.sources[usize::from(code.source)].own_code();
-        let is_thread = program.threads.iter().any(|thread| thread.code == *id);
-        code.lines
-            .iter()
-            .zip(&code.spans)
-            .all(|(line, span)| match line {
-                Instruction::Write(..) | Instruction::Effect(..) => false,
-                _ if calls_store(line) => {
-                    is_thread
-                        && span.start > own.len()
-                        && names(own).all(|(_, name)| !INTERNAL_NAMES.contains(&name))
-                }
-                _ => true,
-            })
-    });
-    let mut of_nodes = program.nodes.iter().flat_map(|node| &node.state);
-    let is_shared = of_nodes.any(|variable| INTERNAL_NAMES.contains(&&*variable.name));
-    let threads = (0..).take(program.threads.len());
-    let is_late_commit = |thread: &ThreadId| {
-        work.unlocks_early && program.threads[usize::from(*thread)].name == unlock::THREAD
-    };
-    let mut workers = threads
-        .filter(|thread| !is_late_commit(thread) && program.lines_of(*thread).any(calls_store));
-    let mut clients = BTreeSet::new();
-    let (covered, network) = if is_late {
-        let network = format!("[network]\ndelay = 'any'\nunder-way = {LATE_MESSAGES}");
-        (Delivery::Late, network)
-    } else {
-        (Delivery::Reliable, String::new())
-    };
-    let applies = is_untouched
-        && !is_shared
-        && workers.all(|thread| clients.insert(program.client_of(thread)))
-        && work.delivery <= covered
-        && service.servers == 1
-        && storage.rules()[1..].contains(&&*work.rule)
-        && !needs_token(&work.rule);
-    applies.then(|| {
-        format!(
-            "format = 9
+impl Model {
+    /// The text of that model, if its proofs of safety hold for this one. It has the same clients. With
+    /// `is_late`, each message can take any time, so that a write can outlast its timeout. That
+    /// covers lost messages too.
+    #[must_use]
+    pub fn work_alone(&self, is_late: bool) -> Option<String> {
+        let (storage, work, program) = (self.storage?, self.work.as_ref()?, &self.program);
+        let store = library_work::storage(program)?;
+        let service = &program.services[usize::from(store)];
+        let of_store = BTreeSet::from_iter(service_codes(service));
+        let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
+        let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
+            let code = &program.codes[usize::from(*id)];
+            let own = self.sources[usize::from(code.source)].own_code();
+            let is_thread = program.threads.iter().any(|thread| thread.code == *id);
+            code.lines
+                .iter()
+                .zip(&code.spans)
+                .all(|(line, span)| match line {
+                    Instruction::Write(..) | Instruction::Effect(..) => false,
+                    _ if calls_store(line) => {
+                        is_thread
+                            && span.start > own.len()
+                            && names(own).all(|(_, name)| !INTERNAL_NAMES.contains(&name))
+                    }
+                    _ => true,
+                })
+        });
+        let mut of_nodes = program.nodes.iter().flat_map(|node| &node.state);
+        let is_shared = of_nodes.any(|variable| INTERNAL_NAMES.contains(&&*variable.name));
+        let threads = (0..).take(program.threads.len());
+        let is_late_commit = |thread: &ThreadId| {
+            work.unlocks_early && program.threads[usize::from(*thread)].name == unlock::THREAD
+        };
+        let mut workers = threads
+            .filter(|thread| !is_late_commit(thread) && program.lines_of(*thread).any(calls_store));
+        let mut clients = BTreeSet::new();
+        let (covered, network) = if is_late {
+            let network = format!("[network]\ndelay = 'any'\nunder-way = {LATE_MESSAGES}");
+            (Delivery::Late, network)
+        } else {
+            (Delivery::Reliable, String::new())
+        };
+        let applies = is_untouched
+            && !is_shared
+            && workers.all(|thread| clients.insert(program.client_of(thread)))
+            && work.delivery <= covered
+            && service.servers == 1
+            && storage.rules()[1..].contains(&&*work.rule)
+            && !needs_token(&work.rule);
+        applies.then(|| {
+            format!(
+                "format = 9
 name = 'work-alone'
 parameter.storage-timeout = 1
 service.store = {{ use = 'library/{}', fencing = '{}' }}
@@ -85,9 +86,10 @@ procedure compute
     succeeds = yes
 '''
 {network}",
-            storage.name(),
-            work.rule,
-            clients.len().max(2),
-        )
-    })
+                storage.name(),
+                work.rule,
+                clients.len().max(2),
+            )
+        })
+    }
 }

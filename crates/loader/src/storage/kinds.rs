@@ -7,7 +7,6 @@ use crate::library::{self, Component};
 
 /// A value of `--storage`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Storage {
     /// A row that is read and written back.
     Sql,

@@ -66,18 +66,6 @@ pub(crate) fn chosen(root: &Node) -> Option<Storage> {
     Storage::of_service(service(root)?)
 }
 
-/// The storage that has replaced the model's own.
-#[must_use]
-pub fn storage_of(model: &Model) -> Option<Storage> {
-    model.storage
-}
-
-/// The default for a model without a storage.
-#[must_use]
-pub fn storage_faults(model: &Model) -> StorageFaults {
-    model.storage_faults
-}
-
 pub(crate) fn service(root: &Node) -> Option<&Node> {
     root.get("service")?.get(SERVICE)
 }

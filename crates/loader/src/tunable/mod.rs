@@ -18,7 +18,6 @@ use configuration::Configuration;
 /// A numeric key of a configuration. Values are nanoseconds for a duration, parts per million for a fraction, and
 /// plain numbers otherwise.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Tunable {
     /// The whole dotted key.
     pub key: String,

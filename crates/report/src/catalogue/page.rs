@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Variant, described, path_of};
+use fencepost_loader::{ModelFile, Variant, path_of};
 use indexmap::IndexMap;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
@@ -119,14 +119,14 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
 
 /// The first sections for a lock that stands for no particular system. Empty if it takes no storage.
 fn general_lock(model: &ModelFile) -> String {
-    if !fencepost_loader::takes_storage(model) {
+    if !model.takes_storage() {
         return String::new();
     }
     let mut text = format!(
         "## What fixes it\n\n{}\n## Your own settings\n\n| `--set` | Default | Meaning |\n|---|---|---|\n",
         comparison::version_column(model)
     );
-    for parameter in described(model, None, &[]) {
+    for parameter in model.described(None, &[]) {
         if !parameter.is_rule {
             let (key, value, meaning) = (parameter.key, parameter.value, cell(&parameter.summary));
             let _ = writeln!(text, "| `{key}` | {value} | {meaning} |");
@@ -151,7 +151,7 @@ fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
 /// Empty if no setting asks anything of the application. The rules of a storage have their own page.
 fn instructions(model: &ModelFile) -> String {
     let mut list = String::new();
-    let parameters = described(model, None, &[]).into_iter();
+    let parameters = model.described(None, &[]).into_iter();
     for parameter in parameters.filter(|parameter| !parameter.is_rule) {
         for (value, text) in &parameter.instructions {
             list += &item(0, &format!("`{}={value}`: {text}", parameter.key));

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion};
 
 use super::json;

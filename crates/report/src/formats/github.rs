@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckPlan, CheckResult, Conclusion, LoadError, PropertyResult, Status, Warning,
 };
@@ -10,10 +9,7 @@ use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
 use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
-use crate::warning::WarningText as _;
-use crate::{
-    Invocation, InvocationExt, closing, explanation, harm, omissions, pass, storage, warning,
-};
+use crate::{Invocation, closing, explanation, harm, omissions, pass, storage, warning};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
@@ -28,7 +24,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let omissions = omissions::distinct(checks)
         .into_iter()
         .map(|(check, error)| {
-            Annotation::of_error(error, error.title().to_owned(), variant_place(check.plan()))
+            Annotation::of_error(error, error.title().to_owned(), variant_place(&check.plan))
         });
     let empty = checks.iter().filter_map(empty_check);
     let rows = checks.iter().flat_map(|check| {
@@ -46,7 +42,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         .chain(empty)
         .chain(rows)
         .chain(warnings);
-    let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
+    let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
     let notices = models.filter_map(|it| harm_in_every_variant(it, base, invocation));
     let tolerated = checks.iter().flat_map(pass::notices).map(|(row, message)| {
         let title = title(&row.plan, &format!("{} is tolerated", row.name()));
@@ -56,10 +52,10 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let cautions = checks.iter().filter_map(|check| {
         let notice = storage::closing::notice(check, invocation)?;
         let message = with_command(&notice.message, Some(&notice.command));
-        let title = title(check.plan(), notice.title);
+        let title = title(&check.plan, notice.title);
         Some(workflow_command(
             "notice",
-            variant_place(check.plan()),
+            variant_place(&check.plan),
             &title,
             &message,
             base,
@@ -78,12 +74,11 @@ fn harm_in_every_variant(
     invocation: &Invocation,
 ) -> Option<String> {
     let expected_harm = |it: &CheckResult| {
-        let is_as_expected =
-            it.plan().checks_expectations() && it.conclusion() == Conclusion::Holds;
+        let is_as_expected = it.plan.checks_expectations() && it.conclusion() == Conclusion::Holds;
         harm::unwanted(it).next().filter(|_| is_as_expected)
     };
     let harms: IndexSet<_> = variants.iter().map(expected_harm).collect::<Option<_>>()?;
-    let (plan, row) = (variants[0].plan(), &variants[0].properties()[&harms[0].0]);
+    let (plan, row) = (&variants[0].plan, &variants[0].properties[&harms[0].0]);
     let message = format!(
         "The check passes only because the file expects {}. Fix the model, or add a variant with the fix.",
         Vec::from_iter(harms.iter().map(|it| it.1)).join(" or ")
@@ -92,7 +87,7 @@ fn harm_in_every_variant(
     let title = format!("{}: no variant keeps the data safe", plan.name);
     Some(workflow_command(
         "notice",
-        variant_place(plan),
+        variant_place(&plan),
         &title,
         &message,
         base,
@@ -113,16 +108,16 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
 fn of_warning<'a>(check: &CheckResult, warning: Warning<'a>) -> Annotation<'a> {
     let plain = |subject: &str| Annotation {
         severity: Severity::Warning,
-        place: warning.place(),
-        title: title(check.plan(), subject),
-        message: format!("{}.", warning.message()),
+        place: warning::place(warning),
+        title: title(&check.plan, subject),
+        message: format!("{}.", warning::message(warning)),
         command: None,
     };
     let mut annotation = match warning {
         Warning::Code(_) | Warning::LoneRefusal(_) => plain("a warning about the model"),
         Warning::Vacuous(row) => plain(&format!("the check of {} is vacuous", row.name())),
     };
-    if check.plan().denies_warnings() {
+    if check.plan.denies_warnings {
         annotation.severity = Severity::Error;
     }
     annotation
@@ -131,22 +126,22 @@ fn of_warning<'a>(check: &CheckResult, warning: Warning<'a>) -> Annotation<'a> {
 fn empty_check(check: &CheckResult) -> Option<Annotation<'_>> {
     Some(Annotation {
         severity: Severity::Error,
-        place: variant_place(check.plan()),
-        title: check.plan().name.clone(),
+        place: variant_place(&check.plan),
+        title: check.plan.name.clone(),
         message: check.empty_check()?.to_string(),
         command: None,
     })
 }
 
 fn runtime_error<'a>(check: &'a CheckResult, invocation: &Invocation) -> Option<Annotation<'a>> {
-    let (error, plan) = (check.model_error()?, check.plan());
+    let (error, plan) = (check.model_error()?, &check.plan);
     Some(Annotation {
         message: error.render(false),
-        command: Some(invocation.repeat("check", plan, &plan.properties)),
+        command: Some(invocation.repeat("check", &plan, &plan.properties)),
         ..Annotation::of_error(
             &error.error,
-            title(plan, "model error"),
-            variant_place(plan),
+            title(&plan, "model error"),
+            variant_place(&plan),
         )
     })
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, CheckedFix, Conclusion, PropertyResult, Status, Warning};
 use fencepost_document::SpecError;
 use fencepost_loader::{ExpectedVerdict, Override};
@@ -14,9 +13,8 @@ use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
 use crate::assumptions::Assumptions;
-use crate::command::InvocationExt;
 use crate::fault_table::Table;
-use crate::warning::WarningText as _;
+use crate::warning;
 use crate::{Invocation, Replayed, address, clients, coverage};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -163,7 +161,7 @@ struct CounterexampleView<'a> {
 }
 
 fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
-    let (plan, statistics) = (check.plan(), check.statistics());
+    let (plan, statistics) = (&check.plan, check.statistics());
     RunView {
         model: &plan.name,
         origin: &plan.origin,
@@ -177,11 +175,11 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             false => "properties",
         },
         time_unit: fencepost_trace::time::unit(&plan.model.program),
-        work: plan.meter().total(),
+        work: plan.meter.total(),
         states: statistics.states,
         transitions: statistics.transitions,
         depth: statistics.depth,
-        views: check.any_clients().map(|it| it.views.views),
+        views: check.any_clients.as_ref().map(|it| it.views.views),
         seconds: statistics.time.as_secs_f64(),
         complete: check.cut_off().is_none() && check.model_error().is_none(),
         cut_off: check.cut_off().map(|limit| limit.to_string()),
@@ -202,7 +200,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .rows()
             .map(|row| property_view(check, row, invocation))
             .collect(),
-        fix: advice(check, || check.advice().fix.as_ref().map(fix_view)),
+        fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
         single_faults: crate::storage::table::json(check, invocation),
         tried_faults: Table::of(check, invocation),
     }
@@ -210,7 +208,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
 
 /// A check of all variants has advice only if another report asks for it, which must not change this one.
 fn advice<T>(check: &CheckResult, view: impl FnOnce() -> Option<T>) -> Option<T> {
-    (!check.plan().checks_expectations()).then(view)?
+    (!check.plan.checks_expectations()).then(view)?
 }
 
 fn fix_view(fix: &CheckedFix) -> FixView<'_> {
@@ -242,7 +240,7 @@ fn comparison_view(case: &Replayed) -> Option<ComparisonView> {
 }
 
 fn warning_view(it: Warning<'_>) -> serde_json::Value {
-    let (file, line, column) = it.place();
+    let (file, line, column) = warning::place(it);
     serde_json::json!({
         "kind": match it {
             Warning::Code(_) | Warning::LoneRefusal(_) => "code",
@@ -250,7 +248,7 @@ fn warning_view(it: Warning<'_>) -> serde_json::Value {
             Warning::Vacuous(_) => "vacuous",
         },
         "property": it.row().map(PropertyResult::name),
-        "message": it.message(),
+        "message": warning::message(it),
         "file": file,
         "line": line,
         "column": column,

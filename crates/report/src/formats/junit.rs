@@ -3,14 +3,12 @@
 use std::path::Path;
 use std::time::Duration;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult, LoadError, PropertyResult, Status, rendered};
 use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
-use crate::warning::WarningText as _;
 use crate::{Invocation, closing, finding, omissions, pass, warning, wrapped};
 
 /// Renders the report, with a trailing newline.
@@ -18,8 +16,8 @@ use crate::{Invocation, closing, finding, omissions, pass, warning, wrapped};
 /// # Errors
 /// If XML serialisation fails.
 pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
-    let models = checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
-    let suites = models.map(|model| suite(suite_name(model[0].plan(), checks), model, invocation));
+    let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
+    let suites = models.map(|model| suite(suite_name(&model[0].plan, checks), model, invocation));
     xml(&suites.collect::<Vec<_>>())
 }
 
@@ -55,7 +53,7 @@ pub fn load_suites(failures: &[LoadError]) -> Vec<Suite> {
 
 /// The model's name, and its path if another file has the same name.
 fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
-    let mut plans = all.iter().map(CheckResult::plan);
+    let mut plans = all.iter().map(|check| &check.plan);
     match plans.any(|other| other.name == plan.name && other.origin != plan.origin) {
         true => format!("{} ({})", plan.name, without_extension(&plan.origin)),
         false => plan.name.clone(),
@@ -71,7 +69,7 @@ fn without_extension(origin: &str) -> String {
 
 fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite {
     let of_model = |check: &CheckResult, case: &str, outcome| Case {
-        class: class(&name, check.plan()),
+        class: class(&name, &check.plan),
         name: case.to_string(),
         time: None,
         outcome,
@@ -116,7 +114,7 @@ fn empty_check(check: &CheckResult) -> Option<Outcome> {
 }
 
 fn warnings(check: &CheckResult) -> Option<Outcome> {
-    let lines = check.warnings().map(|it| printable(&it.located()));
+    let lines = check.warnings().map(|it| printable(&warning::located(it)));
     let text: String = lines.map(|it| format!("warning: {it}\n")).collect();
     if check.has_denied_warnings() {
         return Some(Outcome::Failure(Problem {
@@ -131,7 +129,7 @@ fn warnings(check: &CheckResult) -> Option<Outcome> {
 fn omitted(check: &CheckResult) -> Option<Outcome> {
     Some(Outcome::Error(Problem {
         kind: "omission".to_owned(),
-        message: check.plan().model.omissions.first()?.title().to_owned(),
+        message: check.plan.model.omissions.first()?.title().to_owned(),
         details: Some(omissions::text(std::slice::from_ref(check), false)),
     }))
 }
@@ -151,7 +149,7 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
     Case {
         class: class(suite, &row.plan),
         name: row.name().to_string(),
-        time: Some(row.search.found().statistics.time / share.max(1)),
+        time: Some(row.search.found.statistics.time / share.max(1)),
         outcome: closing::of_property(check, row, invocation).outcome(row.word(), &evidence(row)),
     }
 }

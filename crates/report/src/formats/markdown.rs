@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_trace::escape::printable;
 use fencepost_trace::mermaid;
@@ -11,20 +10,19 @@ use super::text;
 use crate::answer::Answer;
 use crate::fault_table::{TITLES, Table};
 use crate::outcome::VariantOutcome;
-use crate::warning::WarningText as _;
 use crate::{ReportOptions, closing, omissions, pass, variant_table, verdict, warning};
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     let block = match checks {
-        [only] if !only.plan().checks_expectations() => {
+        [only] if !only.plan.checks_expectations() => {
             closing::of_configuration(only, &options.invocation, false).text(false, false)
         }
-        _ => text::summary(checks, options),
+        _ => text::summary(checks, options, false),
     };
-    let models = || checks.chunk_by(|one, next| one.plan().origin == next.plan().origin);
+    let models = || checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
     let passes = checks.iter().all(|it| it.conclusion() == Conclusion::Holds);
-    let answered = models().filter(|it| passes && it[0].plan().checks_expectations());
+    let answered = models().filter(|it| passes && it[0].plan.checks_expectations());
     let mut page = String::from_iter(answered.map(|it| answer(it, it.len() == checks.len())))
         + &code_block(block.trim_start());
     for (_, omission) in omissions::distinct(checks) {
@@ -39,7 +37,7 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
         page += "\n### Warnings\n\n";
     }
     for (_, warning) in warnings {
-        let _ = writeln!(page, "- At {}.", prose(&warning.located()));
+        let _ = writeln!(page, "- At {}.", prose(&warning::located(warning)));
     }
     for model in models() {
         page += &verdicts(model);
@@ -59,7 +57,7 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
 
 fn answer(model: &[CheckResult], is_only_model: bool) -> String {
     let answer = Answer::new(&Vec::from_iter(model), is_only_model);
-    let headline = escaped(&format!("{}: {}", model[0].plan().name, answer.headline));
+    let headline = escaped(&format!("{}: {}", model[0].plan.name, answer.headline));
     let details = String::from_iter(answer.details().map(|it| prose(it) + "\n\n"));
     format!("**{headline}**\n\n{details}")
 }
@@ -71,7 +69,7 @@ pub fn code_block(text: &str) -> String {
 }
 
 fn verdicts(model: &[CheckResult]) -> String {
-    let plan = model[0].plan();
+    let plan = &model[0].plan;
     let mut table = format!(
         "\n### {}\n\n| Variant | Answer | Result | Verdicts |\n|---|---|---|---|\n",
         escaped(&format!("{} ({})", plan.name, plan.origin))
@@ -139,7 +137,7 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
     }
     format!(
         "\n#### {}\n{text}",
-        escaped(&check.plan().configuration_name())
+        escaped(&check.plan.configuration_name())
     )
 }
 

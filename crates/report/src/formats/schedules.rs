@@ -2,7 +2,6 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_schedule::save;
 

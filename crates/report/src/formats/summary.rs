@@ -1,6 +1,5 @@
 //! The closing block about several checks: the variants of a model, or several models.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, Status, can_try_faults, harm_first,
 };
@@ -9,7 +8,6 @@ use fencepost_search::Verdict;
 
 use crate::answer::begins_with_fix;
 use crate::block::Block;
-use crate::command::InvocationExt;
 use crate::options::ReportOptions;
 use crate::property_table::brief_violation;
 use crate::{
@@ -18,13 +16,9 @@ use crate::{
 
 /// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
-pub fn summary(checks: &[CheckResult], options: &ReportOptions) -> String {
-    summary_in_detail(checks, options, false)
-}
-
-pub fn summary_in_detail(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+pub fn summary(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
     let gap = match checks.last() {
-        Some(last) if !last.plan().checks_expectations() => "\n",
+        Some(last) if !last.plan.checks_expectations() => "\n",
         _ => "",
     };
     let text = |block: Block| gap.to_owned() + &block.text(options.color, verbose);
@@ -39,9 +33,8 @@ pub(crate) fn block(
     options: &ReportOptions,
     verbose: bool,
 ) -> Option<Block> {
-    let (variants, others): (Vec<_>, Vec<_>) = checks
-        .iter()
-        .partition(|it| it.plan().checks_expectations());
+    let (variants, others): (Vec<_>, Vec<_>) =
+        checks.iter().partition(|it| it.plan.checks_expectations());
     if variants.is_empty() && others.len() < 2 {
         return None;
     }
@@ -51,9 +44,9 @@ pub(crate) fn block(
         .fold(Conclusion::Holds, Ord::max);
     let is_one_model = checks
         .iter()
-        .all(|it| it.plan().origin == checks[0].plan().origin);
+        .all(|it| it.plan.origin == checks[0].plan.origin);
     let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
-    let has_no_table = checks.iter().all(|check| check.fault_table().is_none());
+    let has_no_table = checks.iter().all(|check| check.fault_table.is_none());
     let untried = crate::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
     let violations = of_data(&variants, is_one_model && verbose);
     let has_violations = !violations.is_empty();
@@ -106,14 +99,14 @@ pub(crate) fn block(
         .find(|check| check.rows().any(|row| row.status == Status::Violated));
     block
         .next
-        .extend(unrecorded.map(|it| options.invocation.save_expect(it.plan())));
+        .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
     block
         .next
         .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
     if is_one_model && untried.is_some() && checks.iter().any(can_try_faults) {
         let check = options
             .invocation
-            .check_all(&checks[0].plan().argument, &checks[0].plan().overrides);
+            .check_all(&checks[0].plan.argument, &checks[0].plan.overrides);
         block.next.push(check + " --try-faults");
     }
     Some(block)
@@ -207,7 +200,7 @@ fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
         },
         _ => failure(check, has_cause)?,
     };
-    Some(format!("{}: {what}", check.plan().configuration_name()))
+    Some(format!("{}: {what}", check.plan.configuration_name()))
 }
 
 /// The weightiest verdict that fails a check, what it means or how it comes about, and the names of the others.

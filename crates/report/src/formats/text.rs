@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::prelude::*;
 use fencepost_check::{
     CheckResult, Conclusion, PropertyResult, RuntimeError, Status, describe_path,
 };
@@ -28,12 +27,12 @@ use crate::{
     variant_table, verdict, warning,
 };
 
-pub use super::summary::{summary, summary_in_detail};
+pub use super::summary::summary;
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
 pub(crate) fn configuration(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
-    match check.plan().checks_expectations() {
+    match check.plan.checks_expectations() {
         true if verbose => body(check, options, Detail::Verbose),
         true => body(check, options, Detail::Standalone),
         false => models(std::slice::from_ref(check), options, verbose),
@@ -45,7 +44,7 @@ pub(crate) fn body(check: &CheckResult, options: &ReportOptions, detail: Detail)
     if let Some(error) = check.model_error() {
         return model_error(check, error, options);
     }
-    let (mut text, indent) = match check.plan().checks_expectations() {
+    let (mut text, indent) = match check.plan.checks_expectations() {
         true => (variant_report(check, options, detail), "    "),
         false => (detailed_report(check, options, detail), ""),
     };
@@ -56,19 +55,13 @@ pub(crate) fn body(check: &CheckResult, options: &ReportOptions, detail: Detail)
     text
 }
 
-/// Renders all checks and the summary.
-#[must_use]
-pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
-    models(checks, options, false) + &summary(checks, options)
-}
-
 /// Renders the checks model by model, without the summary.
 #[must_use]
 pub fn models(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
     let models = checks.chunk_by(|one, next| {
-        one.plan().origin == next.plan().origin
-            && one.plan().checks_expectations()
-            && next.plan().checks_expectations()
+        one.plan.origin == next.plan.origin
+            && one.plan.checks_expectations()
+            && next.plan.checks_expectations()
     });
     let reports = models.map(|it| {
         verdicts(it, it.len() == checks.len(), options, verbose) + &advice(it, options, verbose)
@@ -85,7 +78,7 @@ pub fn verdicts(
     verbose: bool,
 ) -> String {
     omissions::text(model, options.color)
-        + &match model[0].plan().checks_expectations() {
+        + &match model[0].plan.checks_expectations() {
             true => variants(&Vec::from_iter(model), is_only_model, options, verbose),
             false if verbose => body(&model[0], options, Detail::Verbose),
             false => body(&model[0], options, Detail::BeforeBlock),
@@ -100,7 +93,7 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
     tables += &storage::table::text(&model[0]);
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
-    if model[0].plan().checks_expectations() {
+    if model[0].plan.checks_expectations() {
         return tables;
     }
     let block = closing::of_configuration(&model[0], &options.invocation, verbose);
@@ -132,7 +125,7 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
 fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose: bool) -> String {
     let paragraph = |text: &str| wrapped(&printable(text), "", "  ");
     let painted = |tone: Tone, text: &str| paint.by_result(tone, &paragraph(text));
-    let (plan, answer) = (variants[0].plan(), Answer::new(variants, is_only_model));
+    let (plan, answer) = (&variants[0].plan, Answer::new(variants, is_only_model));
     let (tone, expectations) = expectations(variants);
     let mut lines = Vec::new();
     let remarks =
@@ -181,8 +174,7 @@ fn variants(
     let table_end = text.len();
     text += &warning::about_code(variants, options);
     for variant in variants {
-        if verbose || variant.lone_refusal().is_some() || variant.conclusion() != Conclusion::Holds
-        {
+        if verbose || variant.lone_refusal.is_some() || variant.conclusion() != Conclusion::Holds {
             text += &configuration(variant, options, verbose);
         }
     }
@@ -193,7 +185,7 @@ fn variants(
 }
 
 pub(crate) fn result_word(check: &CheckResult) -> &'static str {
-    match (check.conclusion(), check.plan().checks_expectations()) {
+    match (check.conclusion(), check.plan.checks_expectations()) {
         _ if check.fails_by_warnings() => "FAILED BY WARNINGS",
         (Conclusion::Holds, true) => "as expected",
         (Conclusion::Holds, false) => "passed",
@@ -221,7 +213,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
 
-        _ if row.is_skipped() && check.storage_answer().is_some() => None,
+        _ if row.is_skipped() && check.storage_answer.is_some() => None,
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
@@ -232,8 +224,8 @@ pub(crate) fn result(check: &CheckResult) -> String {
     });
     reasons.splice(..0, omissions::in_brief(check));
     reasons.splice(..0, coverage::unrun_in_brief(&[check]));
-    let (plan, partial) = (check.plan(), check.plan().partial_options());
-    let ignored = plan.ignored_options().iter().map(IgnoredOption::summary);
+    let (plan, partial) = (&check.plan, check.plan.partial_options());
+    let ignored = plan.ignored_options.iter().map(IgnoredOption::summary);
     reasons.splice(
         ..0,
         ignored.chain(partial.iter().map(PartialOption::summary)),
@@ -270,7 +262,7 @@ pub fn failure(failure: &Failure, model: &Model) -> String {
 
 fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOptions) -> String {
     let paint = options.paint();
-    let heading = match check.plan().checks_expectations() {
+    let heading = match check.plan.checks_expectations() {
         true => {
             let variant = paint.strong(&variant_table::name(check));
             format!("  {variant}: {}", paint.bad("MODEL ERROR"))
@@ -282,13 +274,13 @@ fn model_error(check: &CheckResult, error: &RuntimeError, options: &ReportOption
 
 /// "study-guide, variant fenced".
 fn title(check: &CheckResult) -> String {
-    let variant = check.plan().variant.as_ref();
+    let variant = check.plan.variant.as_ref();
     let variant = variant.map(|name| format!(", variant {name}"));
-    let storage = fencepost_loader::storage_of(&check.plan().model);
+    let storage = check.plan.model.storage;
     let storage = storage.map(|storage| format!(", storage {}", storage.name()));
     printable(&format!(
         "{}{}{}",
-        check.plan().name,
+        check.plan.name,
         variant.unwrap_or_default(),
         storage.unwrap_or_default()
     ))
@@ -357,7 +349,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     let mut text = options.paint().by_result(tone_of_result(check), &result) + "\n\n";
     // An empty check has nothing else to show, and the details give its cause.
     let verbose = detail == Detail::Verbose || check.empty_check().is_some();
-    if !verbose && check.storage_answer().is_some() {
+    if !verbose && check.storage_answer.is_some() {
         text.pop();
         text += &(warning::about_code(&[check], options) + &warning::section(check, options));
         return text + &findings(check, |_| true, options, detail);
@@ -385,7 +377,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
                 .iter()
                 .map(|it| wrapped(it, "  ", "    ") + "\n"),
         );
-        let model = format!("Model: {}.", check.plan().model.line());
+        let model = format!("Model: {}.", check.plan.model.line());
         let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
         let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
         let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
@@ -415,8 +407,8 @@ fn never_taken(check: &CheckResult, verbose: bool) -> String {
     if lines.is_empty() {
         return String::new();
     }
-    let clients = counted(check.plan().model.program.clients.len(), "client");
-    let heading = match check.any_clients() {
+    let clients = counted(check.plan.model.program.clients.len(), "client");
+    let heading = match check.any_clients.as_ref() {
         Some(_) => format!("Never taken with {clients}"),
         None => "Never taken in any schedule".to_owned(),
     };
@@ -443,7 +435,7 @@ fn search_summary(check: &CheckResult) -> String {
 /// "3,179 states". Counts are approximate after a cut-off, because they depend on thread timing.
 fn stored(check: &CheckResult) -> String {
     let about = check.cut_off().map_or("", |_| "about ");
-    let unit = match check.plan().model.program.timing {
+    let unit = match check.plan.model.program.timing {
         Some(_) => "zone",
         None => "state",
     };
@@ -452,8 +444,8 @@ fn stored(check: &CheckResult) -> String {
 
 fn statistics(check: &CheckResult) -> String {
     let statistics = check.statistics();
-    let searches = match check.searches().len() {
-        _ if check.any_clients().is_some() => "in all, ".to_owned(),
+    let searches = match check.searches.len() {
+        _ if check.any_clients.is_some() => "in all, ".to_owned(),
         1 => String::new(),
         count => format!("{count} searches, "),
     };
@@ -461,7 +453,7 @@ fn statistics(check: &CheckResult) -> String {
         0 if statistics.states > 1 => String::new(),
         depth => format!(", depth {}", grouped(depth)),
     };
-    let engine = match check.plan().model.program.timing {
+    let engine = match check.plan.model.program.timing {
         Some(_) => "zone engine: ",
         None => "",
     };

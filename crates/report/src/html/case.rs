@@ -3,7 +3,6 @@
 use std::ops::Range;
 
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::rounded;
@@ -15,7 +14,6 @@ use super::moves::marks;
 use super::panels::{Panels, Tab};
 use super::parts::{cell, prose, table};
 use super::severity::{is_failure, notes};
-use crate::command::InvocationExt;
 use crate::{Invocation, Replayed, advice, explanation, finding, property_table};
 
 /// Two drawings of this width fill the page.
@@ -60,7 +58,7 @@ fn heading(case: &Replayed<'_>) -> String {
     format!(
         "<h2>{} <small class=\"hint\">{}</small></h2>\n",
         markup(&capital(&finding::title(case.row, &case.trace))),
-        markup(&case.check.plan().configuration_name()),
+        markup(&case.check.plan.configuration_name()),
     )
 }
 

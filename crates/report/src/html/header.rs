@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
 use fencepost_trace::escape::markup;
 
@@ -19,7 +18,7 @@ pub fn of_check(
     check: &CheckResult,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
-    let (plan, block) = (check.plan(), closing::on_page(check, compare));
+    let (plan, block) = (&check.plan, closing::on_page(check, compare));
     html(
         &plan.configuration_name(),
         &plan.summary,
@@ -45,7 +44,7 @@ pub(super) fn of_report(
 
 /// The names of the models, as text.
 pub(super) fn models(checks: &[CheckResult]) -> String {
-    let mut models = Vec::from_iter(checks.iter().map(|it| it.plan().name.as_str()));
+    let mut models = Vec::from_iter(checks.iter().map(|it| it.plan.name.as_str()));
     models.dedup();
     models.join(", ")
 }
@@ -65,9 +64,9 @@ pub(super) fn answer(checks: &[CheckResult]) -> Option<Answer> {
 }
 
 pub(super) fn are_variants(checks: &[CheckResult]) -> bool {
-    let mut plans = checks.iter().map(CheckResult::plan);
+    let mut plans = checks.iter().map(|check| &check.plan);
     !checks.is_empty()
-        && plans.all(|it| it.checks_expectations() && it.origin == checks[0].plan().origin)
+        && plans.all(|it| it.checks_expectations() && it.origin == checks[0].plan.origin)
 }
 
 fn fields(block: &Block, answer: Option<&Answer>) -> String {

@@ -1,6 +1,5 @@
 //! The table of several configurations.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
 
@@ -17,7 +16,7 @@ pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {
     let row = |(index, (check, ids)): (usize, (&CheckResult, &Stems))| {
         let name = match are_variants {
             true => variant_table::name(check),
-            false => check.plan().configuration_name(),
+            false => check.plan.configuration_name(),
         };
         let outcome = VariantOutcome::of(check);
         let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {

@@ -5,7 +5,6 @@
 
 use fencepost_check::CheckResult;
 use fencepost_check::compare::Comparison;
-use fencepost_check::prelude::*;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
@@ -31,7 +30,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
     let sections = sections
         .map(|(index, (check, ids))| verdicts::section(index, check, ids, checks.len() == 1));
     let in_block = match checks {
-        [check] if !check.plan().checks_expectations() => finding::first_drawn(check),
+        [check] if !check.plan.checks_expectations() => finding::first_drawn(check),
         _ => None,
     };
     let answer = header::answer(checks);
@@ -49,7 +48,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
                     id,
                     answer
                         .as_ref()
-                        .is_some_and(|it| it.variant == check.plan().variant),
+                        .is_some_and(|it| it.variant == check.plan.variant),
                 ));
                 if is_in_block {
                     comparison_in_block = comparison;
@@ -86,7 +85,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
 
 /// The glossary entries for the kinds of time that occur.
 fn time_glossary(checks: &[CheckResult]) -> String {
-    let is_timed = |check: &CheckResult| check.plan().model.program.timing.is_some();
+    let is_timed = |check: &CheckResult| check.plan.model.program.timing.is_some();
     let mut html = String::new();
     if !checks.iter().all(is_timed) {
         html += "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>";

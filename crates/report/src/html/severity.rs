@@ -1,6 +1,5 @@
 //! Which findings a page shows in red, as failures, and which in amber, as notes.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_semantics::property::PropertyId;
 

@@ -1,6 +1,5 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
 
-use fencepost_check::prelude::*;
 use fencepost_check::verdict_words::legend;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_trace::escape::markup;
@@ -10,7 +9,7 @@ use super::severity;
 use crate::assumptions::Assumptions;
 use crate::file_names::Stems;
 use crate::formats::text;
-use crate::warning::WarningText as _;
+use crate::warning;
 use crate::{closing, coverage, property_table};
 
 /// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
@@ -19,10 +18,10 @@ pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: 
         "<details class=\"world\" id=\"{}\"{}><summary><h2>Verdicts of {}</h2></summary>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}{}</details>\n",
         anchor(index),
         if is_alone { " open" } else { "" },
-        markup(&check.plan().configuration_name()),
+        markup(&check.plan.configuration_name()),
         markup(&text::result(check)),
-        prose(&check.plan().summary),
-        markup(&check.plan().model.line()),
+        prose(&check.plan.summary),
+        markup(&check.plan.model.line()),
         of_check(check, &|row| Some(format!("#{}", ids[&row.id]))),
         never_taken(check),
     )
@@ -53,8 +52,8 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
 
 /// The omissions, the warnings, and the values that were rounded.
 fn remarks(check: &CheckResult) -> String {
-    let model = &check.plan().model;
-    let warnings = check.warnings().map(|it| ("Warning", it.located()));
+    let model = &check.plan.model;
+    let warnings = check.warnings().map(|it| ("Warning", warning::located(it)));
     let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
     let omissions = model.omissions.iter();
     let omissions = omissions.map(|error| format!("\n<pre>{}</pre>", markup(&error.render(false))));

@@ -1,16 +1,15 @@
 //! The sentences above the table: what each "safe" assumes of the job, with the keys that change it.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{CheckResult, StorageAnswer};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
 use fencepost_language::library_work;
-use fencepost_loader::{Storage, StorageWork, storage_of, work_of};
+use fencepost_loader::{Storage, StorageWork};
 
 /// `None` if the model has its own code for the work.
 pub(crate) fn text(check: &CheckResult) -> Option<String> {
-    let (model, answer) = (&check.plan().model, check.storage_answer()?);
-    let (work, is_timed) = (work_of(model)?, model.program.timing.is_some());
+    let (model, answer) = (&check.plan.model, check.storage_answer.as_ref()?);
+    let (work, is_timed) = (model.work.as_ref()?, model.program.timing.is_some());
     let works = work.longest.as_deref().map(|time| works(time, is_timed));
     let works = works.map_or_else(String::new, |words| format!(" {words} (`work`),"));
     let order = if work.unlocks_early {
@@ -18,7 +17,7 @@ pub(crate) fn text(check: &CheckResult) -> Option<String> {
     } else {
         "before"
     };
-    let (job, retry) = if storage_of(model) == Some(Storage::Api) {
+    let (job, retry) = if model.storage == Some(Storage::Api) {
         let job =
             format!("that is not recorded as done{works} calls the service, and records that");
         (job, "an error or a crash")

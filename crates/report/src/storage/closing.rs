@@ -1,11 +1,10 @@
 //! The closing block answers two questions: is the data safe, and does the lock work?
 
-use fencepost_check::prelude::*;
 use fencepost_check::{
     Assessment, Cell, CheckResult, Conclusion, Status, StorageAnswer, WithoutLock,
 };
 use fencepost_document::wording::listed;
-use fencepost_loader::{HARMS, Override, Storage, storage_of, work_of};
+use fencepost_loader::{HARMS, Override, Storage};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -16,12 +15,12 @@ use crate::{assumptions, harm, pass};
 
 /// Replaces the result and the fix. Unless `is_detailed`, it also shortens the rest.
 pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool) {
-    let Some(answer) = check.storage_answer() else {
+    let Some(answer) = check.storage_answer.as_ref() else {
         return;
     };
     if check.fails_by_warnings()
         || check.empty_check().is_some()
-        || !check.plan().model.omissions.is_empty()
+        || !check.plan.model.omissions.is_empty()
     {
         return;
     }
@@ -40,7 +39,7 @@ pub(crate) fn rewrite(block: &mut Block, check: &CheckResult, is_detailed: bool)
         block.fix = fixes;
     }
     if !is_detailed {
-        block.replay.retain(|_| check.plan().compare().is_some());
+        block.replay.retain(|_| check.plan.compare.is_some());
         let needs = pass::conditions(check).filter(|_| check.conclusion() == Conclusion::Holds);
         block.scope = needs.into_iter().chain([scope(check)]).collect();
     }
@@ -62,7 +61,7 @@ fn data(check: &CheckResult) -> String {
     if let Some((_, harm)) = harm::found(check).find(|(id, _)| is_harm(*id)) {
         return format!("The data is not safe: {harm} can happen.");
     }
-    let model = &check.plan().model;
+    let model = &check.plan.model;
     let mut harms = fencepost_loader::Model::HARM
         .into_iter()
         .filter(|harm| is_harm((*harm).into()) && model.not_asked(*harm).is_none());
@@ -78,7 +77,7 @@ fn data(check: &CheckResult) -> String {
         None => {
             let doubt =
                 table::doubt(check).map(|case| format!(" Not decided: what happens {case}."));
-            let extent = whatever_the_lock(check.without_lock());
+            let extent = whatever_the_lock(check.without_lock);
             format!("The data is safe {extent}.{}", doubt.unwrap_or_default())
         }
     }
@@ -110,7 +109,7 @@ fn lock(check: &CheckResult, answer: &StorageAnswer) -> &'static str {
 /// What the model says about a value of a parameter or of the rule, after a space.
 fn instruction(check: &CheckResult, key: &str, value: &str) -> String {
     let described = check
-        .plan()
+        .plan
         .described()
         .into_iter()
         .find(|known| known.key == key);
@@ -123,7 +122,12 @@ fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Opt
     let settings = Vec::from_iter(options.iter().map(Override::argument));
     let (key, value) = settings.first()?.split_once('=')?;
     let (options, how) = (settings.join(" --set "), instruction(check, key, value));
-    let unlocks_early = work_of(&check.plan().model).is_some_and(|work| work.unlocks_early);
+    let unlocks_early = check
+        .plan
+        .model
+        .work
+        .as_ref()
+        .is_some_and(|work| work.unlocks_early);
     let what = if unlocks_early && key == "unlock" {
         "Commit before you unlock"
     } else {
@@ -136,7 +140,7 @@ fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Opt
 
 /// The rule that ends a harm of the check, or else of the table.
 fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str> {
-    match &check.advice().fix {
+    match &check.advice.fix {
         Some(fix) => {
             let change = fix
                 .candidate
@@ -156,7 +160,7 @@ fn advised<'a>(check: &'a CheckResult, answer: &StorageAnswer) -> Option<&'a str
 
 fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
     let rule = advised(check, answer)?;
-    let is_partial = check.advice().fix.is_none() && check.conclusion() != Conclusion::Holds;
+    let is_partial = check.advice.fix.is_none() && check.conclusion() != Conclusion::Holds;
     let faults = if is_partial {
         " for each single fault"
     } else {
@@ -166,7 +170,7 @@ fn rule(check: &CheckResult, answer: &StorageAnswer) -> Option<String> {
         "Use {}: `--fencing {rule}` (checked{faults}).",
         rule_in_words(rule)
     );
-    if let Some(fix) = &check.advice().fix {
+    if let Some(fix) = &check.advice.fix {
         let is_open = |(_, now): &(_, Assessment)| {
             matches!(now, Assessment::Unfinished | Assessment::Undecided)
         };
@@ -197,7 +201,7 @@ fn at_bound(check: &CheckResult) -> Option<PropertyId> {
 /// For the formats of CI, if the check passes and a row of the table has a harm.
 pub(crate) fn notice(check: &CheckResult, invocation: &Invocation) -> Option<Notice> {
     let (row, harm) = caution(check)?;
-    let fix = rule(check, check.storage_answer()?).unwrap_or_default();
+    let fix = rule(check, check.storage_answer.as_ref()?).unwrap_or_default();
     Some(Notice {
         title: "another fault harms the data",
         message: format!("The check passes, but {harm}. {fix}"),
@@ -212,9 +216,9 @@ pub(crate) struct Notice {
 }
 
 fn storage_bounds(check: &CheckResult) -> String {
-    let model = &check.plan().model;
-    let work = work_of(model).map(|work| {
-        let retry = if storage_of(model) == Some(Storage::Api) || work.rule == "off" {
+    let model = &check.plan.model;
+    let work = model.work.as_ref().map(|work| {
+        let retry = if model.storage == Some(Storage::Api) || work.rule == "off" {
             ""
         } else {
             "a retried job first looks for its own write; "
@@ -225,7 +229,10 @@ fn storage_bounds(check: &CheckResult) -> String {
 }
 
 fn scope(check: &CheckResult) -> String {
-    let of_table = check.storage_answer().and_then(|answer| answer.cut_off);
+    let of_table = check
+        .storage_answer
+        .as_ref()
+        .and_then(|answer| answer.cut_off);
     let of_table = of_table.map(|limit| format!("further checks were CUT OFF by {limit}"));
     let own = check.cut_off().map(|limit| format!("CUT OFF by {limit}"));
     let mut parts = Vec::from_iter(own.or(of_table));
@@ -243,12 +250,17 @@ fn scope(check: &CheckResult) -> String {
 /// The command that shows a harm beyond the configured faults, those of the open rows, and the recipe of the rule.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Option<Vec<String>> {
     let answer = check
-        .storage_answer()
+        .storage_answer
+        .as_ref()
         .filter(|_| check.conclusion() != Conclusion::Unknown)?;
     let harm = caution(check).map(|(row, _)| row);
     let rows = harm.into_iter().chain(table::open_rows(check));
     let rows = rows.map(|row| table::command(row, invocation));
-    let own = work_of(&check.plan().model)
+    let own = check
+        .plan
+        .model
+        .work
+        .as_ref()
         .map(|work| &*work.rule)
         .filter(|rule| *rule != "off");
     let recipe = advised(check, answer)

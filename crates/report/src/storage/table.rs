@@ -1,10 +1,9 @@
 //! What each single fault does to the data, as it is and with the best rule.
 
-use fencepost_check::prelude::*;
 use fencepost_check::{Cell, CheckPlan, CheckResult, Conclusion, StorageRow};
 use fencepost_document::duration;
 use fencepost_document::wording::counted;
-use fencepost_loader::{SingleFault, Storage, storage_faults, storage_of};
+use fencepost_loader::{SingleFault, Storage};
 use fencepost_semantics::property::Property;
 use serde_json::{Value, json};
 
@@ -68,14 +67,14 @@ fn cell(check: &CheckResult, cell: Cell) -> &'static str {
         Cell::NotModelled => "not modelled",
         Cell::Error => "error",
         Cell::Violates(id) if id == Property::LostUpdate.into() => "loses an update",
-        Cell::Violates(_) if storage_of(&check.plan().model) == Some(Storage::Api) => "pays twice",
+        Cell::Violates(_) if check.plan.model.storage == Some(Storage::Api) => "pays twice",
         Cell::Violates(_) => "writes twice",
     }
 }
 
 /// The heading and the rows. Empty without a storage.
 pub(crate) fn cells(check: &CheckResult) -> Vec<[String; 3]> {
-    let Some(answer) = check.storage_answer() else {
+    let Some(answer) = check.storage_answer.as_ref() else {
         return Vec::new();
     };
     let with = answer
@@ -116,8 +115,8 @@ pub(crate) fn text(check: &CheckResult) -> String {
 }
 
 pub(crate) fn json(check: &CheckResult, invocation: &Invocation) -> Option<Value> {
-    let answer = check.storage_answer()?;
-    let has_restart = storage_faults(&check.plan().model).has_restart;
+    let answer = check.storage_answer.as_ref()?;
+    let has_restart = check.plan.model.storage_faults.has_restart;
     let rows = answer.rows.iter().map(|row| {
         let is_modelled = has_restart || row.fault != Some(SingleFault::Restart);
         json!({
@@ -138,7 +137,7 @@ pub(crate) fn command(row: &StorageRow, invocation: &Invocation) -> String {
 }
 
 fn rows(check: &CheckResult) -> impl Iterator<Item = &StorageRow> {
-    (check.storage_answer().into_iter()).flat_map(|answer| &answer.rows)
+    (check.storage_answer.as_ref().into_iter()).flat_map(|answer| &answer.rows)
 }
 
 /// The first row with a harm, and "it pays twice if the holder crashes".

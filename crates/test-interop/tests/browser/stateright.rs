@@ -3,7 +3,6 @@
 use std::sync::atomic::AtomicBool;
 
 use fencepost::explore::{self, Stateright};
-use fencepost_check::prelude::*;
 use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;

@@ -3,7 +3,6 @@
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{CodeId, Program, service_codes};
 use fencepost_loader::Source;
-use fencepost_loader::origin::file_to_open;
 
 use super::{CodeBlock, CodeLine};
 use crate::narrate::grouped;
@@ -28,7 +27,7 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
             titles.dedup();
             let block = CodeBlock {
                 title: plain(&titles.join(", ")),
-                file: plain(&file_to_open(source)),
+                file: plain(&source.file_to_open()),
                 lines: lines(source),
             };
             blocks.push((index, block));

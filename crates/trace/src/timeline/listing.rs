@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use fencepost_document::collections::IntoTree;
 use fencepost_loader::Source;
-use fencepost_loader::origin::file_to_open;
 
 use super::View;
 use crate::details::{Binding, SourceLine};
@@ -77,7 +76,7 @@ fn code_sources<'a>(trace: &Trace, view: &View<'a>) -> impl Iterator<Item = &'a 
 /// Says where the lines are, unless that is the model file or a file that each line names.
 fn files(trace: &Trace, view: &View<'_>) -> BTreeSet<String> {
     let main = main_origin(trace, view);
-    let note = |source: &Source| match (source.origin(), file_to_open(source)) {
+    let note = |source: &Source| match (source.origin(), source.file_to_open()) {
         (origin, file) if origin == main && file != view.file => {
             Some(format!("Line numbers refer to {file}."))
         }
