@@ -12,8 +12,8 @@ use fencepost_audit::{
 };
 use fencepost_audit_report::{Request, ci, html, json, text};
 use fencepost_check::Conclusion;
-use fencepost_report::block::Block;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::block::Block;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_trace::escape::printable;
 
 use super::invocation::without_option;

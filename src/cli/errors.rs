@@ -5,7 +5,7 @@ use fencepost_document::SpecError;
 use fencepost_loader::Model;
 use fencepost_pipeline::Error;
 use fencepost_report::formats::text;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::{Cause, Failure, INTERNAL_ERROR};
 
 use super::CliError;

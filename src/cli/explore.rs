@@ -273,7 +273,9 @@ fn enter_empty_directory() -> Result<TempDir, CliError> {
 /// Uses a thread because some browsers block the caller. Failure is not fatal: the URL is already printed.
 fn open_page(addr: SocketAddr) {
     thread::spawn(move || {
-        if let Err(error) = open::that(fencepost_report::address::stateright_start(addr)) {
+        if let Err(error) = open::that(fencepost_report::counterexample::address::stateright_start(
+            addr,
+        )) {
             emit_stderr(&format!("note: no browser could be opened: {error}"));
         }
     });

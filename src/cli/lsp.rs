@@ -7,7 +7,7 @@ use clap::Args;
 use fencepost_check::{Backend, PlanError, Request, Session};
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, Verdicts, serve};
-use fencepost_report::explanation::explain_row;
+use fencepost_report::counterexample::explanation::explain_row;
 use fencepost_search::{Fast, Limits, Verdict};
 
 use super::{CliError, CliResult};

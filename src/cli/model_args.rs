@@ -2,13 +2,13 @@
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost_check::arguments::fencing_rules;
+use fencepost_check::plan::arguments::fencing_rules;
 use fencepost_document::{Location, SourceText};
 use fencepost_language::settings::client::MAX_CLIENTS;
 use fencepost_loader::{
     CLIENT_COUNT, FENCING, IgnoredOption, Model, ModelFile, Override, STORAGE, Storage,
 };
-use fencepost_report::warning;
+use fencepost_report::closing::warning;
 use fencepost_trace::escape::printable;
 
 use super::CliError;

@@ -11,8 +11,9 @@ use std::sync::Mutex;
 use anstream::{AutoStream, ColorChoice};
 use fencepost_check::Conclusion;
 use fencepost_document::encoding::Encoding;
-use fencepost_report::sanitise::Sanitised;
-use fencepost_report::{ReportOptions, WIDTH, terminal};
+use fencepost_report::output::sanitise::Sanitised;
+use fencepost_report::output::terminal;
+use fencepost_report::{ReportOptions, WIDTH};
 use terminal_size::terminal_size_of;
 
 use super::invocation::report_options;

@@ -8,10 +8,10 @@ use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum,
 use fencepost_check::{WantedFixes, rendered};
 use fencepost_pipeline::Reports;
 use fencepost_report::formats::files::place;
-use fencepost_report::formats::test_suite::{self, Suite};
 use fencepost_report::formats::{github, junit, markdown, text};
 use fencepost_report::html::findings::of_error;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
+use fencepost_report::output::test_suite::{self, Suite};
 
 use super::errors::spec_errors;
 use super::invocation::invocation;

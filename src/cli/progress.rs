@@ -6,7 +6,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use fencepost_check::Notice;
-use fencepost_report::explanation::cause;
+use fencepost_report::counterexample::explanation::cause;
 use fencepost_report::wrapped;
 use fencepost_search::memory::resident;
 use fencepost_search::{Limits, ProgressHandle};

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
 

@@ -3,7 +3,7 @@
 use clap::Args;
 use fencepost_check::Conclusion;
 use fencepost_document::SpecError;
-use fencepost_report::schedule as report;
+use fencepost_report::formats::run as report;
 use fencepost_schedule::catalogue;
 
 use super::CliResult;

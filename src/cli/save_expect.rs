@@ -7,8 +7,8 @@ use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::SpecError;
 use fencepost_document::read;
 use fencepost_document::wording::{counted, for_a_shell};
-use fencepost_report::block::Block;
-use fencepost_report::{omissions, verdict, warning};
+use fencepost_report::closing::{omissions, verdict, warning};
+use fencepost_report::output::block::Block;
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 

@@ -12,10 +12,9 @@ use clap::Args;
 use fencepost_check::{Backend, CheckPlan, Session};
 use fencepost_document::{duration, read};
 use fencepost_explore::CheckRequest;
-use fencepost_search::Engine;
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::{Cluster, agree_on_limits};
-use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
+use fencepost_search::{Engine, Limits, Reference, SharedUsage, StaterightBfs};
 
 use super::errors::cluster_error;
 use super::output::emit_stderr;

@@ -3,7 +3,7 @@
 use clap::Args;
 use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary, work};
 use fencepost_check::Conclusion;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::Limit;
 
 use super::invocation::report_options;
@@ -82,7 +82,7 @@ impl Study {
             emit("\nAdd a section's number to see its evidence, or --verbose for all sections.\n")?;
         }
         if self.verbose {
-            let total = fencepost_report::searches::total(work(&searches));
+            let total = fencepost_report::scope::searches::total(work(&searches));
             emit_report(|| Sanitised::plain(&format!("\n{total}")))?;
         }
         Ok(code)

@@ -7,7 +7,7 @@ use clap::Args;
 use fencepost_analyses::sweep::{
     self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, picture,
 };
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::Limits;
 use fencepost_semantics::property::PropertyId;
 

@@ -8,7 +8,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use fencepost_harness::{Options, Report};
 use fencepost_harness_report::{self as real_code, Case};
 use fencepost_report::formats::files::place;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};

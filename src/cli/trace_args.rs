@@ -6,7 +6,7 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{files, schedules};
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, TraceFormat};
 
 use super::output::{emit, emit_stderr};

@@ -61,7 +61,7 @@ pub(crate) fn all() -> Vec<Topic> {
 
 fn read(kind: Kind, text: &str) -> Vec<Topic> {
     let topic = |mut fields: BTreeMap<String, String>| {
-        let usual = fencepost_report::repair::usual(&fields["names"]);
+        let usual = fencepost_report::hints::repair::usual(&fields["names"]);
         fields.entry("repair".to_owned()).or_insert(usual);
         Topic { kind, fields }
     };

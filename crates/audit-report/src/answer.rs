@@ -3,7 +3,7 @@
 use fencepost_audit::{Finding, PropertyResult};
 use fencepost_check::Conclusion;
 use fencepost_document::wording::counted;
-use fencepost_report::block::Block;
+use fencepost_report::output::block::Block;
 
 use crate::Audit;
 use crate::findings::{counts, place, rounded, summary, with_spaced_units};

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use fencepost_audit::{Error, Place, PropertyResult};
 use fencepost_check::Conclusion;
-use fencepost_report::block::Block;
-use fencepost_report::formats::test_suite::{Case, Outcome, Suite};
+use fencepost_report::output::block::Block;
+use fencepost_report::output::test_suite::{Case, Outcome, Suite};
 
 use crate::{Audit, answer, findings};
 

@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use fencepost_report::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed, trace_format};
+use fencepost_report::counterexample::trace_format;
+use fencepost_report::output::sanitise::Sanitised;
+use fencepost_report::{Invocation, Replayed};
 use fencepost_trace::timeline;
 
 use crate::{Error, TraceFormat};

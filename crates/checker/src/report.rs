@@ -4,8 +4,9 @@ use std::fmt;
 
 use fencepost_check::{CheckResult, ClientScope, Conclusion};
 use fencepost_pipeline::Reports;
-use fencepost_report::sanitise::Sanitised;
-use fencepost_report::{Invocation, Replayed, clients};
+use fencepost_report::output::sanitise::Sanitised;
+use fencepost_report::scope::clients;
+use fencepost_report::{Invocation, Replayed};
 use fencepost_search::Verdict as SearchVerdict;
 
 use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};

@@ -7,14 +7,13 @@ use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_check::compare::Comparison;
-use fencepost_check::verdict_words::TOLERATED;
-use fencepost_check::verdict_words::label;
+use fencepost_check::advice::compare::Comparison;
+use fencepost_check::verdict::verdict_words::{TOLERATED, label};
 use fencepost_check::{CheckResult, PropertyResult, Search};
 use fencepost_document::collections::OrderBy;
 use fencepost_loader::Source;
-use fencepost_report::address::fragment;
-use fencepost_report::explanation::explain_row;
+use fencepost_report::counterexample::address::fragment;
+use fencepost_report::counterexample::explanation::explain_row;
 use fencepost_report::html::{header, notes, verdicts};
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::choice::Choice;
@@ -194,7 +193,7 @@ impl Content {
                 as_found: search.found.as_found(row.check()).cloned(),
                 explanation: match row.trace() {
                     Some(trace) => Some(explain_row(row, &trace)),
-                    None => fencepost_report::annotations::obstacle(row),
+                    None => fencepost_report::hints::annotations::obstacle(row),
                 },
             };
             // In ticks, a property belongs to the search that has its counterexample.

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_check::harm_first;
 use fencepost_document::collections::OrderBy;
 use fencepost_report::html::figure::Steps;

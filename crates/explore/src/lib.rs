@@ -1,7 +1,7 @@
 //! Browsing a model: stateright's Explorer and Fencepost's timeline page, behind one [`Server`].
 //!
 //! Both pages identify a path by the index of each action among those enabled, so every counterexample
-//! is a link, which [`fencepost_report::address`] writes.
+//! is a link, which [`fencepost_report::counterexample::address`] writes.
 //!
 //! [`Server::serve_with`] serves the timeline, and forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
 //! Inside, `http` is the transport, `routes` checks and dispatches requests, `content`, `explained` and

@@ -3,7 +3,7 @@
 //! A path is a list of indices into each state's actions. Every request replays it from the
 //! initial state to recover real token values, which the search normalises away.
 
-use fencepost_report::address::fragment;
+use fencepost_report::counterexample::address::fragment;
 use fencepost_search::Counterexample;
 use fencepost_semantics::choice::{Choice, listed};
 use serde::Serialize;

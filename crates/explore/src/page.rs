@@ -1,6 +1,6 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
 
-use fencepost_check::verdict_words::legend;
+use fencepost_check::verdict::verdict_words::legend;
 use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_report::address::{PATH_OF, STATERIGHT_UI};
+use fencepost_report::counterexample::address::{PATH_OF, STATERIGHT_UI};
 use fencepost_semantics::choice::Choice;
 use hyper::{Method, StatusCode, header};
 use serde::Serialize;

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use fencepost_check::Conclusion;
 use fencepost_harness::{Diagnosis, Report, Status};
-use fencepost_report::block::Block;
-use fencepost_report::colour::Paint;
-use fencepost_report::formats::annotation::{Annotation, Severity};
-use fencepost_report::formats::test_suite::{self, Suite};
+use fencepost_report::output::annotation::{Annotation, Severity};
+use fencepost_report::output::block::Block;
+use fencepost_report::output::colour::Paint;
+use fencepost_report::output::test_suite::{self, Suite};
 
 /// `without_timeout` is the user's command without `--timeout`.
 pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {

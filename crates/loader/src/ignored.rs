@@ -5,8 +5,7 @@ use fencepost_document::node::{Node, Value};
 use fencepost_document::wording::listed;
 
 use crate::settings::{is_fault, leaves};
-use crate::storage;
-use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning};
+use crate::{Model, ModelFile, Override, Settings, SingleFault, Warning, storage};
 
 /// An option that does not change the model, although it does not just repeat a value.
 #[derive(Clone, Debug)]

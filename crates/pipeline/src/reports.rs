@@ -5,7 +5,7 @@ use std::path::Path;
 
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::formats::{github, json, junit, markdown, text};
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_report::{Invocation, ReportOptions, html};
 
 /// Serialisation fails only through a bug.

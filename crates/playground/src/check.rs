@@ -6,7 +6,7 @@ use fencepost_check::{Backend, PlanError, Session};
 use fencepost_pipeline::{Error, Stage};
 use fencepost_report::ReportOptions;
 use fencepost_report::formats::text;
-use fencepost_report::sanitise::Sanitised;
+use fencepost_report::output::sanitise::Sanitised;
 use fencepost_search::{Fast, Limits};
 use serde_json::{Value, json};
 

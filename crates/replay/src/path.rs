@@ -1,6 +1,6 @@
 //! The model executions to replay: a counterexample, the same schedule under a repair, or a random path.
 
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{Backend, CheckPlan, PropertyResult, Session};
 use fencepost_language::program::Program;
 use fencepost_search::{Fast, Limits};

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use fencepost_check::fix::promising_variants;
+use fencepost_check::advice::fix::promising_variants;
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable};

@@ -3,8 +3,11 @@
 use fencepost_check::{CheckResult, Conclusion, Status};
 use fencepost_document::wording::counted;
 use fencepost_loader::PartialOption;
-use fencepost_report::block::{Block, MEASURED};
-use fencepost_report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
+use fencepost_report::closing::warning;
+use fencepost_report::counterexample::explanation;
+use fencepost_report::formats::brief;
+use fencepost_report::output::block::{Block, MEASURED};
+use fencepost_report::{Paint, ReportOptions, ruled, wrapped};
 use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
@@ -64,7 +67,7 @@ pub fn text(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
     if verbose {
         text += &format!(
             "\n{}",
-            fencepost_report::searches::total(margin.meter.total())
+            fencepost_report::scope::searches::total(margin.meter.total())
         );
     }
     text + "\n" + &block(margin, advice, options).text(options.color, verbose)

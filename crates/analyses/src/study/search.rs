@@ -6,7 +6,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use fencepost_catalogue as catalogue;
-use fencepost_check::{self as check, Search, verdict_words};
+use fencepost_check::verdict::verdict_words;
+use fencepost_check::{self as check, Search};
 use fencepost_language::settings::Override;
 use fencepost_loader::{Model, ModelFile};
 use fencepost_search::meter::{Meter, Work};

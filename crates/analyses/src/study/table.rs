@@ -1,7 +1,7 @@
 //! Text tables, paragraphs and cell formatting shared by the study-guide sections.
 
 use fencepost_language::program::ClientId;
-use fencepost_report::colour::Paint;
+use fencepost_report::output::colour::Paint;
 use fencepost_report::{ReportOptions, ruled, wrapped};
 use fencepost_schedule::Execution;
 use fencepost_trace::timeline;

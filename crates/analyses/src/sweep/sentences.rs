@@ -2,7 +2,9 @@
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
-use fencepost_report::{advice, pace, warning};
+use fencepost_report::advice;
+use fencepost_report::closing::warning;
+use fencepost_report::scope::pace;
 use fencepost_semantics::property::Property;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;

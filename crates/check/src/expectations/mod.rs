@@ -2,6 +2,7 @@
 //!
 //! A [`Recording`] loads the file and decides what changes. `edit` changes its text.
 
+mod decided;
 mod edit;
 
 use std::path::{Path, PathBuf};

@@ -3,7 +3,7 @@
 //! stateright would derive them from its own search, which knows no notes, bounds or cycles and may never run. Here they
 //! follow the check.
 
-use fencepost_check::verdict_words::names_failure;
+use fencepost_check::verdict::verdict_words::names_failure;
 use fencepost_semantics::property::PropertyInfo;
 use serde::Serialize;
 

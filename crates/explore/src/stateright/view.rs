@@ -1,7 +1,7 @@
 //! What stateright's page shows for a state. It inserts the result of [`panel`] as HTML, and the rest as text.
 
-use fencepost_check::verdict_words::TOLERATED;
-use fencepost_report::address::fragment;
+use fencepost_check::verdict::verdict_words::TOLERATED;
+use fencepost_report::counterexample::address::fragment;
 use fencepost_report::html::panels;
 use fencepost_search::Counterexample;
 use serde::Serialize;

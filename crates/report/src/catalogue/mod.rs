@@ -12,9 +12,9 @@ use std::path::Path;
 use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
 use serde::Serialize;
 
+use crate::closing::verdict::VERDICTS;
 use crate::formats::json::FORMAT;
-use crate::options::wrapped;
-use crate::verdict::VERDICTS;
+use crate::output::options::wrapped;
 
 pub use self::page::{markdown, pages};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_check::fix::{Fix, Verdicts};
+use fencepost_check::advice::fix::{Fix, Verdicts};
 use fencepost_check::harm_first;
 use fencepost_document::collections::{IntoTree, OrderBy};
 use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};

@@ -7,7 +7,7 @@ use indexmap::IndexMap;
 
 use super::cell::{cell, item, line, paragraph, wrapped};
 use super::{comparison, overview, replayed};
-use crate::symbol_table::{self, legend, symbol};
+use crate::tables::symbol_table::{self, legend, symbol};
 
 /// The directory under `models/` and the heading of each group of models.
 const GROUPS: [(&str, &str); 4] = [

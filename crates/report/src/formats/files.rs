@@ -5,8 +5,9 @@ use std::path::{Path, PathBuf};
 use fencepost_check::{CheckResult, Conclusion};
 
 use super::json;
-use crate::file_names::stems;
-use crate::{Invocation, Replayed, TraceFormat, html, trace_format};
+use crate::counterexample::file_names::stems;
+use crate::counterexample::trace_format;
+use crate::{Invocation, Replayed, TraceFormat, html};
 
 /// File name of the HTML report.
 pub const PAGE: &str = "index.html";

@@ -8,8 +8,10 @@ use fencepost_check::{
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
-use super::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
-use crate::{Invocation, closing, explanation, harm, omissions, pass, storage, warning};
+use crate::Invocation;
+use crate::closing::{configuration, harm, omissions, pass, warning};
+use crate::counterexample::explanation;
+use crate::output::annotation::{Annotation, Severity, is_option, with_command, workflow_command};
 
 /// A file, a line and a column.
 type Place<'a> = (&'a str, usize, usize);
@@ -50,7 +52,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
         workflow_command("notice", variant_place(&row.plan), &title, &message, base)
     });
     let cautions = checks.iter().filter_map(|check| {
-        let notice = storage::closing::notice(check, invocation)?;
+        let notice = crate::closing::storage::notice(check, invocation)?;
         let message = with_command(&notice.message, Some(&notice.command));
         let title = title(&check.plan, notice.title);
         Some(workflow_command(
@@ -157,7 +159,7 @@ fn of_row<'a>(
         .trace()
         .map(|it| explanation::notes(row, &it))
         .unwrap_or_default();
-    let block = closing::of_property(check, row, invocation);
+    let block = configuration::of_property(check, row, invocation);
     block.annotation(title, place, notes.trim_start_matches('\n'))
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, CheckedFix, Conclusion, PropertyResult, Status, Warning};
 use fencepost_document::SpecError;
 use fencepost_loader::{ExpectedVerdict, Override};
@@ -12,10 +12,12 @@ use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
-use crate::assumptions::Assumptions;
-use crate::fault_table::Table;
-use crate::warning;
-use crate::{Invocation, Replayed, address, clients, coverage};
+use crate::closing::warning;
+use crate::counterexample::address;
+use crate::scope::assumptions::Assumptions;
+use crate::scope::{clients, coverage};
+use crate::tables::fault_table::Table;
+use crate::{Invocation, Replayed};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -201,7 +203,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
             .map(|row| property_view(check, row, invocation))
             .collect(),
         fix: advice(check, || check.advice.fix.as_ref().map(fix_view)),
-        single_faults: crate::storage::table::json(check, invocation),
+        single_faults: crate::tables::storage_table::json(check, invocation),
         tried_faults: Table::of(check, invocation),
     }
 }
@@ -297,7 +299,7 @@ fn property_view<'a>(
         violation: info.violation(),
         hollow: row.vacuity(),
         warning: (),
-        undecided: crate::annotations::obstacle(row)
+        undecided: crate::hints::annotations::obstacle(row)
             .filter(|_| row.verdict.counterexample().is_none()),
         counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
     }

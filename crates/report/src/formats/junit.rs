@@ -8,8 +8,10 @@ use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 use quick_junit::SerializeError;
 
-use super::test_suite::{Case, Outcome, Problem, Suite, xml};
-use crate::{Invocation, closing, finding, omissions, pass, warning, wrapped};
+use crate::closing::{configuration, omissions, pass, warning};
+use crate::counterexample::finding;
+use crate::output::test_suite::{Case, Outcome, Problem, Suite, xml};
+use crate::{Invocation, wrapped};
 
 /// Renders the report, with a trailing newline.
 ///
@@ -89,7 +91,7 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
             )
         }));
         cases.extend(
-            crate::storage::closing::notice(check, invocation).map(|notice| {
+            crate::closing::storage::notice(check, invocation).map(|notice| {
                 let text = format!("notice: {}\n{}\n", notice.message, notice.command);
                 of_model(check, notice.title, Outcome::Passed(text))
             }),
@@ -150,7 +152,8 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
         class: class(suite, &row.plan),
         name: row.name().to_string(),
         time: Some(row.search.found.statistics.time / share.max(1)),
-        outcome: closing::of_property(check, row, invocation).outcome(row.word(), &evidence(row)),
+        outcome: configuration::of_property(check, row, invocation)
+            .outcome(row.word(), &evidence(row)),
     }
 }
 

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use fencepost_search::Counterexample;
 
-use crate::address;
-use crate::options::ReportOptions;
+use crate::counterexample::address;
+use crate::output::options::ReportOptions;
 
 /// The address to open, set apart from those of the timeline page and of each property's path.
 #[must_use]

@@ -7,16 +7,18 @@ use fencepost_trace::escape::printable;
 use fencepost_trace::mermaid;
 
 use super::text;
-use crate::answer::Answer;
-use crate::fault_table::{TITLES, Table};
-use crate::outcome::VariantOutcome;
-use crate::{ReportOptions, closing, omissions, pass, variant_table, verdict, warning};
+use crate::ReportOptions;
+use crate::closing::answer::Answer;
+use crate::closing::outcome::VariantOutcome;
+use crate::closing::{configuration, omissions, pass, verdict, warning};
+use crate::tables::fault_table::{TITLES, Table};
+use crate::tables::variant_table;
 
 /// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
 pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
     let block = match checks {
         [only] if !only.plan.checks_expectations() => {
-            closing::of_configuration(only, &options.invocation, false).text(false, false)
+            configuration::of_configuration(only, &options.invocation, false).text(false, false)
         }
         _ => text::summary(checks, options, false),
     };
@@ -47,7 +49,7 @@ pub fn report(checks: &[CheckResult], options: &ReportOptions) -> String {
         page.extend(tables.map(|it| tried_faults(&it)));
         let single = model
             .iter()
-            .map(crate::storage::table::text)
+            .map(crate::tables::storage_table::text)
             .filter(|table| !table.is_empty());
         page.extend(single.map(|table| format!("\n```text\n{}\n```\n", table.trim_end())));
         page.extend(model.iter().map(|it| problems(it, options)));
@@ -120,7 +122,7 @@ fn problems(check: &CheckResult, options: &ReportOptions) -> String {
         .rows_by_weight()
         .filter(|it| !verdict::is_among_stopped(check, it));
     for row in rows.filter(|it| it.status.conclusion() != Conclusion::Holds) {
-        let block = closing::of_property(check, row, &options.invocation);
+        let block = configuration::of_property(check, row, &options.invocation);
         let _ = writeln!(text, "\n**{}**", prose(&block.result));
         for (label, items) in [("Cause", &block.cause), ("Fix", &block.fix)] {
             text.extend(items.iter().map(|it| format!("\n{label}: {}\n", prose(it))));

@@ -1,13 +1,12 @@
-//! The report formats of a check. The HTML report is in [`html`](super::html).
+//! The report formats of a check. The HTML report is in [`html`](crate::html).
 
-pub mod annotation;
+pub mod brief;
 pub mod files;
 pub mod github;
 pub mod json;
 pub mod junit;
 pub mod links;
 pub mod markdown;
+pub mod run;
 pub mod schedules;
-pub(crate) mod summary;
-pub mod test_suite;
 pub mod text;

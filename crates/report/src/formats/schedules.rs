@@ -6,8 +6,9 @@ use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_schedule::save;
 
 use super::files::{File, place};
-use crate::file_names::stems;
-use crate::{Replayed, finding};
+use crate::Replayed;
+use crate::counterexample::file_names::stems;
+use crate::counterexample::finding;
 
 /// The extension of a schedule file.
 pub const EXTENSION: &str = ".toml";

@@ -13,21 +13,20 @@ use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 
-use crate::answer::Answer;
-use crate::assumptions::Assumptions;
-use crate::closing::covered;
-use crate::colour::{Paint, Tone};
-use crate::fault_table::Table;
-use crate::finding::{Detail, findings};
-use crate::options::{ReportOptions, wrapped};
-use crate::outcome::tone_of_result;
-use crate::verdict::{VERDICTS, names_by};
-use crate::{
-    clients, closing, coverage, omissions, property_table, searches, storage, variant_list,
-    variant_table, verdict, warning,
-};
+use crate::closing::answer::Answer;
+use crate::closing::configuration::covered;
+use crate::closing::outcome::tone_of_result;
+use crate::closing::verdict::{VERDICTS, names_by};
+use crate::closing::{configuration, omissions, verdict, warning};
+use crate::counterexample::finding::{Detail, findings};
+use crate::output::colour::{Paint, Tone};
+use crate::output::options::{ReportOptions, wrapped};
+use crate::scope::assumptions::Assumptions;
+use crate::scope::{clients, coverage, searches};
+use crate::tables::fault_table::Table;
+use crate::tables::{property_table, variant_list, variant_table};
 
-pub use super::summary::summary;
+pub use crate::closing::summary::summary;
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
@@ -91,12 +90,12 @@ pub fn advice(model: &[CheckResult], options: &ReportOptions, verbose: bool) -> 
         .iter()
         .filter_map(|it| Table::of(it, &options.invocation));
     let mut tables = String::from_iter(tables.map(|it| it.text(options) + "\n"));
-    tables += &storage::table::text(&model[0]);
+    tables += &crate::tables::storage_table::text(&model[0]);
     tables.extend(verbose.then(|| searches::summary(model) + "\n"));
     if model[0].plan.checks_expectations() {
         return tables;
     }
-    let block = closing::of_configuration(&model[0], &options.invocation, verbose);
+    let block = configuration::of_configuration(&model[0], &options.invocation, verbose);
     format!("\n{tables}{}", block.text(options.color, verbose))
 }
 
@@ -114,7 +113,7 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
         result_word(worst),
         counted(variants.len(), "variant")
     );
-    if let Some(faults) = crate::pass::untried_in_all(variants.iter().copied()) {
+    if let Some(faults) = crate::closing::pass::untried_in_all(variants.iter().copied()) {
         result += &format!(", without {faults}");
     }
     let tones = variants.iter().map(|it| tone_of_result(it));
@@ -207,7 +206,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
     if has_passed && !check.bounds().is_empty() {
         text += " within bounds";
     }
-    if let Some(faults) = crate::pass::untried(check) {
+    if let Some(faults) = crate::closing::pass::untried(check) {
         text += &format!(" without {faults}");
     }
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
@@ -237,7 +236,9 @@ pub(crate) fn result(check: &CheckResult) -> String {
             counted(count, "client")
         ));
     }
-    text.extend(storage::table::caution(check).map(|(_, harm)| format!(", BUT {harm}")));
+    text.extend(
+        crate::tables::storage_table::caution(check).map(|(_, harm)| format!(", BUT {harm}")),
+    );
     if !reasons.is_empty() {
         let _ = write!(text, " ({})", reasons.join("; "));
     }
@@ -361,9 +362,9 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     }
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
-    let is_in_block = detail == Detail::BeforeBlock && closing::has_bounds(check);
+    let is_in_block = detail == Detail::BeforeBlock && configuration::has_bounds(check);
     let mut summary = Vec::new();
-    if verbose || !(is_in_block || closing::is_exhaustive(check)) {
+    if verbose || !(is_in_block || configuration::is_exhaustive(check)) {
         summary.push(covered(check) + ".");
     }
     summary.extend(verbose.then(|| search_summary(check)));
@@ -389,7 +390,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
 /// "3,179 states, every schedule. --verbose shows 8 more properties."
 fn rest_in_brief(check: &CheckResult) -> String {
     let mut text = capital(&stored(check));
-    if closing::is_exhaustive(check) {
+    if configuration::is_exhaustive(check) {
         text += ", every schedule";
     }
     let rest = check

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::rounded;
@@ -14,7 +14,10 @@ use super::moves::marks;
 use super::panels::{Panels, Tab};
 use super::parts::{cell, prose, table};
 use super::severity::{is_failure, notes};
-use crate::{Invocation, Replayed, advice, explanation, finding, property_table};
+use crate::counterexample::{explanation, finding};
+use crate::hints::advice;
+use crate::tables::property_table;
+use crate::{Invocation, Replayed};
 
 /// Two drawings of this width fill the page.
 const WIDTH: f64 = 690.0;

@@ -2,23 +2,23 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
 use fencepost_trace::escape::markup;
 
 use super::parts::prose;
 use super::severity::class_of_tone;
-use crate::answer::Answer;
-use crate::block::Block;
-use crate::formats::summary;
-use crate::{Invocation, ReportOptions, closing};
+use crate::closing::answer::Answer;
+use crate::closing::{configuration, summary};
+use crate::output::block::Block;
+use crate::{Invocation, ReportOptions};
 
 /// The header for one configuration. `compare` gives the comparison of the counterexample that it explains.
 pub fn of_check(
     check: &CheckResult,
     compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
 ) -> String {
-    let (plan, block) = (&check.plan, closing::on_page(check, compare));
+    let (plan, block) = (&check.plan, configuration::on_page(check, compare));
     html(
         &plan.configuration_name(),
         &plan.summary,

@@ -5,10 +5,10 @@ use fencepost_trace::escape::markup;
 
 use super::parts::{cell, prose, table};
 use super::{header, severity, verdicts};
-use crate::file_names::Stems;
+use crate::closing::outcome::{VariantOutcome, tone_of_result, worst_row};
+use crate::counterexample::file_names::Stems;
 use crate::formats::text;
-use crate::outcome::{VariantOutcome, tone_of_result, worst_row};
-use crate::variant_table;
+use crate::tables::variant_table;
 
 /// A row for each configuration, with links to its verdicts and its counterexamples.
 pub(super) fn configurations(checks: &[CheckResult], ids: &[Stems]) -> String {

@@ -4,13 +4,14 @@
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
 use fencepost_check::CheckResult;
-use fencepost_check::compare::Comparison;
+use fencepost_check::advice::compare::Comparison;
 use fencepost_trace::escape::{json_in_html, markup};
 
 use super::moves::Moves;
 use super::{case, header, overview, panels, tried_faults, verdicts};
-use crate::file_names::stems;
-use crate::{Invocation, Replayed, finding};
+use crate::counterexample::file_names::stems;
+use crate::counterexample::finding;
+use crate::{Invocation, Replayed};
 
 const TEMPLATE: &str = include_str!("page.html");
 const STYLE: [&str; 3] = [

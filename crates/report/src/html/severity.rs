@@ -3,8 +3,8 @@
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_semantics::property::PropertyId;
 
-use crate::colour::Tone;
-use crate::harm;
+use crate::closing::harm;
+use crate::output::colour::Tone;
 
 /// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock,
 /// and so is tolerated harm to the data.

@@ -5,7 +5,7 @@ use fencepost_trace::escape::markup;
 
 use super::parts::table;
 use crate::Invocation;
-use crate::fault_table::{TITLES, Table};
+use crate::tables::fault_table::{TITLES, Table};
 
 /// Among several checks, the heading names its model.
 pub(super) fn section(

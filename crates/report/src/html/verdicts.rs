@@ -1,16 +1,17 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
 
-use fencepost_check::verdict_words::legend;
+use fencepost_check::verdict::verdict_words::legend;
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_trace::escape::markup;
 
 use super::parts::{prose, table};
 use super::severity;
-use crate::assumptions::Assumptions;
-use crate::file_names::Stems;
+use crate::closing::{configuration, warning};
+use crate::counterexample::file_names::Stems;
 use crate::formats::text;
-use crate::warning;
-use crate::{closing, coverage, property_table};
+use crate::scope::assumptions::Assumptions;
+use crate::scope::coverage;
+use crate::tables::property_table;
 
 /// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
 pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: bool) -> String {
@@ -43,7 +44,7 @@ pub fn of_check(check: &CheckResult, link: &dyn Fn(&PropertyResult) -> Option<St
         "<div class=\"verdicts\">{}</div><p class=\"hint\">{}. {}. Assumptions: {}.</p>{}{}",
         table(&["Property", "Verdict", "Meaning"], &rows),
         markup(legend(!check.bounds().is_empty())),
-        prose(&closing::covered(check)),
+        prose(&configuration::covered(check)),
         prose(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
         remarks(check),
@@ -93,7 +94,7 @@ fn line(check: &CheckResult, row: &PropertyResult, link: Option<String>) -> Stri
 }
 
 fn in_words(row: &PropertyResult) -> String {
-    let scope = crate::clients::scope(row).map(|it| format!("for {it}: "));
+    let scope = crate::scope::clients::scope(row).map(|it| format!("for {it}: "));
     let meaning = scope.unwrap_or_default() + &property_table::meaning(row);
     match row.status {
         Status::Unexpected(expected) => {

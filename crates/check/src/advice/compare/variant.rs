@@ -1,0 +1,84 @@
+//! Plans and runs the check of the variant that `--compare` names.
+
+use fencepost_document::SpecError;
+use fencepost_document::wording::quoted;
+use fencepost_loader::ModelFile;
+use fencepost_search::meter::Purpose;
+
+use crate::advice::fix::DESCRIPTIONS;
+use crate::{CheckPlan, CheckResult, Request, RequestError, SearchError, Session};
+
+impl CheckPlan {
+    /// The same options with another variant. Fails if no schedule of this plan could be replayed there.
+    pub(crate) fn compared(
+        &self,
+        file: &ModelFile,
+        variant: &str,
+    ) -> Result<CheckPlan, RequestError> {
+        let request = Request::new(file, &self.overrides, &[]);
+        let mut other = request.plan(Some(variant))?;
+        if self.any_clients.is_some() {
+            other = request.with_any_clients(other);
+        }
+        let error = |title: String, help: &str| {
+            Err(SpecError::new(title)
+                .in_file(&self.origin)
+                .help([help])
+                .into())
+        };
+        if self.checks_expectations() {
+            return error(
+                "--compare does not apply to a check of all variants".to_owned(),
+                "choose the one with the counterexample with --variant",
+            );
+        }
+        let name = quoted(variant);
+        match [self, &other].map(|it| it.model.program.timing.is_some()) {
+            [true, false] => {
+                return error(
+                    format!(
+                        "a timed schedule cannot be replayed in variant {name}, which counts ticks"
+                    ),
+                    "give --compare a variant with `time.step`",
+                );
+            }
+            [false, true] => {
+                return error(
+                    format!(
+                        "a schedule in ticks cannot be replayed in variant {name}, which is timed"
+                    ),
+                    "give --compare a variant without `time.step`",
+                );
+            }
+            _ => {}
+        }
+        let settings = |it: &CheckPlan| file.settings(it.variant.as_deref(), &it.overrides);
+        let changes = settings(self)?.changes_to(&settings(&other)?);
+        if changes
+            .iter()
+            .all(|it| DESCRIPTIONS.contains(&it.key.as_str()))
+        {
+            return error(
+                format!("variant {name} does not differ from the configuration that is checked"),
+                "--fencing, --set and --clients apply to both sides; choose the side with the counterexample with --variant",
+            );
+        }
+        Ok(other)
+    }
+}
+
+/// Checks the variant for the properties that have a counterexample in `check`, with what is left of the limits.
+pub fn check_compared(
+    check: &mut CheckResult,
+    mut variant: CheckPlan,
+    session: &mut Session,
+) -> Result<(), SearchError> {
+    let found = check
+        .rows()
+        .filter(|it| it.verdict.counterexample().is_some());
+    let applies = |id: &_| variant.model.why_inapplicable(*id).is_none();
+    variant.properties = found.map(|it| it.id).filter(applies).collect();
+    let variant = variant.metered(&check.plan.meter, Some(Purpose::Comparison));
+    check.compared = Some(Box::new(session.check_one(variant, None)?));
+    Ok(())
+}

@@ -1,0 +1,80 @@
+//! How many states each kind of derived check may search. The limits are counts, so the results are repeatable.
+
+use fencepost_search::STATES_PER_ZONE;
+
+use crate::plan::check_plan::CheckPlan;
+use crate::verdict::result::CheckResult;
+
+/// What a derived check may search, within the user's limits.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct StateLimit {
+    /// The states or zones of each search.
+    pub states: usize,
+    /// Whether all searches share `states` instead, and count each zone by its [`weight`].
+    pub is_total: bool,
+    /// Another limit for the properties that hold in lockstep.
+    pub after_lockstep: Option<usize>,
+    /// If the user limits the states, each search gets an equal share of what is left, among this many.
+    pub shares: Option<usize>,
+}
+
+fn by_engine<T>(plan: &CheckPlan, in_ticks: T, timed: T) -> T {
+    (plan.model.program.timing.as_ref()).map_or(in_ticks, |_| timed)
+}
+
+/// The states that take as long as one state or zone of the plan.
+pub(super) fn weight(plan: &CheckPlan) -> usize {
+    by_engine(plan, 1, STATES_PER_ZONE)
+}
+
+/// One of the attempts at a cell in the table of a storage.
+pub(crate) fn of_cell(plan: &CheckPlan, attempts: usize) -> StateLimit {
+    StateLimit {
+        states: by_engine(plan, 800_000, 40_000) / attempts,
+        ..StateLimit::default()
+    }
+}
+
+/// The first round of the tried faults.
+pub(crate) fn of_fault(base: &CheckResult) -> usize {
+    let (least, most) = by_engine(&base.plan, (30_000, 1_000_000), (5_000, 50_000));
+    (base.statistics().states.saturating_mul(12)).clamp(least, most)
+}
+
+/// The second round, which the faults with undecided safety share. Each gets a quarter at most.
+pub(crate) fn of_undecided_fault(base: &CheckResult, undecided: usize) -> usize {
+    by_engine(&base.plan, 28_000_000, 200_000) / undecided.max(4)
+}
+
+/// All searches for the fixes of a model's variants. No single configuration gets less.
+pub(crate) const OF_VARIANT_FIXES: StateLimit = StateLimit {
+    states: 100_000,
+    is_total: true,
+    // A search with faster steps follows only one that has finished within the total.
+    after_lockstep: Some(6_000_000),
+    shares: None,
+};
+
+/// All searches for the fix of one configuration.
+pub(crate) fn of_fix(check: &CheckResult) -> StateLimit {
+    let (plan, own) = (&check.plan, check.statistics().states);
+    let (least, most) = (OF_VARIANT_FIXES.states, 1_200_000);
+    // A fence adds tokens to the state, so a fixed model is often several times as large.
+    let grown = own.saturating_mul(by_engine(plan, 10, 5) * weight(plan));
+    let states = if plan.model.storage.is_some() {
+        // Most rules are proved without the lock, and only progress is left.
+        200_000
+    } else if by_engine(plan, false, own > 25_000) {
+        // The maximum would take long, and would rarely be enough for a proof of all properties.
+        least
+    } else if plan.asked_by_name {
+        // Such a check stops at its counterexamples, so its size says little about that of a proof.
+        grown.clamp(by_engine(plan, most, 500_000), most)
+    } else {
+        grown.clamp(least, most)
+    };
+    StateLimit {
+        states,
+        ..OF_VARIANT_FIXES
+    }
+}

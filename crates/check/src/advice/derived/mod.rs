@@ -1,0 +1,163 @@
+//! [`DerivedCheck`]: does a property hold if the model is changed in this way?
+//!
+//! The table of a storage, the search for a fix and the tried faults list what to try, and word the answers.
+//! [`Session::check_derived`] limits the search, counts its work and remembers its result.
+
+pub(crate) mod limits;
+mod side_by_side;
+
+use std::sync::Arc;
+
+use fencepost_document::SpecError;
+use fencepost_loader::{ModelFile, Override, Settings};
+use fencepost_search::Fast;
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::PropertyId;
+
+use crate::advice::results::Assessment;
+use crate::plan::check_plan::{CheckPlan, EarlyEnd};
+use crate::plan::request::Request;
+use crate::run::budget::limited;
+use crate::run::session::{Backend, Session, answer};
+use crate::verdict::result::CheckResult;
+use limits::StateLimit;
+
+pub(crate) use side_by_side::Task;
+
+pub(crate) struct DerivedCheck<'a> {
+    /// The changed model and its properties, with the meter of the check that it serves.
+    pub plan: CheckPlan,
+    /// A violation of one of these ends the check.
+    pub decisive: Vec<PropertyId>,
+    /// The label of the work.
+    pub purpose: Purpose,
+    /// A total is reduced by what the check spends.
+    pub limit: &'a mut StateLimit,
+}
+
+impl CheckPlan {
+    /// This check with further settings, for the configured number of clients.
+    pub(crate) fn with_settings(
+        &self,
+        file: &ModelFile,
+        settings: &[String],
+    ) -> Result<CheckPlan, SpecError> {
+        let mut overrides = match &self.any_clients {
+            Some(family) => family
+                .member(self.model.program.clients.len())
+                .map(|(_, own)| own)?,
+            None => self.overrides.clone(),
+        };
+        for setting in settings {
+            let setting = Override::parse(setting)?;
+            overrides.retain(|own| own.key() != setting.key());
+            overrides.push(setting);
+        }
+        let (variant, named) = (self.variant.as_deref(), self.named_properties());
+        let model = file
+            .model(variant, &overrides)
+            .map_err(fencepost_loader::first)?;
+        if let Some(omission) = model.omissions_beyond(&self.model).next() {
+            return Err(omission.clone());
+        }
+        let variant = variant.and_then(|name| file.variant(name).ok());
+        let plan = Request::new(file, &overrides, named).plan_for(variant, model);
+        Ok(plan.metered(&self.meter, None))
+    }
+}
+
+impl Session {
+    /// The result for the plan's properties, or the reason why there is none.
+    ///
+    /// The limit on states always stops a search at the same point, so a single process gives a model in ticks one thread.
+    pub(crate) fn check_derived(
+        &mut self,
+        derived: DerivedCheck<'_>,
+    ) -> Result<CheckResult, &'static str> {
+        if let Some(known) = self
+            .remembered
+            .iter()
+            .find(|known| derived.is_answered_by(known))
+        {
+            return Ok(known.only(&derived.plan.properties));
+        }
+        let (mut plan, limit) = (derived.plan, derived.limit);
+        // A derived check takes nothing that a later verdict may need.
+        if self.budget.is_reserved() || limit.states == 0 {
+            return Err("no states are left for it");
+        }
+        plan.meter = plan.meter.part(Some(derived.purpose));
+        plan.early_end = Some(EarlyEnd {
+            decisive: derived.decisive,
+            states: 0,
+        });
+        let mut engine = match self.backend {
+            Backend::Fast(engine) => engine,
+            Backend::Interpreted(_) | Backend::Cluster(..) => Fast::default(),
+        };
+        if plan.model.program.timing.is_none() {
+            engine.threads = 1;
+        }
+        let (weight, mut spent) = (limits::weight(&plan), 0);
+        let check = self.budget.run_one(plan, |query, users| {
+            let states = match users.states.zip(limit.shares) {
+                Some((most, shares)) => most.saturating_sub(users.spent.states) / shares,
+                None if limit.is_total => (limit.states / weight).saturating_sub(spent),
+                None => limit.states,
+            };
+            let (mut query, limits) = (query.clone(), limited(users, states));
+            query.hints.demand.limit_after_lockstep =
+                (limit.after_lockstep).and_then(|states| limited(users, states).states);
+            (query.hints.finishes_levels, query.hints.counts_comparisons) = (true, true);
+            let found = match &self.backend {
+                Backend::Cluster(..) => self.backend.answer(&query, &limits, self.show_progress),
+                _ => answer(&engine, &query, &limits, self.show_progress),
+            };
+            if let Ok(Ok(search)) = &found {
+                spent += search.found.statistics.states;
+            }
+            found
+        });
+        let check = check.map_err(|_| "the search had an internal error")?;
+        if limit.is_total {
+            let spent = check.statistics().states.saturating_mul(weight);
+            limit.states = check
+                .cut_off()
+                .map_or(limit.states.saturating_sub(spent), |_| 0);
+        }
+        self.remember(&check);
+        Ok(check)
+    }
+
+    /// Lets derived checks reuse this result.
+    pub(crate) fn remember(&mut self, check: &CheckResult) {
+        self.remembered
+            .push(Arc::new(check.only(&check.plan.properties)));
+    }
+}
+
+impl DerivedCheck<'_> {
+    /// Whether a check of the same model has finished each property, or has violated a decisive one.
+    fn is_answered_by(&self, known: &CheckResult) -> bool {
+        let (plan, other) = (&self.plan, &known.plan);
+        let of = |id| {
+            Some(Assessment::of(
+                known.properties.get(id)?,
+                known.cut_off().is_some(),
+            ))
+        };
+        let is_finished = |id| of(id).is_some_and(|found| found != Assessment::Unfinished);
+        let is_violated = |id| of(id) == Some(Assessment::Violated);
+        // Equal programs are not enough for a variant, which has its own rules for passing, or for any number of clients.
+        let is_same = || {
+            if other.checks_expectations() || other.has_any_clients() {
+                other.settings == plan.settings && plan.settings != Settings::default()
+            } else {
+                other.model.program == plan.model.program
+            }
+        };
+        (&other.origin, other.has_any_clients()) == (&plan.origin, plan.has_any_clients())
+            && (self.decisive.iter().any(is_violated) || plan.properties.iter().all(is_finished))
+            && is_same()
+    }
+}

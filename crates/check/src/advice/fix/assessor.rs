@@ -1,0 +1,48 @@
+//! [`Assessor`]: the verdicts of candidates, within the states that the search for a fix may use.
+
+use fencepost_search::meter::{Meter, Purpose};
+use fencepost_semantics::property::PropertyId;
+
+use super::effect::Assessments;
+use crate::advice::derived::DerivedCheck;
+use crate::advice::derived::limits::StateLimit;
+use crate::plan::check_plan::CheckPlan;
+use crate::run::session::Session;
+
+pub(super) struct Assessor<'a> {
+    session: &'a mut Session,
+    left: StateLimit,
+    /// What the checks with a pause get, until the first of them begins.
+    for_pauses: Option<StateLimit>,
+    /// The meter of the check whose fix is sought.
+    pub(super) meter: Meter,
+}
+
+impl<'a> Assessor<'a> {
+    pub(super) fn new(session: &'a mut Session, limit: StateLimit) -> Self {
+        Assessor {
+            session,
+            left: limit,
+            for_pauses: Some(limit),
+            meter: Meter::default(),
+        }
+    }
+
+    pub(super) fn begin_pauses(&mut self) {
+        self.left = self.for_pauses.take().unwrap_or(self.left);
+    }
+
+    /// The results for the plan's properties. After a violation among `decisive`, the others may be unfinished.
+    pub(super) fn check(&mut self, plan: &CheckPlan, decisive: Vec<PropertyId>) -> Assessments {
+        let check = self.session.check_derived(DerivedCheck {
+            plan: plan.clone().metered(&self.meter, None),
+            decisive,
+            purpose: Purpose::Fix,
+            limit: &mut self.left,
+        });
+        check.map_or_else(
+            |_| Assessments::unfinished(&plan.properties),
+            |check| Assessments::of(&check),
+        )
+    }
+}

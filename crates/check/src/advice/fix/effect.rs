@@ -1,0 +1,241 @@
+//! Compares the verdicts with and without a candidate: whether it is a fix, and what it costs.
+
+use fencepost_document::wording::counted;
+use fencepost_loader::Model;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::{Property, PropertyId};
+use indexmap::{IndexMap, IndexSet};
+
+use super::is_harm;
+use crate::advice::results::{Assessment, Effect};
+use crate::{CheckResult, PropertyResult, Status, WithoutLock, acceptable};
+
+impl Assessment {
+    pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
+        match (&row.verdict, row.info().is_goal()) {
+            (Verdict::Unknown(_), _) if is_cut_off || row.is_skipped() => Assessment::Unfinished,
+            (Verdict::Unknown(_), _) => Assessment::Undecided,
+            (Verdict::Reached(_), true) => Assessment::Holds,
+            (Verdict::Violated(_) | Verdict::Reached(_), _) | (_, true) => Assessment::Violated,
+            _ if row.vacuity().is_some() => Assessment::Vacuous,
+            _ => Assessment::Holds,
+        }
+    }
+
+    fn is_worse_than(self, before: Assessment) -> bool {
+        match self {
+            Assessment::Holds => false,
+            Assessment::Vacuous | Assessment::Inapplicable => before == Assessment::Holds,
+            Assessment::Violated | Assessment::Undecided => self != before,
+            Assessment::Unfinished => true,
+        }
+    }
+}
+
+/// Whether it fails a check of this configuration alone, even if a variant expects it.
+fn would_fail(check: &CheckResult, row: &PropertyResult) -> bool {
+    row.status == Status::Violated || check.plan.checks_expectations() && row.is_defect()
+}
+
+/// The results of one check.
+#[derive(Clone, Debug)]
+pub(super) struct Assessments {
+    /// Empty after a model error.
+    by_property: IndexMap<PropertyId, Assessment>,
+    bounds: Vec<String>,
+    /// The proofs that hold for one number of clients, although any number was asked for.
+    only_for: Vec<(PropertyId, usize)>,
+    /// The note that fails the check because of blind writes.
+    unfenced: Option<PropertyId>,
+    failing: Vec<PropertyId>,
+    pub(super) without_lock: Option<WithoutLock>,
+    pub(super) acceptable: Vec<PropertyId>,
+}
+
+impl Assessments {
+    pub(super) fn of(check: &CheckResult) -> Assessments {
+        let is_cut_off = check.cut_off().is_some();
+        let assessments = check
+            .rows()
+            .map(|it| (it.id, Assessment::of(it, is_cut_off)));
+        let only_for = check
+            .rows()
+            .filter_map(|it| Some((it.id, it.only_proved_for()?)));
+        Assessments {
+            by_property: assessments.collect(),
+            bounds: check.bounds(),
+            without_lock: check.without_lock,
+            acceptable: acceptable(check),
+            failing: check
+                .rows()
+                .filter(|row| would_fail(check, row))
+                .map(|row| row.id)
+                .collect(),
+            only_for: only_for.collect(),
+            unfenced: check.rows().find_map(|row| row.unfenced().map(|_| row.id)),
+        }
+    }
+
+    pub(super) fn unfinished(properties: &[PropertyId]) -> Assessments {
+        let assessments = properties.iter().map(|id| (*id, Assessment::Unfinished));
+        Assessments {
+            by_property: assessments.collect(),
+            bounds: Vec::new(),
+            only_for: Vec::new(),
+            unfenced: None,
+            failing: Vec::new(),
+            without_lock: None,
+            acceptable: Vec::new(),
+        }
+    }
+
+    /// The results for these properties, if there is one for each.
+    pub(super) fn only(&self, properties: &[PropertyId]) -> Option<Assessments> {
+        let mut part = self.clone();
+        part.by_property.retain(|id, _| properties.contains(id));
+        (part.by_property.len() == properties.len()).then_some(part)
+    }
+
+    /// Takes over the results for these properties.
+    pub(super) fn extend(&mut self, other: &Assessments, properties: &[PropertyId]) {
+        for id in properties {
+            let assessment = other.by_property.get(id).unwrap_or(&Assessment::Unfinished);
+            self.by_property.insert(*id, *assessment);
+        }
+    }
+
+    pub(super) fn get(&self, id: PropertyId) -> Assessment {
+        *self
+            .by_property
+            .get(&id)
+            .unwrap_or(&Assessment::Inapplicable)
+    }
+
+    pub(super) fn violated(&self) -> impl Iterator<Item = PropertyId> {
+        let all = self.by_property.keys().copied();
+        all.filter(|id| self.get(*id) == Assessment::Violated)
+    }
+
+    pub(super) fn is_complete(&self) -> bool {
+        !self
+            .by_property
+            .values()
+            .any(|it| *it == Assessment::Unfinished)
+    }
+
+    /// The properties of `model` that may be worse in `after`, and have no result here.
+    pub(super) fn missing(&self, model: &Model, after: &Assessments) -> Vec<PropertyId> {
+        let by_default = PropertyId::predefined().filter(|it| *it != PropertyId::Starvation);
+        let all = IndexSet::<_>::from_iter(by_default.chain(after.by_property.keys().copied()));
+        let is_missing = |id: &PropertyId| {
+            model.why_inapplicable(*id).is_none()
+                && after.get(*id) != Assessment::Holds
+                && matches!(
+                    self.get(*id),
+                    Assessment::Inapplicable | Assessment::Unfinished
+                )
+        };
+        all.into_iter().filter(is_missing).collect()
+    }
+}
+
+/// The violations to fix in a model.
+pub(super) struct Goal<'a> {
+    model: &'a Model,
+    violated: Vec<PropertyId>,
+    has_harm: bool,
+}
+
+impl<'a> Goal<'a> {
+    pub(super) fn new(model: &'a Model, violated: &[PropertyId]) -> Goal<'a> {
+        Goal {
+            model,
+            violated: violated.to_vec(),
+            has_harm: violated.iter().any(|it| is_harm(*it)),
+        }
+    }
+
+    /// What a fix must prove: the harms if there are any, and otherwise the first violation.
+    pub(super) fn needed(&self) -> impl Iterator<Item = PropertyId> {
+        let violated = self.violated.iter().copied();
+        violated.filter(|it| match self.has_harm {
+            true => is_harm(*it),
+            false => *it == self.violated[0],
+        })
+    }
+
+    /// Whether a new violation of the property rules out a fix. A fix may cost progress. It may cost safety only if it
+    /// ends a harm, and never causes one.
+    pub(super) fn forbids(&self, id: PropertyId) -> bool {
+        if self.model.storage.is_some() && self.model.is_note(id) {
+            return false;
+        }
+        let program = &self.model.program;
+        let is_safety = !id.is_liveness(program)
+            && !id.is_goal(program)
+            && !id
+                .built_in()
+                .is_some_and(|it| it.is_note() || it == Property::FalseRejection);
+        is_harm(id) || is_safety && !self.has_harm
+    }
+
+    /// Whether the results so far rule out the candidate.
+    pub(super) fn is_refuted(&self, before: &Assessments, after: &Assessments) -> bool {
+        let may_hold = |id| matches!(after.get(id), Assessment::Holds | Assessment::Unfinished);
+        let is_new = |id| match before.get(id) {
+            Assessment::Violated | Assessment::Unfinished => false,
+            Assessment::Inapplicable => self.model.why_inapplicable(id).is_some(),
+            Assessment::Holds | Assessment::Vacuous | Assessment::Undecided => true,
+        };
+        !self.needed().all(may_hold) || after.violated().any(|id| self.forbids(id) && is_new(id))
+    }
+
+    /// `before` must have no [missing](Assessments::missing) result. `fixed` is the model of `after`.
+    pub(super) fn effect(
+        &self,
+        before: &Assessments,
+        after: &Assessments,
+        fixed: &Model,
+    ) -> Effect {
+        let all = after.by_property.keys().chain(before.by_property.keys());
+        let all = IndexSet::<_>::from_iter(all.copied());
+        let is_meant = |id| self.violated.contains(&id) || self.has_harm && is_harm(id);
+        let proved = all.iter().copied();
+        let proved = proved.filter(|id| is_meant(*id) && after.get(*id) == Assessment::Holds);
+        let proved = Vec::from_iter(proved);
+        let clients = after.only_for.iter().find(|(id, _)| proved.contains(id));
+        let mut bounds = after.bounds.clone();
+        bounds.extend(clients.map(|(_, count)| counted(*count, "client")));
+        let assessments = all.iter().map(|id| (*id, after.get(*id)));
+        let remains = |id: &PropertyId| {
+            before.get(*id) == Assessment::Violated
+                && (!fixed.is_note(*id)
+                    || self.violated.contains(id)
+                    || after.unfenced == Some(*id))
+        };
+        let has_lapsed = |id: &PropertyId| {
+            matches!(
+                after.get(*id),
+                Assessment::Vacuous | Assessment::Inapplicable
+            )
+        };
+        // A property that becomes unknown is part of the price.
+        let is_open = |id: &PropertyId| {
+            after.get(*id) == Assessment::Undecided
+                && before.get(*id) == Assessment::Undecided
+                && fixed.requires(*id)
+        };
+        Effect {
+            open: all.iter().copied().filter(is_open).collect(),
+            failing: after.failing.clone(),
+            without_lock: after.without_lock,
+            lapsed: self.violated.iter().copied().filter(has_lapsed).collect(),
+            bounds,
+            proved,
+            worse: assessments
+                .filter(|(id, it)| it.is_worse_than(before.get(*id)))
+                .collect(),
+            remaining: after.violated().filter(remains).collect(),
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Searches for settings that fix a violation. Variants only supply candidates: each is checked in the user's own
+//! configuration.
+//!
+//! `candidates` and `switches` say what to try, `assessor` checks it,
+//! `effect` compares the verdicts, and `selection` chooses.
+//! The catalogue's pages run no search, and use `expected` alone.
+
+mod assessor;
+mod candidates;
+mod effect;
+mod expected;
+mod pause;
+mod selection;
+mod switches;
+
+use fencepost_loader::{Override, Tunable};
+use fencepost_search::Verdict;
+use fencepost_search::meter::Meter;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::advice::derived::limits;
+use crate::advice::results::Advice;
+use crate::plan::options::WantedFixes;
+use crate::run::session::Session;
+use crate::verdict::result::{CheckResult, PropertyResult, is_harm};
+use crate::verdict::status::{Conclusion, Status};
+use assessor::Assessor;
+use candidates::{Configuration, VariantSettings};
+use selection::Selection;
+
+pub(crate) use candidates::DESCRIPTIONS;
+pub use candidates::promising_variants;
+pub use expected::{Fix, Verdicts};
+
+/// Gives the checks of one model their [`Advice`].
+pub fn advise(
+    checks: &mut [CheckResult],
+    wanted: WantedFixes,
+    is_only_model: bool,
+    session: &mut Session,
+) {
+    let of_variants = match wanted {
+        WantedFixes::None => return,
+        WantedFixes::OfConfiguration => false,
+        WantedFixes::OfOneModel => is_only_model,
+        WantedFixes::All => true,
+    };
+    match checks {
+        [check] if !check.plan.checks_expectations() => {
+            check.advice = of_configuration(check, &[], &check.plan.meter, session);
+        }
+        variants if of_variants && variants.iter().all(is_as_expected) => {
+            variants
+                .iter()
+                .for_each(|variant| session.remember(variant));
+            let (known, mut assessor) = (
+                VariantSettings::new(),
+                Assessor::new(session, limits::OF_VARIANT_FIXES),
+            );
+            for (violated, variant) in expected(variants).into_iter().zip(variants) {
+                assessor.meter = variant.plan.meter.clone();
+                variant.advice = advice(variant, violated, &[], &known, &mut assessor);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// `repair` has the options that mend the lock of a storage, if it is broken without any fault.
+pub(crate) fn of_configuration(
+    check: &CheckResult,
+    repair: &[Override],
+    meter: &Meter,
+    session: &mut Session,
+) -> Advice {
+    let mut assessor = Assessor::new(session, limits::of_fix(check));
+    assessor.meter = meter.clone();
+    advice(
+        check,
+        reported(check),
+        repair,
+        &VariantSettings::new(),
+        &mut assessor,
+    )
+}
+
+fn is_as_expected(check: &CheckResult) -> bool {
+    check.plan.checks_expectations() && check.conclusion() == Conclusion::Holds
+}
+
+fn violations(check: &CheckResult, is_meant: impl Fn(&PropertyResult) -> bool) -> Vec<PropertyId> {
+    let violated = check
+        .rows()
+        .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && is_meant(it));
+    violated.map(|it| it.id).collect()
+}
+
+/// The violations that fail the check, or else those that it tolerates.
+fn reported(check: &CheckResult) -> Vec<PropertyId> {
+    let status = match check.conclusion() {
+        Conclusion::Fails => Status::Violated,
+        _ => Status::Finding,
+    };
+    violations(check, |row| row.status == status)
+}
+
+/// The harms of each variant. If none has any, its other violations, except notes.
+fn expected(variants: &[CheckResult]) -> Vec<Vec<PropertyId>> {
+    let has_harm = |check| !violations(check, |it| is_harm(it.id)).is_empty();
+    let has_harm = variants.iter().any(has_harm);
+    let is_meant = |row: &PropertyResult| match has_harm {
+        true => is_harm(row.id),
+        false => {
+            row.status == Status::Good
+                && !row.plan.model.is_note(row.id)
+                && !row.plan.accepts(row.id)
+        }
+    };
+    variants.iter().map(|it| violations(it, is_meant)).collect()
+}
+
+fn advice(
+    check: &CheckResult,
+    violated: Vec<PropertyId>,
+    repair: &[Override],
+    known: &VariantSettings,
+    assessor: &mut Assessor,
+) -> Advice {
+    let Some(file) = check.plan.file.as_deref().filter(|_| !violated.is_empty()) else {
+        return Advice::default();
+    };
+    let mut selection = Selection::default();
+    for goal in [violated.clone()]
+        .into_iter()
+        .chain(without_stale_writes(&violated))
+    {
+        if selection.is_open()
+            && let Some(own) = Configuration::of(check, file, &goal, known)
+        {
+            selection.search(&own, repair, assessor);
+        }
+    }
+    match selection.best {
+        Some(fix) => Advice {
+            fix: Some(fix),
+            violated,
+            ..Advice::default()
+        },
+        None => Advice {
+            fix: None,
+            unchecked: selection.unchecked,
+            margin_key: margin_key(check, violated[0]),
+            violated,
+        },
+    }
+}
+
+/// The second-best goal. A conditional write cannot keep the holders in order, but it loses no update.
+fn without_stale_writes(violated: &[PropertyId]) -> Option<Vec<PropertyId>> {
+    let [stale, lost] = [Property::StaleOverwrite, Property::LostUpdate].map(PropertyId::from);
+    let rest = violated.iter().copied().filter(|it| *it != stale);
+    (violated.contains(&stale) && violated.contains(&lost)).then(|| rest.collect())
+}
+
+/// The pause if the counterexample has one, or else the system's longest duration.
+fn margin_key(check: &CheckResult, violated: PropertyId) -> Option<String> {
+    let row = &check.properties[&violated];
+    let (plan, file) = (&row.plan, check.plan.file.as_ref()?);
+    if row.status != Status::Violated || plan.model.program.timing.is_none() {
+        return None;
+    }
+    let (variant, overrides) = (plan.variant.as_deref(), &plan.overrides);
+    let valid = |key: &str| {
+        let tunable = Tunable::new(file, variant, overrides, key);
+        tunable.is_ok().then(|| key.to_owned())
+    };
+    let longest = || {
+        let settings = file.settings(variant, overrides).ok()?;
+        let durations = Tunable::durations(file, variant, overrides).ok()?;
+        let of_system = durations
+            .into_iter()
+            .filter(|it| candidates::is_of_system(&it.key, &settings));
+        Some(of_system.max_by_key(|it| it.configured)?.key)
+    };
+    let pause = valid("pause").filter(|_| !plan.model.program.clients.is_empty());
+    match row.trace()?.faults().pauses {
+        0 => longest().or(pause),
+        _ => pause.or_else(longest),
+    }
+}

@@ -1,0 +1,42 @@
+//! Tries a fix with one pause, if the user's configuration has none.
+
+use fencepost_loader::Override;
+use fencepost_semantics::property::Property;
+use fencepost_semantics::property::blind_writes::has_blind_write;
+
+use super::assessor::Assessor;
+use super::is_harm;
+use crate::advice::results::{Assessment, CheckedFix};
+use crate::plan::check_plan::CheckPlan;
+use crate::plan::request::Request;
+
+const ONE_PAUSE: &str = r#"adversary.pauses={count=1,length="any"}"#;
+
+/// `None` if it was not tried. `own` is the check that has failed.
+pub(super) fn assess(
+    fix: &CheckedFix,
+    own: &CheckPlan,
+    assessor: &mut Assessor,
+) -> Option<Assessment> {
+    let (plan, file) = (&fix.candidate.plan, own.file.as_deref()?);
+    let mut harms = Vec::from_iter(fix.effect.proved.iter().copied().filter(|id| is_harm(*id)));
+    if harms.contains(&Property::LostUpdate.into()) && !has_blind_write(&plan.model.program) {
+        harms.retain(|id| *id != Property::StaleOverwrite.into());
+    }
+    if harms.is_empty() || own.checks_expectations() || !plan.lacks_pauses() {
+        return None;
+    }
+    let overrides = [&plan.overrides[..], &[Override::parse(ONE_PAUSE).ok()?]].concat();
+    let variant = plan.variant.as_deref();
+    let mut paused = Request::new(file, &overrides, &harms).plan(variant).ok()?;
+    paused.settings = file.settings(variant, &overrides).ok()?;
+    assessor.begin_pauses();
+    let results = assessor.check(&paused, harms.clone());
+    if results.violated().next().is_some() {
+        return Some(Assessment::Violated);
+    }
+    harms
+        .iter()
+        .all(|id| results.get(*id) == Assessment::Holds)
+        .then_some(Assessment::Holds)
+}

@@ -1,0 +1,136 @@
+//! The results of the searches for a fix, and for what an acceptance hides.
+
+use std::sync::Arc;
+
+use fencepost_document::wording::for_a_shell;
+use fencepost_language::program::DataId;
+use fencepost_loader::{Change, Override};
+use fencepost_semantics::property::PropertyId;
+
+use crate::plan::arguments;
+use crate::{CheckPlan, WithoutLock};
+
+/// What to do about the violations of a check.
+#[derive(Debug, Default)]
+pub struct Advice {
+    /// The violations that it is about.
+    pub violated: Vec<PropertyId>,
+    pub fix: Option<CheckedFix>,
+    /// Without a fix: the best candidate whose check did not finish.
+    pub unchecked: Option<Candidate>,
+    /// Without a fix for a timed failure: a key that `margin` accepts.
+    pub margin_key: Option<String>,
+}
+
+/// Settings with which a search has proved a violated property.
+#[derive(Debug)]
+pub struct CheckedFix {
+    pub candidate: Candidate,
+    pub effect: Effect,
+    /// In a configuration without pauses, whether the harms that it ends stay impossible with one.
+    pub with_pause: Option<Assessment>,
+}
+
+impl CheckedFix {
+    pub(crate) fn is_broken_by_pause(&self) -> bool {
+        self.with_pause == Some(Assessment::Violated)
+    }
+
+    /// The lower, the better.
+    pub(crate) fn rank(&self) -> (bool, bool) {
+        (self.is_broken_by_pause(), !self.effect.failing.is_empty())
+    }
+}
+
+/// The user's configuration with some settings changed.
+#[derive(Debug)]
+pub struct Candidate {
+    /// The check of all its properties.
+    pub plan: Arc<CheckPlan>,
+    /// The options that make the changes. Empty if only the plan's variant can make them, as with a change of code.
+    pub options: Vec<Override>,
+    /// The most promising first.
+    pub changes: Vec<Change>,
+    /// Whether a change comes from hypothetical variants alone.
+    pub is_hypothetical: bool,
+}
+
+impl Candidate {
+    /// What to add to the command line: "--fencing reads".
+    pub fn arguments(&self) -> String {
+        let changes = match (&self.options[..], &self.plan.variant) {
+            ([], Some(variant)) => format!("--variant {}", for_a_shell(variant)),
+            (options, _) => Vec::from_iter(options.iter().map(arguments::option)).join(" "),
+        };
+        let accepted = self.plan.accepted.iter();
+        changes + &String::from_iter(accepted.map(|id| format!(" --accept {id}")))
+    }
+}
+
+/// What a fix changes.
+#[derive(Clone, Debug)]
+pub struct Effect {
+    /// The violated properties that it proves. If one is a harm, also the other harms that are proved.
+    pub proved: Vec<PropertyId>,
+    /// The bounds of the proofs.
+    pub bounds: Vec<String>,
+    /// All that gets worse, with its new assessment.
+    pub worse: Vec<(PropertyId, Assessment)>,
+    /// The violations that remain, except notes.
+    pub remaining: Vec<PropertyId>,
+    /// The required properties that stay unknown, although their search has finished.
+    pub open: Vec<PropertyId>,
+    /// The violated properties that become vacuous or no longer apply.
+    pub lapsed: Vec<PropertyId>,
+    /// The violations that fail the user's command with the fix.
+    pub failing: Vec<PropertyId>,
+    /// Present if it ends the harm whatever the lock does.
+    pub without_lock: Option<WithoutLock>,
+}
+
+impl Effect {
+    pub(crate) fn new_failures(&self) -> Vec<PropertyId> {
+        let violated = self.worse.iter().filter(|it| it.1 == Assessment::Violated);
+        violated
+            .map(|(id, _)| *id)
+            .filter(|id| self.failing.contains(id))
+            .collect()
+    }
+
+    pub(crate) fn flaws(&self) -> usize {
+        self.worse.len() + self.remaining.len()
+    }
+
+    pub(crate) fn is_as_good_as(&self, other: &Effect) -> bool {
+        other.proved.iter().all(|it| self.proved.contains(it))
+            && self.bounds.iter().all(|it| other.bounds.contains(it))
+            && self.worse.iter().all(|it| other.worse.contains(it))
+            && self.remaining.iter().all(|it| other.remaining.contains(it))
+    }
+}
+
+/// What a check says about a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Assessment {
+    /// A proof that is not vacuous, or a goal that is reached.
+    Holds,
+    /// Also a note that is reached, and a goal that is not.
+    Violated,
+    Vacuous,
+    /// Unknown although the search has finished.
+    Undecided,
+    /// Unknown because of a limit.
+    Unfinished,
+    Inapplicable,
+}
+
+/// A field that is written blind, and that an accepted `stale-overwrite` can hit.
+#[derive(Debug)]
+pub struct BlindWrite {
+    /// All values of the field.
+    pub values: Vec<DataId>,
+    /// Whether some call writes it without any condition.
+    pub is_unconditional: bool,
+    /// Whether a search has found the stale write. Otherwise none could rule it out.
+    pub is_certain: bool,
+}

@@ -1,0 +1,89 @@
+//! Finds the user's options that break the lock, so that the fix can take them back.
+
+use fencepost_loader::{Described, Override};
+use fencepost_search::Verdict;
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::answer::{Cell, Restored};
+use super::cells;
+use crate::plan::check_plan::CheckPlan;
+use crate::run::session::Session;
+use crate::verdict::result::CheckResult;
+
+/// A parameter as it would be without the user's option.
+pub(super) struct Original {
+    /// As `--set` takes it.
+    pub setting: String,
+    is_number: bool,
+}
+
+/// Those that the user has changed, and can change back in the real system.
+pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
+    let original = |own: Described| {
+        let (file, variant) = (plan.file.as_deref()?, plan.variant.as_deref());
+        let mut others = plan.overrides.clone();
+        others.retain(|option| option.key() != own.key);
+        (others.len() < plan.overrides.len() && !own.is_rule).then_some(())?;
+        let mut all = file.described(variant, &others).into_iter();
+        let known = all.find(|known| known.key == own.key && known.value != own.value)?;
+        let settings = file.settings(variant, &others).ok()?;
+        (settings.is_configurable(&known.key) || known.instruction().is_some()).then(|| Original {
+            setting: format!("{}={}", known.key, known.value),
+            is_number: known.choices.is_empty(),
+        })
+    };
+    let early = plan.model.work.as_ref().filter(|work| work.unlocks_early);
+    let unlock = early.map(|_| Original {
+        setting: "unlock=after-commit".to_owned(),
+        is_number: false,
+    });
+    let parameters = plan.described().into_iter().filter_map(original);
+    parameters.chain(unlock).collect()
+}
+
+/// The originals that end the check's failure, unless the lock has a `repair` for that. A flag or a choice
+/// also counts if it ends a foreign release, which the report does not show otherwise.
+pub(super) fn restored(
+    check: &CheckResult,
+    repair: &[Override],
+    base: &CheckPlan,
+    session: &mut Session,
+) -> Vec<Restored> {
+    let failures = check
+        .rows()
+        .filter(|row| row.status.is_failure() && matches!(row.verdict, Verdict::Violated(_)));
+    let failures = Vec::from_iter(failures.map(|row| row.id));
+    let release = [PropertyId::from(Property::ForeignRelease)];
+    let has_release = base.model.why_inapplicable(release[0]).is_none();
+    let restore = |original: Original| {
+        let option = Override::parse(&original.setting).ok()?;
+        (repair.iter().all(|known| known.key() != option.key())).then_some(())?;
+        let plan = base
+            .with_settings(base.file.as_deref()?, &[original.setting])
+            .ok()?;
+        let mut cell = |plan: &CheckPlan, properties: &[PropertyId]| {
+            cells::check(
+                session,
+                plan,
+                properties,
+                Purpose::Fault(option.argument()),
+                1,
+            )
+        };
+        let ends = if repair.is_empty() && cell(&plan, &failures) == Cell::Holds {
+            failures.clone()
+        } else {
+            let ends_release = !original.is_number
+                && has_release
+                && matches!(cell(base, &release), Cell::Violates(_))
+                && cell(&plan, &release) == Cell::Holds;
+            ends_release.then(|| release.to_vec())?
+        };
+        Some(Restored { option, ends })
+    };
+    if failures.is_empty() {
+        return Vec::new();
+    }
+    originals(base).into_iter().filter_map(restore).collect()
+}

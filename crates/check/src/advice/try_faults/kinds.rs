@@ -1,0 +1,316 @@
+//! The faults to try: their sizes, their settings, and which properties a design can keep under each.
+
+use fencepost_document::collections::IntoTree;
+use fencepost_document::duration;
+use fencepost_document::wording::counted;
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::properties::PropertyKind;
+use fencepost_language::program::{
+    Instruction, LossKind, Machine, Program, ServiceId, service_codes,
+};
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::run::search::is_progress;
+
+/// A fault to add.
+pub(super) struct Fault {
+    /// With its size.
+    pub name: String,
+    /// As `--set` takes them.
+    pub settings: Vec<String>,
+    pub kind: Kind,
+}
+
+#[derive(Clone)]
+pub(super) enum Kind {
+    Slowness,
+    Pauses,
+    Crash(Vec<Machine>),
+    Restart(Vec<Machine>),
+    Message(ServiceId, LossKind),
+    Delay(ServiceId),
+    Partition,
+    Drift,
+    Offset,
+    Jump,
+}
+
+fn fault(kind: Kind, name: String, settings: impl Into<Vec<String>>) -> Fault {
+    Fault {
+        name,
+        settings: settings.into(),
+        kind,
+    }
+}
+
+/// The faults for a program, in the order of the table.
+pub(super) fn all(program: &Program, is_short_form: bool) -> Vec<Fault> {
+    let mut all = Vec::new();
+    // The short form has these keys for no type, and one rule for pauses.
+    if is_short_form {
+        let pauses = ["adversary.pauses=any", "client.*.pausable=true"].map(String::from);
+        all.push(fault(
+            Kind::Slowness,
+            "any slowness of clients".into(),
+            ["client.*.pace=any".into()],
+        ));
+        all.push(fault(Kind::Pauses, "any pauses of clients".into(), pauses));
+    }
+    // Copies with their own parameters are separate kinds of one name.
+    for name in indexmap::IndexSet::<_>::from_iter(program.kinds.iter().map(|it| &it.name)) {
+        if !is_short_form {
+            all.push(fault(
+                Kind::Slowness,
+                format!("any slowness of {name}"),
+                [format!("client.{name}.pace=any")],
+            ));
+            all.push(fault(
+                Kind::Pauses,
+                format!("any pauses of {name}"),
+                [format!("adversary.{name}.pauses=any")],
+            ));
+        }
+        let clients = program.clients.iter();
+        let copies = clients.filter(|it| program.kinds[usize::from(it.kind)].name == *name);
+        all.extend(crashes(
+            name,
+            copies.map(|it| Machine::Node(it.node)).collect(),
+        ));
+    }
+    for (id, service) in (0..).zip(&program.services) {
+        let servers = (0..service.servers).map(|it| Machine::Server(id, it));
+        all.extend(crashes(&service.name, servers.collect()));
+        if !program.clients.is_empty() {
+            all.extend(messages(program, id, &service.name));
+            all.push(delay(program, id, &service.name));
+        }
+    }
+    if !program.clients.is_empty() || program.services.iter().any(|it| it.servers > 1) {
+        all.push(fault(
+            Kind::Partition,
+            "1 partition of any length".into(),
+            ["network.partition=1".into()],
+        ));
+    }
+    all.extend(clocks(program));
+    all
+}
+
+fn crashes(name: &str, machines: Vec<Machine>) -> [Fault; 2] {
+    [
+        (Kind::Crash(machines.clone()), "crash"),
+        (Kind::Restart(machines), "restart"),
+    ]
+    .map(|(kind, key)| {
+        fault(
+            kind,
+            format!("1 {key} of {name}"),
+            [format!("adversary.{name}.{key}=1")],
+        )
+    })
+}
+
+fn messages(program: &Program, id: ServiceId, name: &str) -> [Fault; 3] {
+    let [request, answer, mut duplicate] = [
+        (LossKind::Request, "lost request to", "loss"),
+        (LossKind::Answer, "lost answer from", "lost-answers"),
+        (LossKind::Nothing, "duplicate to", "duplicates"),
+    ]
+    .map(|(kind, what, key)| {
+        fault(
+            Kind::Message(id, kind),
+            format!("1 {what} {name}"),
+            [format!("network.{name}.{key}=1")],
+        )
+    });
+    if program.network.delay(id).is_none() {
+        let (words, value) = time(program, program.timing.as_ref().map_or(1, |it| it.step));
+        duplicate.name += &format!(", delay {words}");
+        duplicate
+            .settings
+            .push(format!("network.{name}.delay={value}"));
+    }
+    [request, answer, duplicate]
+}
+
+/// Any delay, unless the service sends notices, which need a bound. That then outlasts a lease.
+fn delay(program: &Program, id: ServiceId, name: &str) -> Fault {
+    let service = &program.services[usize::from(id)];
+    let mut lines = service_codes(service).flat_map(|it| &program.codes[usize::from(it)].lines);
+    let (size, value) = if lines.any(|it| matches!(it, Instruction::Notify { .. })) {
+        let (words, most) = time(program, 2 * lease(program));
+        let least = u8::from(program.timing.is_none());
+        (format!("delay up to {words}"), format!("[{least},{most}]"))
+    } else {
+        ("any delay".to_owned(), "any".to_owned())
+    };
+    let in_flight = program
+        .network
+        .delay(id)
+        .and_then(|it| it.under_way)
+        .unwrap_or(2);
+    let settings = [
+        format!("network.{name}.delay={value}"),
+        format!("network.{name}.under-way={in_flight}"),
+    ];
+    fault(
+        Kind::Delay(id),
+        format!("{size} of {name}, {in_flight} in flight"),
+        settings,
+    )
+}
+
+/// No lease survives arbitrary clocks, so these errors are small enough for a safety margin.
+fn clocks(program: &Program) -> [Fault; 3] {
+    let percent = if program.timing.is_some() { 1 } else { 25 };
+    let (words, value) = time(program, (lease(program) / 100).max(1));
+    let jump = format!("clock.jump={{ahead={value},back={value},times=1}}");
+    [
+        fault(
+            Kind::Drift,
+            format!("clock drift of {percent}%"),
+            [format!("clock.drift={percent}%")],
+        ),
+        fault(
+            Kind::Offset,
+            format!("clock offsets of {words}"),
+            [format!("clock.offset={value}")],
+        ),
+        fault(Kind::Jump, format!("1 clock jump of {words}"), [jump]),
+    ]
+}
+
+/// The longest lease in ticks or nanoseconds, or else a time on the model's scale.
+fn lease(program: &Program) -> i64 {
+    let leases = program
+        .locks
+        .iter()
+        .filter_map(|it| it.longest)
+        .filter(|it| *it > 0);
+    let Some(timing) = &program.timing else {
+        return leases.max().map_or(2, i64::from);
+    };
+    let leases = leases.filter_map(|it| timing.durations.get(usize::from(it)).copied());
+    leases
+        .max()
+        .unwrap_or(timing.longest_stated.max(timing.step))
+}
+
+/// Ticks or nanoseconds, in words and in TOML.
+fn time(program: &Program, length: i64) -> (String, String) {
+    match program.timing {
+        Some(_) => (
+            duration::format(length),
+            format!("\"{}\"", duration::literal(length)),
+        ),
+        None => (counted(length, "tick"), length.to_string()),
+    }
+}
+
+impl Kind {
+    /// Whether it gives each of several servers messages or a clock of its own, all the time.
+    /// A few times more states are then rarely enough.
+    pub(super) fn multiplies_servers(&self, program: &Program) -> bool {
+        matches!(
+            self,
+            Kind::Drift | Kind::Delay(_) | Kind::Message(_, LossKind::Nothing)
+        ) && self.servers(program) > 1
+    }
+
+    /// How much of this fault a program allows. A setting that does not raise it adds nothing.
+    pub(super) fn extent(&self, program: &Program) -> i64 {
+        let (adversary, clocks) = (&program.adversary, &program.adversary.clocks.all);
+        let count = match self {
+            Kind::Slowness => {
+                let is_slow = |kind: u8| program.kinds[usize::from(kind)].any_pace;
+                program.clients.iter().filter(|it| is_slow(it.kind)).count()
+            }
+            Kind::Pauses => {
+                let unlimited = adversary
+                    .pauses
+                    .iter()
+                    .filter(|it| it.count.or(it.length).is_none());
+                let targets = unlimited
+                    .flat_map(|it| &it.of)
+                    .filter(|it| program.pause_gap(**it).is_none());
+                targets
+                    .flat_map(|it| program.clients_paused_by(*it))
+                    .into_set()
+                    .len()
+            }
+            Kind::Crash(of) => of.iter().filter(|it| adversary.can_be_down(**it)).count(),
+            Kind::Restart(of) => of.iter().filter(|it| adversary.can_restart(**it)).count(),
+            Kind::Message(service, kind) => {
+                let mut rules = adversary.losses.iter();
+                rules
+                    .any(|it| (it.service, it.what, it.operation) == (*service, *kind, None))
+                    .into()
+            }
+            Kind::Delay(service) => {
+                return match (program.network.delay(*service), &program.timing) {
+                    (None, _) => 0,
+                    (Some(delay), _) if delay.endless => i64::MAX,
+                    (Some(delay), Some(timing)) => timing.duration(delay.most),
+                    (Some(delay), None) => delay.most.into(),
+                };
+            }
+            Kind::Partition => {
+                let unlimited = adversary.partition.iter().filter(|it| it.length.is_none());
+                unlimited.map(|it| it.of.len()).sum()
+            }
+            Kind::Drift => clocks
+                .iter()
+                .filter(|it| it.beats.iter().any(|it| it.rate != Rate::TRUE))
+                .count(),
+            Kind::Offset => clocks.iter().filter(|it| it.ahead != [0]).count(),
+            Kind::Jump => adversary.clocks.jumps.iter().map(|it| it.of.len()).sum(),
+        };
+        i64::try_from(count).unwrap_or(i64::MAX)
+    }
+
+    /// The most servers of one service that it can affect. Each of them adds to the transitions of a state.
+    pub(super) fn servers(&self, program: &Program) -> usize {
+        let is_affected = |id| match self {
+            Kind::Slowness | Kind::Pauses => false,
+            Kind::Crash(of) | Kind::Restart(of) => of.contains(&Machine::Server(id, 0)),
+            Kind::Message(service, _) | Kind::Delay(service) => *service == id,
+            Kind::Partition | Kind::Drift | Kind::Offset | Kind::Jump => true,
+        };
+        let affected = (0..)
+            .zip(&program.services)
+            .filter(|(id, _)| is_affected(*id));
+        affected.map(|(_, it)| it.servers.into()).max().unwrap_or(1)
+    }
+
+    /// Why a program that has the settings can still lack the fault.
+    pub(super) fn why_absent(&self) -> &'static str {
+        match self {
+            Kind::Drift | Kind::Jump => "nothing runs on a clock that could be wrong",
+            Kind::Offset => "no two clocks that could differ are read",
+            _ => "the model excludes it",
+        }
+    }
+
+    /// Whether the fault can violate the property in any design, by stalling something that the property waits for.
+    pub(super) fn excuses(&self, id: PropertyId, program: &Program) -> bool {
+        let is_response = id
+            .declaration(program)
+            .is_some_and(|it| matches!(it.kind, PropertyKind::Response(_)));
+        let needs_all = is_response || is_progress(id) || id.is_leak(program);
+        // The other clients can take over, but those of another type may never write.
+        let has_types = program
+            .kinds
+            .iter()
+            .any(|it| it.name != program.kinds[0].name);
+        let needs_client = is_response || has_types && id == Property::WorkDone.into();
+        match self {
+            Kind::Slowness | Kind::Delay(_) => is_response || id.is_liveness(program),
+            Kind::Partition => needs_all,
+            Kind::Crash(of) if matches!(of[..], [Machine::Server(..), ..]) => {
+                needs_all && of.len() < 3
+            }
+            Kind::Pauses | Kind::Crash(_) => needs_client,
+            Kind::Restart(_) | Kind::Message(..) | Kind::Drift | Kind::Offset | Kind::Jump => false,
+        }
+    }
+}

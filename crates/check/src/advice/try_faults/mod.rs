@@ -1,0 +1,407 @@
+//! `--try-faults`: checks a passing configuration again, with one more kind of fault at a time.
+
+mod kinds;
+pub(crate) mod table;
+
+use std::sync::Arc;
+
+use fencepost_language::program::{ClientKind, Instruction, LossKind, Machine};
+use fencepost_loader::ModelFile;
+use fencepost_search::meter::Purpose;
+use fencepost_search::{Limit, Undecided, Verdict};
+use fencepost_semantics::coverage::UncoveredKind;
+use fencepost_semantics::property::PropertyId;
+
+use crate::advice::derived::limits::{self, StateLimit};
+use crate::advice::derived::{DerivedCheck, Task};
+use crate::advice::results::Assessment;
+use crate::advice::try_faults::table::{FaultOutcome, FaultRow, FaultTable, FaultTrial};
+use crate::plan::check_plan::CheckPlan;
+use crate::run::notice::Notice;
+use crate::run::search::is_progress;
+use crate::run::session::Session;
+use crate::verdict::result::{CheckResult, PropertyResult};
+use kinds::{Fault, Kind};
+
+/// Gives one of a model's checks its table of faults: the first of those that pass with the fewest violations.
+pub fn try_faults(checks: &mut [CheckResult], session: &mut Session) {
+    let has_variants = checks.len() > 1;
+    let rank = |check: &&mut CheckResult| {
+        let violated = check
+            .rows()
+            .filter(|it| matches!(it.verdict, Verdict::Violated(_)));
+        (why_not_passing(check).is_some(), violated.count())
+    };
+    let Some(check) = checks.iter_mut().min_by_key(rank) else {
+        return;
+    };
+    check.fault_table = Some(match why_not_passing(check) {
+        Some(_) if has_variants => Err("no variant proves all its required properties".to_owned()),
+        Some(reason) => Err(reason),
+        None => table(check, session),
+    });
+}
+
+/// Whether [`try_faults`] would try any fault in this check.
+pub fn can_try_faults(check: &CheckResult) -> bool {
+    why_not_passing(check).is_none()
+}
+
+/// An expected violation is no pass here: every fault would seem to cause it.
+fn why_not_passing(check: &CheckResult) -> Option<String> {
+    if check.error.is_some() || check.empty_check().is_some() {
+        return Some("nothing was checked".to_owned());
+    }
+    if !check.plan.model.omissions.is_empty() {
+        return Some("the model has an error".to_owned());
+    }
+    let mut required = check
+        .rows_by_weight()
+        .filter(|row| check.plan.deciding.contains(&row.id) || row.unfenced().is_some());
+    let row = required.find(|row| {
+        matches!(
+            assessment(row),
+            Assessment::Undecided | Assessment::Violated
+        )
+    })?;
+    Some(format!("{} is already {}", row.id, row.word()))
+}
+
+fn assessment(row: &PropertyResult) -> Assessment {
+    Assessment::of(row, false)
+}
+
+fn table(base: &CheckResult, session: &mut Session) -> FaultTable {
+    let file = base.plan.file.as_ref().ok_or("the model has no file")?;
+    let (program, states) = (&base.plan.model.program, limits::of_fault(base));
+    let faults = kinds::all(program, file.is_short());
+    let mut round = Round { base, file, states };
+    let mut rows = round.run(&Vec::from_iter(&faults), session);
+    let (open, faults): (Vec<_>, Vec<_>) = rows
+        .iter_mut()
+        .zip(&faults)
+        .filter(|(row, fault)| row.needs_more_states && !fault.kind.multiplies_servers(program))
+        .unzip();
+    round.states = limits::of_undecided_fault(base, faults.len());
+    if states < round.states && !session.budget.limits_states() {
+        for (row, again) in open.into_iter().zip(round.run(&faults, session)) {
+            *row = again;
+        }
+    }
+    Ok(rows.into_iter().map(|tried| tried.row).collect())
+}
+
+struct Round<'a> {
+    base: &'a CheckResult,
+    file: &'a ModelFile,
+    /// The limit of each search for safety.
+    states: usize,
+}
+
+struct Tried {
+    row: FaultRow,
+    /// Whether the limit on states has left its safety undecided.
+    needs_more_states: bool,
+}
+
+impl Round<'_> {
+    fn run(&self, faults: &[&Fault], session: &mut Session) -> Vec<Tried> {
+        let count = faults.len();
+        let tasks = (1..).zip(faults).map(|(number, fault)| -> Task<'_, Tried> {
+            Box::new(move |session, plan| {
+                if let Some(notify) = session.notify {
+                    let name = &fault.name;
+                    notify(Notice::Fault {
+                        name,
+                        number,
+                        count,
+                    });
+                }
+                let tried = self.try_fault(fault, count + 1 - number, plan, session);
+                tried.unwrap_or_else(|(outcome, reason)| Tried {
+                    row: FaultRow {
+                        fault: fault.name.clone(),
+                        outcome,
+                        notes: vec![reason],
+                        trial: None,
+                    },
+                    needs_more_states: false,
+                })
+            })
+        });
+        session.side_by_side(&self.base.plan, tasks.collect())
+    }
+
+    /// Checks safety, and then progress.
+    fn try_fault(
+        &self,
+        fault: &Fault,
+        faults_left: usize,
+        own: &CheckPlan,
+        session: &mut Session,
+    ) -> Result<Tried, Untried> {
+        let (plan, excused) = with_fault(self.base, own, self.file, fault)?;
+        let (program, plan) = (Arc::clone(&plan.model.program), Arc::new(plan));
+        let properties = plan.properties.iter();
+        let (progress, safety): (Vec<_>, Vec<_>) =
+            properties.partition(|id| id.is_liveness(&program));
+        let mut check = CheckResult::new(&plan, Vec::new());
+        let (servers, first_round) = (fault.kind.servers(&program), limits::of_fault(self.base));
+        let weight = if self.states > first_round {
+            1
+        } else {
+            servers
+        };
+        // Progress has no second round, and faster steps multiply its states.
+        let for_progress = first_round / servers;
+        for (properties, states, after_lockstep) in [
+            (safety, self.states / weight, None),
+            (progress, for_progress, Some(3 * for_progress)),
+        ] {
+            if properties.is_empty() || check.error.is_some() {
+                continue;
+            }
+            let part = session.check_derived(DerivedCheck {
+                plan: CheckPlan {
+                    properties,
+                    ..CheckPlan::clone(&plan)
+                },
+                decisive: Vec::new(),
+                purpose: Purpose::Fault(fault.name.clone()),
+                limit: &mut StateLimit {
+                    states,
+                    is_total: false,
+                    after_lockstep,
+                    shares: Some(faults_left),
+                },
+            });
+            match part.map_err(undecided)? {
+                part if part.error.is_some() => check = part,
+                part => check.extend(part),
+            }
+        }
+
+        let row = judge(self.base, fault, &check, &excused);
+        let is_cut_off = |row: &PropertyResult| {
+            let is_limit = matches!(
+                row.verdict,
+                Verdict::Unknown(Undecided::Limit(Limit::States(_)))
+            );
+            is_limit && !row.check().is_liveness()
+        };
+        Ok(Tried {
+            needs_more_states: row.outcome == FaultOutcome::Undecided
+                && check.rows().any(is_cut_off),
+            row,
+        })
+    }
+}
+
+/// An outcome without a search, and its reason.
+type Untried = (FaultOutcome, String);
+
+fn undecided(reason: &str) -> Untried {
+    (FaultOutcome::Undecided, reason.to_owned())
+}
+
+/// The check with the fault, and the required properties that it leaves out because the fault excuses them.
+fn with_fault(
+    base: &CheckResult,
+    own: &CheckPlan,
+    file: &ModelFile,
+    fault: &Fault,
+) -> Result<(CheckPlan, Vec<PropertyId>), Untried> {
+    let not_applicable = |reason: &str| Err((FaultOutcome::NotApplicable, reason.to_owned()));
+    if !has_messages(base, &fault.kind) {
+        return not_applicable("no such message is sent");
+    }
+    let plan = own.with_settings(file, &fault.settings);
+    let mut plan = plan.map_err(|error| undecided(error.title()))?;
+    let program = &plan.model.program;
+    match fault.kind.extent(program) {
+        0 => return not_applicable(fault.kind.why_absent()),
+        extent if extent <= fault.kind.extent(&base.plan.model.program) => {
+            return Err((FaultOutcome::Enabled, "not searched again".to_owned()));
+        }
+        _ => {}
+    }
+    plan.accept(&base.plan.accepted);
+    let deciding = plan.deciding_properties();
+    let is_proved = |id| {
+        base.properties
+            .get(&id)
+            .is_none_or(|row| row.verdict.is_proof())
+    };
+    // Coverage can show that two holders would share no data, which the plan does not know.
+    let lacks_excuse = |id| {
+        let row = base.properties.get(&id);
+        plan.excuses_by_data(id)
+            && row.is_some_and(|row| row.search.executed_model().lacks_shared_data())
+    };
+    let required = plan.properties.iter().copied().filter(|id| {
+        deciding.contains(id) || (plan.can_fail_on(*id) || lacks_excuse(*id)) && is_proved(*id)
+    });
+    let (excused, properties): (_, Vec<_>) =
+        required.partition(|it| fault.kind.excuses(*it, &plan.model.program));
+    if properties.is_empty() {
+        return not_applicable("no design could keep a required property under it");
+    }
+    Ok((CheckPlan { properties, ..plan }, excused))
+}
+
+/// Whether the check has sent a message that the fault can affect, if it is a fault of messages.
+fn has_messages(base: &CheckResult, kind: &Kind) -> bool {
+    let (service, needs_answer) = match *kind {
+        Kind::Message(service, kind) => (service, kind == LossKind::Answer),
+        Kind::Delay(service) => (service, false),
+        _ => return true,
+    };
+    let program = &base.plan.model.program;
+    let coverage = base
+        .searches
+        .iter()
+        .find_map(|it| it.found.coverage.as_ref());
+    let runs = |code| {
+        let mut never = coverage.iter().flat_map(|it| &it.never);
+        !never.any(|it| it.code == code && it.what == UncoveredKind::Code)
+    };
+    let mut senders = program.reachable_codes();
+    // An instant message between servers is never lost.
+    if matches!(kind, Kind::Message(_, LossKind::Request))
+        && program.network.delay(service).is_none()
+    {
+        senders = program.threads.iter().map(|it| it.code).collect();
+        senders.extend(program.kinds.iter().flat_map(ClientKind::other_codes));
+    }
+    let mut lines = senders
+        .iter()
+        .flat_map(|it| &program.codes[usize::from(*it)].lines);
+    lines.any(|line| match line {
+        Instruction::Send(_) if needs_answer => false,
+        Instruction::Call(call) | Instruction::Send(call) => {
+            call.service == service && runs(program.callee(call).code)
+        }
+        _ => false,
+    })
+}
+
+fn judge(
+    base: &CheckResult,
+    fault: &Fault,
+    check: &CheckResult,
+    excused: &[PropertyId],
+) -> FaultRow {
+    let (mut broken, mut open, mut proved, mut doubt) = (Vec::new(), Vec::new(), Vec::new(), None);
+    let counts = |row: &&PropertyResult| check.plan.requires(row.id) || row.unfenced().is_some();
+    for row in check.rows_by_weight().filter(counts) {
+        let was_proved = base.properties.get(&row.id).map(assessment) == Some(Assessment::Holds);
+        let reason = match (assessment(row), &row.verdict) {
+            (_, Verdict::Unknown(why)) if why.is_limit() => Some(stopped(check, &fault.kind)),
+            (_, Verdict::Unknown(why)) => Some(format!("{}: {why}", row.id)),
+            (Assessment::Vacuous, _) if was_proved => row.vacuity(),
+            (Assessment::Violated, _) if lacks_duplicate(&fault.kind, row) => {
+                Some(format!("the delay alone breaks {}", row.id))
+            }
+            _ => None,
+        };
+        match assessment(row) {
+            _ if reason.is_some() => open.push(row.id),
+            Assessment::Violated => broken.push(row.id),
+            Assessment::Holds => proved.push(row.id),
+            _ => {}
+        }
+        doubt = doubt.or(reason);
+    }
+
+    let (outcome, properties, notes) = if !broken.is_empty() {
+        let note = doubt.map(|_| "others undecided".to_owned());
+        (FaultOutcome::Breaks, broken, Vec::from_iter(note))
+    } else if let Some(reason) = doubt {
+        let is_liveness = |id: &PropertyId| check.properties[id].check().is_liveness();
+        let note = if open.iter().all(is_liveness) && !proved.iter().all(is_liveness) {
+            format!("safety is proved, but not progress: {reason}")
+        } else {
+            reason
+        };
+        (FaultOutcome::Undecided, open, vec![note])
+    } else if proved.is_empty() {
+        let error = check
+            .error
+            .as_ref()
+            .map(|it| format!("model error: {}", it.error.title()));
+        let reason = error.unwrap_or("every proof is vacuous".to_owned());
+        (
+            FaultOutcome::Undecided,
+            check.plan.properties.clone(),
+            vec![reason],
+        )
+    } else {
+        (
+            FaultOutcome::Survives,
+            proved,
+            caveats(base, &fault.kind, check, excused),
+        )
+    };
+    let trial = FaultTrial {
+        plan: Arc::clone(&check.plan),
+        properties,
+
+        states: check.statistics().states,
+    };
+    FaultRow {
+        fault: fault.name.clone(),
+        outcome,
+        notes,
+        trial: Some(trial),
+    }
+}
+
+/// The number in a limit on states includes those of earlier searches.
+fn stopped(check: &CheckResult, kind: &Kind) -> String {
+    match check.cut_off() {
+        Some(Limit::States(_)) | None => match kind.servers(&check.plan.model.program) {
+            1 => "too many states".to_owned(),
+            servers => format!("too many states with {servers} servers"),
+        },
+        Some(limit) => format!("cut off by {limit}"),
+    }
+}
+
+/// A duplicate needs a delay, which can be the real cause.
+fn lacks_duplicate(kind: &Kind, row: &PropertyResult) -> bool {
+    matches!(kind, Kind::Message(_, LossKind::Nothing))
+        && row
+            .trace()
+            .is_none_or(|it| it.faults().doubled_requests == 0)
+}
+
+/// What surviving leaves out or rests on, beyond the size of the fault and the bounds of the check itself.
+fn caveats(
+    base: &CheckResult,
+    kind: &Kind,
+    check: &CheckResult,
+    excused: &[PropertyId],
+) -> Vec<String> {
+    let model = &check.plan.model;
+    let mut notes = match excused {
+        [] => Vec::new(),
+        _ if check.rows().all(|it| !it.id.is_liveness(&model.program)) => {
+            vec!["safety only".to_owned()]
+        }
+        _ if check.rows().all(|it| !is_progress(it.id)) => {
+            vec!["progress not judged".to_owned()]
+        }
+        _ => Vec::from_iter(excused.iter().map(|it| format!("{it} not judged"))),
+    };
+    if let Kind::Crash(of) | Kind::Restart(of) = kind
+        && let [Machine::Server(service, _), ..] = of[..]
+        && let service = &model.program.services[usize::from(service)]
+        && service.on_restart.is_none()
+        && service.state.iter().all(|it| it.survives)
+    {
+        notes.push("all its state is durable".to_owned());
+    }
+    let known = [base.bounds(), model.bounds()].concat();
+    notes.extend(check.bounds().into_iter().filter(|it| !known.contains(it)));
+    notes
+}

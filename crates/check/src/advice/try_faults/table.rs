@@ -1,0 +1,39 @@
+//! [`FaultTable`]: what one more fault does to a passing configuration.
+
+use std::sync::Arc;
+
+use fencepost_semantics::property::PropertyId;
+
+use crate::plan::check_plan::CheckPlan;
+
+/// The rows, or why no fault was tried.
+pub type FaultTable = Result<Vec<FaultRow>, String>;
+
+#[derive(Debug)]
+pub struct FaultRow {
+    /// With its size, such as "1 crash of lock".
+    pub fault: String,
+    pub outcome: FaultOutcome,
+    /// The reason for the outcome, or what qualifies it.
+    pub notes: Vec<String>,
+    pub trial: Option<FaultTrial>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultOutcome {
+    Survives,
+    Breaks,
+    Undecided,
+    /// The configuration has the fault already.
+    Enabled,
+    NotApplicable,
+}
+
+/// The check with the fault.
+#[derive(Debug)]
+pub struct FaultTrial {
+    pub plan: Arc<CheckPlan>,
+    /// Those that survive, break or are undecided, as the outcome says.
+    pub properties: Vec<PropertyId>,
+    pub states: usize,
+}

@@ -1,0 +1,125 @@
+//! [`ClientFamily`]: one configuration with each number of clients, and the numbers that a verdict is about.
+
+use std::sync::Arc;
+
+use fencepost_document::SpecError;
+use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override};
+use fencepost_search::meter::Meter;
+use fencepost_search::views::{self, ViewFindings};
+use fencepost_search::{Failure, Limit, Limits, Steps};
+use fencepost_semantics::property::CheckSet;
+
+/// The configurations that differ only in their number of clients.
+#[derive(Clone, Debug)]
+pub(crate) struct ClientFamily {
+    file: ModelFile,
+    variant: Option<String>,
+    /// Without those that set a number of clients.
+    overrides: Vec<Override>,
+    /// A parameter behind `copies` that changes with the number.
+    parameter: Option<String>,
+}
+
+/// The numbers of clients that a verdict is about, in a check that asks for any number.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ClientScope {
+    /// It is proved for all of them.
+    Any,
+    /// The verdict is for this number alone.
+    Exactly(usize),
+    /// It is neither proved for all of them nor violated.
+    Undecided {
+        /// The numbers for which it is proved, in order.
+        proved: Vec<usize>,
+        abstraction: AbstractionFailure,
+        /// A number whose search gave no verdict, and the reason.
+        stopped: Option<(usize, String)>,
+    },
+}
+
+/// Why the view abstraction gave no proof.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AbstractionFailure {
+    /// It does not cover a construct: a noun phrase, and its place as "file:line".
+    Unsupported(String, Option<String>),
+    /// It contains a violation or a cutoff, which may be spurious.
+    Imprecise,
+    Limit(Limit),
+    /// It gave a proof, but not for the smallest numbers of clients.
+    Partial(usize),
+}
+
+impl ClientFamily {
+    /// `None` unless the configuration asks for any number of clients.
+    pub(crate) fn of(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Option<Arc<ClientFamily>> {
+        let others = overrides.iter().filter(|it| !file.counts_clients(it));
+        file.asks_for_any_clients(variant, overrides).then(|| {
+            Arc::new(ClientFamily {
+                file: file.clone(),
+                variant: variant.map(String::from),
+                overrides: others.cloned().collect(),
+                parameter: None,
+            })
+        })
+    }
+
+    /// If the parameter behind `copies` has another use: the family in which it follows the number of clients, and why
+    /// the abstraction does not cover that.
+    pub(crate) fn with_reused_count(
+        &self,
+        model: &Model,
+    ) -> Option<(ClientFamily, AbstractionFailure)> {
+        let (name, place) =
+            self.file
+                .reused_count(self.variant.as_deref(), &self.overrides, model)?;
+        let construct = format!("another use of `{name}`, the parameter behind `copies`");
+        let mut family = self.clone();
+        family
+            .overrides
+            .retain(|it| it.key().trim_start_matches("parameter.") != name);
+        family.parameter = Some(name);
+        Some((
+            family,
+            AbstractionFailure::Unsupported(construct, Some(place)),
+        ))
+    }
+
+    /// The model with this many clients, and its overrides. The count comes last, as `--clients` does.
+    pub(crate) fn member(&self, count: usize) -> Result<(Model, Vec<Override>), SpecError> {
+        let set = |key: &str, value: usize| [Override::new(key, &value.to_string())];
+        let build = |key: &str, value: usize| {
+            let overrides = [&self.overrides[..], &set(key, value)].concat();
+            let model = self.file.model(self.variant.as_deref(), &overrides);
+            Ok((model.map_err(fencepost_loader::first)?, overrides))
+        };
+        let Some(name) = &self.parameter else {
+            return build(CLIENT_COUNT, count);
+        };
+        // The two can differ, as in `copies = "standbys + 1"`.
+        let (model, mut overrides) = (0..=2 * count)
+            .flat_map(|it| build(name, it))
+            .find(|(model, _)| model.program.clients.len() == count)
+            .ok_or_else(|| SpecError::new("no value of the parameter was found for this number"))?;
+        overrides.extend(set(CLIENT_COUNT, count));
+        Ok((model, overrides))
+    }
+
+    pub(crate) fn prove(
+        &self,
+        asked: CheckSet,
+        steps: Steps,
+        limits: &Limits,
+        meter: &Meter,
+    ) -> Result<ViewFindings, Failure> {
+        let program = |count| {
+            self.member(count)
+                .ok()
+                .map(|(model, _)| steps.of(&model.program))
+        };
+        views::prove(&program, asked, limits, meter)
+    }
+}

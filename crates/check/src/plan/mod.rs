@@ -1,0 +1,10 @@
+//! Step 1: expands model files and options into one [`CheckPlan`](crate::CheckPlan) for each configuration.
+
+pub mod arguments;
+pub(crate) mod check_plan;
+pub(crate) mod clients;
+pub(crate) mod error;
+pub mod faults;
+pub(crate) mod named_properties;
+pub(crate) mod options;
+pub(crate) mod request;

@@ -1,0 +1,173 @@
+//! [`Options`]: what a caller asks of its models, and the plans that follow from it.
+
+use std::sync::Arc;
+
+use fencepost_document::SpecError;
+use fencepost_loader::{IgnoredOption, ModelFile, Override};
+use fencepost_semantics::property::PropertyId;
+use serde::{Deserialize, Serialize};
+
+use crate::plan::check_plan::CheckPlan;
+use crate::plan::error::RequestError;
+use crate::plan::named_properties;
+use crate::plan::request::Request;
+
+/// The options of `fencepost check` that say what to check.
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    pub mode: Mode,
+    pub variant: Option<String>,
+    pub set: Vec<Override>,
+    pub property: Vec<PropertyId>,
+    pub accept: Vec<PropertyId>,
+    pub compare: Option<String>,
+    pub deny_warnings: bool,
+    pub try_faults: bool,
+    pub fixes: WantedFixes,
+    /// Whether a check that has failed may leave its expensive properties unknown.
+    pub ends_after_failure: bool,
+}
+
+/// Which configurations of a model are checked.
+#[derive(Clone, Copy, Debug, Default)]
+pub enum Mode {
+    /// One if there is a variant or an override, and otherwise every variant against its expectations.
+    #[default]
+    Automatic,
+    /// Likewise, but a named variant is checked against its expectations too.
+    Expectations,
+    /// Always one.
+    Configuration,
+    /// Always one, with the configured number of clients even if its variant asks for any number.
+    FixedClients,
+}
+
+/// The fixes that the reports will print.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WantedFixes {
+    /// No report has a fix.
+    None,
+    /// Only in a check of one configuration.
+    #[default]
+    OfConfiguration,
+    /// Also for variants that are all as expected, unless several models are checked.
+    OfOneModel,
+    /// Likewise, for any number of models.
+    All,
+}
+
+/// The result of [`Options::plan`].
+pub struct Plans {
+    /// One for each configuration, model by model.
+    pub all: Vec<Arc<CheckPlan>>,
+    /// The variant of `--compare`.
+    pub compared: Option<CheckPlan>,
+    /// The named properties that some model skips.
+    pub notes: Vec<String>,
+}
+
+impl Options {
+    /// Needs at least one file. An error comes with the origin of the model that the options do not fit.
+    pub fn plan(&self, files: &[&ModelFile]) -> Result<Plans, (String, RequestError)> {
+        assert!(!files.is_empty(), "a check needs a model");
+        let in_file = |file: &ModelFile, error| (file.origin.clone(), error);
+        let (mut all, mut notes) = (Vec::new(), Vec::new());
+        let mut named = vec![self.property.clone(); files.len()];
+        if files.len() > 1 && !self.property.is_empty() {
+            let plans = |file: &&ModelFile| self.plans(file, &[]).map_err(|it| in_file(file, it));
+            let models: Vec<_> = files.iter().map(plans).collect::<Result<_, _>>()?;
+            named = named_properties::by_model(&models, &self.property, &mut notes)
+                .map_err(|it| in_file(files[0], it.into()))?;
+        }
+        for (file, named) in files.iter().zip(named) {
+            if !named.is_empty() || self.property.is_empty() {
+                let plans = self.plans(file, &named).map_err(|it| in_file(file, it))?;
+                all.extend(plans.into_iter().map(Arc::new));
+            }
+        }
+        let compared = self
+            .compare
+            .as_ref()
+            .map(|variant| match (files, &all[..]) {
+                ([file], [plan, ..]) => plan.compared(file, variant),
+                _ => Err(RequestError::from(SpecError::new(format!(
+                    "--compare takes one model at a time, and there are {}; name one file",
+                    files.len()
+                )))),
+            });
+        let compared = compared.transpose().map_err(|it| in_file(files[0], it))?;
+        self.warn_of_ignored(&mut all, compared.as_ref().map(|plan| (files[0], plan)));
+        Ok(Plans {
+            all,
+            compared,
+            notes,
+        })
+    }
+
+    /// Warns of each option that affects no configuration.
+    fn warn_of_ignored(
+        &self,
+        plans: &mut [Arc<CheckPlan>],
+        compared: Option<(&ModelFile, &CheckPlan)>,
+    ) {
+        let own = plans
+            .iter()
+            .filter_map(|plan| Some((plan.file.as_deref()?, &**plan)));
+        let ignored = |(file, plan): (_, &CheckPlan)| {
+            IgnoredOption::all(file, plan.variant.as_deref(), &self.set)
+        };
+        let each = Vec::from_iter(own.chain(compared).map(ignored));
+        for (plan, options) in plans.iter_mut().zip(&each) {
+            for option in options {
+                if each
+                    .iter()
+                    .all(|others| others.iter().any(|other| other.key == option.key))
+                {
+                    let plan = Arc::make_mut(plan);
+                    option.warn(&plan.origin, &mut plan.model);
+                    plan.ignored_options.push(option.clone());
+                }
+            }
+        }
+    }
+
+    fn plans(
+        &self,
+        file: &ModelFile,
+        named: &[PropertyId],
+    ) -> Result<Vec<CheckPlan>, RequestError> {
+        let request = Request::new(file, &self.set, named);
+        let mut plans = match (self.mode, self.variant.as_deref()) {
+            (Mode::Expectations, Some(variant)) => request.expectations_of(variant)?,
+            (Mode::Automatic | Mode::Expectations, variant) => request.plans(variant)?,
+            (Mode::Configuration, variant) => {
+                vec![request.with_any_clients(request.plan(variant)?)]
+            }
+            (Mode::FixedClients, variant) => vec![request.plan(variant)?],
+        };
+        let file = Arc::new(file.clone());
+        for plan in &mut plans {
+            plan.file = Some(Arc::clone(&file));
+            plan.denies_warnings = self.deny_warnings;
+            plan.compare.clone_from(&self.compare);
+            self.check_accepted(plan)?;
+            plan.accept(&self.accept);
+            if self.ends_after_failure {
+                plan.end_after_failure();
+            }
+        }
+        Ok(plans)
+    }
+
+    fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {
+        let error = |title: String| SpecError::new(title).in_file(&plan.origin);
+        for id in &self.accept {
+            if plan.checks_expectations() {
+                let error = error("--accept does not apply to a check of all variants".to_owned());
+                return Err(error.help(["choose one with --variant, or change its `expect`"]));
+            }
+            plan.model.check_name(*id, error)?;
+        }
+        Ok(())
+    }
+}

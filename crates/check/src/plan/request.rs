@@ -1,0 +1,214 @@
+//! Expands a model file and command-line options into one [`CheckPlan`] per configuration.
+
+use std::collections::BTreeSet;
+
+use fencepost_document::SpecError;
+use fencepost_document::collections::IntoTree;
+use fencepost_language::settings::Override;
+use fencepost_loader::{Expectation, ExpectedVerdict, Model, ModelFile, Settings, Variant};
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::plan::check_plan::CheckPlan;
+use crate::plan::clients::ClientFamily;
+use crate::plan::error::RequestError;
+use crate::run::search::Method;
+
+/// What to check in one model file.
+#[derive(Debug)]
+pub struct Request<'a> {
+    file: &'a ModelFile,
+    overrides: &'a [Override],
+    by_name: &'a [PropertyId],
+}
+
+impl<'a> Request<'a> {
+    /// Without `by_name`, every applicable property is checked, but `starvation` only where it is expected or required.
+    #[must_use]
+    pub fn new(
+        file: &'a ModelFile,
+        overrides: &'a [Override],
+        by_name: &'a [PropertyId],
+    ) -> Request<'a> {
+        Request {
+            file,
+            overrides,
+            by_name,
+        }
+    }
+
+    /// Plans the check of every variant against its expectations, skipping those to which no named property
+    /// applies. With a variant or overrides, or if the file has no variants, plans one
+    /// [configuration](Request::plan).
+    ///
+    /// # Errors
+    /// If an override is invalid, the variant does not exist, or a named property is unknown or applies nowhere.
+    pub fn plans(&self, variant: Option<&str>) -> Result<Vec<CheckPlan>, RequestError> {
+        if variant.is_some() || !self.overrides.is_empty() || self.file.variants.is_empty() {
+            return Ok(vec![self.with_any_clients(self.plan(variant)?)]);
+        }
+        let variants = self.file.variants.iter();
+        let models: Vec<_> = variants
+            .clone()
+            .map(|it| self.file.model(Some(&it.name), &[]))
+            .collect::<Result<_, _>>()?;
+        for id in self.by_name {
+            if models
+                .iter()
+                .all(|model| id.declaration(&model.program).is_none())
+            {
+                self.check_name(&models[0], *id)?;
+            }
+        }
+        let mut plans = Vec::new();
+        for (variant, model) in variants.zip(&models) {
+            let expectations = variant.expectations.iter();
+            let expectations = expectations.map(|(id, expectation)| (*id, expectation.expected));
+            plans.push(self.with_any_clients(CheckPlan {
+                settings: self.file.settings(Some(&variant.name), &[])?,
+                expectations: Some(expectations.collect()),
+                ..self.plan_for(Some(variant), model.clone())
+            }));
+        }
+        plans.retain(|it| !(it.asked_by_name && it.properties.is_empty()));
+        if plans.is_empty() {
+            models
+                .iter()
+                .rev()
+                .try_for_each(|model| self.check_applicable(model))?;
+        }
+        Ok(plans)
+    }
+
+    /// Plans the check of one variant against its expectations.
+    pub(crate) fn expectations_of(&self, variant: &str) -> Result<Vec<CheckPlan>, RequestError> {
+        self.check_applicable(&self.file.model(Some(variant), &[])?)?;
+        let mut plans = self.plans(None)?;
+        plans.retain(|it| it.variant.as_deref() == Some(variant));
+        Ok(plans)
+    }
+
+    /// Plans a single configuration, which passes if no required property is violated. It has the configured number of
+    /// clients, also if its variant asks for any number.
+    ///
+    /// # Errors
+    /// As [`Request::plans`]. Every named property must apply.
+    pub fn plan(&self, variant: Option<&str>) -> Result<CheckPlan, RequestError> {
+        let model = self.file.model(variant, self.overrides)?;
+        self.check_applicable(&model)?;
+        let variant = variant.map(|name| self.file.variant(name)).transpose()?;
+        Ok(self.plan_for(variant, model))
+    }
+
+    /// Extends the plan to any number of clients, if its variant or overrides ask for that.
+    pub(crate) fn with_any_clients(&self, plan: CheckPlan) -> CheckPlan {
+        CheckPlan {
+            any_clients: ClientFamily::of(self.file, plan.variant.as_deref(), &plan.overrides),
+            ..plan
+        }
+    }
+
+    fn check_name(&self, model: &Model, id: PropertyId) -> Result<(), SpecError> {
+        model.check_name(id, |title| SpecError::new(title).in_file(&self.file.origin))
+    }
+
+    fn check_applicable(&self, model: &Model) -> Result<(), RequestError> {
+        for id in self.by_name {
+            self.check_name(model, *id)?;
+            if let Some(reason) = model.why_inapplicable(*id) {
+                return Err(RequestError::NotApplicable(
+                    self.file.name.clone(),
+                    *id,
+                    reason,
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The built-in properties first, then the others.
+    fn properties(&self, variant: Option<&Variant>, model: &Model) -> Vec<PropertyId> {
+        let is_expected =
+            |id: &PropertyId| variant.is_some_and(|it| it.expectations.contains_key(id));
+        let is_wanted = |id: &PropertyId| match self.by_name {
+            [] => {
+                *id != PropertyId::Starvation
+                    || is_expected(id)
+                    || model.listed_requirements().contains(id)
+            }
+            named => named.contains(id),
+        };
+        let mut all: Vec<_> = match self.by_name {
+            [] => Property::ALL.map(PropertyId::from).into(),
+            named => named
+                .iter()
+                .copied()
+                .filter(|it| it.built_in().is_some())
+                .collect(),
+        };
+        all.extend(Some(PropertyId::LEAKED_LOCK).filter(|it| it.is_leak(&model.program)));
+        all.push(PropertyId::Starvation);
+        all.extend(PropertyId::stated_in(&model.program));
+        let checked = all
+            .iter()
+            .filter(|id| is_wanted(id) && model.why_inapplicable(**id).is_none());
+        checked.copied().collect()
+    }
+
+    /// The text of a top-level key after the overrides.
+    fn text(&self, key: &str, in_file: &str) -> String {
+        let entries = self.overrides.iter().map(Override::entry);
+        let last = entries.rev().find(|it| it.key == key);
+        last.and_then(|it| it.node.text())
+            .unwrap_or(in_file)
+            .to_string()
+    }
+
+    pub(crate) fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
+        let (properties, asked_by_name) =
+            (self.properties(variant, &model), !self.by_name.is_empty());
+        let decides = |id: &PropertyId| match asked_by_name {
+            true => !id.built_in().is_some_and(Property::is_note),
+            false => model.requires(*id),
+        };
+        let expecting = |is_wanted: fn(&Expectation) -> bool| -> BTreeSet<PropertyId> {
+            let unchanged = variant.filter(|_| self.overrides.is_empty());
+            let all = unchanged.into_iter().flat_map(|it| &it.expectations);
+            let those = all.filter(|(_, it)| is_wanted(it));
+            those.map(|(id, _)| *id).into_set()
+        };
+        let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
+        CheckPlan {
+            name: self.text("name", &self.file.name),
+            summary: self.text("summary", &self.file.summary),
+            origin: self.file.origin.clone(),
+            argument: self.file.argument().to_string(),
+            variant: variant.map(|it| it.name.clone()),
+            variant_summary: variant.and_then(|it| it.summary.clone()),
+            line,
+            column,
+            overrides: self.overrides.to_vec(),
+            settings: Settings::default(),
+            expectations: None,
+            deciding: properties.iter().copied().filter(decides).collect(),
+            expected: expecting(|expectation| {
+                expectation.expected.verdict != ExpectedVerdict::Unknown
+            }),
+
+            expected_vacuous: expecting(|it| it.is_vacuous),
+            accepted: Vec::new(),
+            denies_warnings: false,
+            any_clients: None,
+            file: None,
+            compare: None,
+            steps: fencepost_search::Steps::Faster,
+            early_end: None,
+            omits_overlap: false,
+            ignored_options: Vec::new(),
+            method: Method::Ordinary,
+            meter: Default::default(),
+            model,
+            properties,
+            asked_by_name,
+        }
+    }
+}

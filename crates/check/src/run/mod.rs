@@ -1,0 +1,10 @@
+//! Step 2: runs the searches of the plans, in their order and within shared limits.
+
+pub(crate) mod any_clients;
+pub(crate) mod budget;
+pub(crate) mod notice;
+pub mod omitted;
+pub(crate) mod order;
+pub(crate) mod search;
+pub(crate) mod session;
+pub(crate) mod storage_alone;

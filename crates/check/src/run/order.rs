@@ -1,0 +1,114 @@
+//! The order of the searches of a check. `margin`, `sweep` and fixes follow it too.
+//!
+//! 1. The rule of a storage may be proved without the lock.
+//! 2. The driver answers the plan's other queries.
+//! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
+//! 4. A pass that lacks a deciding property is checked again with it.
+
+use std::sync::Arc;
+
+use fencepost_search::Limits;
+
+use crate::plan::check_plan::CheckPlan;
+use crate::run::budget::Budget;
+use crate::run::search::Query;
+use crate::run::{any_clients, omitted, storage_alone};
+use crate::verdict::result::{Answer, CheckResult};
+
+type Plans = [Arc<CheckPlan>];
+type Checks<E> = Result<Vec<CheckResult>, E>;
+
+/// Runs the second and the third step.
+type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
+
+fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
+    let spent_before = budget.spent_states();
+    let (mut rest, mut without_lock) = (plans.to_vec(), None);
+    if let [plan] = plans
+        && let Some([work, others]) = storage_alone::split(plan)
+    {
+        let work = [work];
+        let mut checks = budget.with_further(&work, spent_before, |budget| round(budget, &work))?;
+        if let Some(proof) = checks.pop().filter(storage_alone::is_proof) {
+            (rest, without_lock) = (vec![others], Some(proof));
+        }
+    }
+    let mut results = round(budget, &rest)?;
+    if let Some(proof) = without_lock {
+        storage_alone::merge(&plans[0], &mut results[0], &proof);
+    }
+    for (plan, result) in plans.iter().zip(&mut results) {
+        if let Some(whole) = omitted::plan_after(plan, result) {
+            let plans = [Arc::new(whole)];
+            let again = |budget: &mut Budget| check(budget, &plans, round);
+            *result = budget.with_further(&plans, spent_before, again)?.remove(0);
+        }
+    }
+    Ok(results)
+}
+
+fn with_any_clients<E>(
+    budget: &mut Budget,
+    mut results: Vec<CheckResult>,
+    mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+) -> Checks<E> {
+    for result in &mut results {
+        if let Some(family) = result.plan.any_clients.clone() {
+            budget.release(1);
+            any_clients::extend(result, &family, &mut |query, most_states| {
+                // The abstraction leaves time to look for a counterexample.
+                let allowance = budget.allowance(u32::from(most_states.is_none()));
+                budget.search_within(query, allowance, most_states, &mut search)
+            })?;
+        }
+    }
+    Ok(results)
+}
+
+impl Budget {
+    /// Checks each plan. `search` answers one query.
+    ///
+    /// # Errors
+    /// The first error of `search`.
+    pub fn run<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        check(self, plans, &mut |budget, plans| {
+            let results = budget.answer_in_turn(plans, &mut search)?;
+            with_any_clients(budget, results, &mut search)
+        })
+    }
+
+    /// Like [`Budget::run`], with up to `threads` searches at a time. With a limit on states or
+    /// memory there is only one, because what each search gets of these would depend on timing.
+    ///
+    /// # Errors
+    /// An error of `search`.
+    pub fn run_concurrently<E: Send>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        threads: usize,
+        search: impl Fn(&Query, &Limits) -> Result<Answer, E> + Sync,
+    ) -> Result<Vec<CheckResult>, E> {
+        check(self, plans, &mut |budget, plans| {
+            let results = budget.answer_concurrently(plans, threads, &search)?;
+            with_any_clients(budget, results, &search)
+        })
+    }
+
+    /// Checks one plan, with all the time that is left.
+    ///
+    /// # Errors
+    /// As [`Budget::run`].
+    pub fn run_one<E>(
+        &mut self,
+        plan: CheckPlan,
+        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<CheckResult, E> {
+        let plans = [Arc::new(plan)];
+        self.reserve_for(&plans);
+        Ok(self.run(&plans, search)?.remove(0))
+    }
+}

@@ -1,0 +1,86 @@
+//! Proves a rule of a storage on [the work alone](work_alone), whatever the lock does.
+
+use std::sync::Arc;
+
+use fencepost_language::library_work;
+use fencepost_loader::{CLIENT_COUNT, HARMS, Model, ModelFile, Override, Storage};
+use fencepost_search::meter::Purpose;
+use fencepost_semantics::property::PropertyId;
+
+use crate::advice::storage::answer::WithoutLock;
+use crate::plan::check_plan::CheckPlan;
+use crate::plan::clients::ClientScope;
+use crate::plan::request::Request;
+use crate::verdict::result::{CheckResult, PropertyResult};
+
+/// Those that a storage must prevent, as far as they apply.
+pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
+    let all = HARMS.map(PropertyId::from);
+    all.into_iter()
+        .filter(|id| model.why_inapplicable(*id).is_none())
+        .collect()
+}
+
+/// The check of the work alone, if that stands for this one.
+pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
+    let file = ModelFile::parse("work-alone", &own.model.work_alone(is_late)?).ok()?;
+    let has_views = !is_late && own.model.storage != Some(Storage::Api);
+    let overrides = Vec::from_iter(has_views.then(|| Override::new(CLIENT_COUNT, "any")));
+    let request = Request::new(&file, &overrides, &[]);
+    let mut plan = request.with_any_clients(request.plan(None).ok()?);
+    plan.properties = harms(&plan.model);
+    Some(plan)
+}
+
+/// That check, and the plan for all other properties. Its search shows whether the work ever runs.
+pub(crate) fn split(own: &CheckPlan) -> Option<[Arc<CheckPlan>; 2]> {
+    let program = &own.model.program;
+    let store = library_work::storage(program)
+        .filter(|_| !own.checks_expectations() && !own.asked_by_name)?;
+    // A request that its thread has abandoned acts like one more client.
+    let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
+    let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
+    // A row of the table is proved as its cell is, and has no progress to check.
+    let is_row = own.model.storage_faults.only.is_some();
+    let late = || plan(own, true).filter(|_| is_row && !own.has_any_clients());
+    let alone = prompt.or_else(late)?;
+    let alone = alone.metered(&own.meter, Some(Purpose::WorkAlone));
+    let mut rest = own.clone();
+    rest.properties.retain(|id| !alone.properties.contains(id));
+    let shows_work = |id: &PropertyId| id.built_in().is_some() && own.requires(*id);
+    let applies = rest.properties.len() < own.properties.len()
+        && (is_row || rest.properties.iter().any(shows_work));
+    applies.then(|| [alone, rest].map(Arc::new))
+}
+
+pub(crate) fn is_proof(alone: &CheckResult) -> bool {
+    alone.error.is_none() && alone.rows().all(|row| row.verdict.is_proof())
+}
+
+/// Adds the proofs to the result of the other properties.
+pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut CheckResult, alone: &CheckResult) {
+    let Some(search) = rest.searches.first() else {
+        return;
+    };
+    for row in alone.rows() {
+        let clients = own.has_any_clients().then_some(ClientScope::Any);
+        let (plan, search) = (Arc::clone(own), Arc::clone(search));
+        rest.properties.insert(
+            row.id,
+            PropertyResult {
+                plan,
+                search,
+                clients,
+                ..row.clone()
+            },
+        );
+    }
+    rest.properties
+        .sort_by_cached_key(|id, _| own.properties.iter().position(|other| other == id));
+    rest.plan = Arc::clone(own);
+    rest.without_lock = Some(if alone.plan.has_any_clients() {
+        WithoutLock::AnyClients
+    } else {
+        WithoutLock::ConfiguredClients
+    });
+}

@@ -1,8 +1,0 @@
-//! What is special about a check with `--storage`.
-
-pub(crate) mod alone;
-pub(crate) mod answer;
-mod cells;
-mod configured;
-mod restore;
-pub(crate) mod table;

@@ -1,0 +1,9 @@
+//! Step 3: gives each verdict its status, and the check its conclusion. Nothing changes them afterwards.
+
+pub(crate) mod passing;
+pub(crate) mod result;
+pub(crate) mod runtime_error;
+pub(crate) mod status;
+pub(crate) mod unrun_writes;
+pub mod verdict_words;
+pub(crate) mod warnings;

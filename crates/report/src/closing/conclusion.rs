@@ -1,0 +1,147 @@
+//! The first words of the closing block: whether the lock works, and whether the data is safe.
+
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, is_harm};
+use fencepost_document::wording::joined;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use crate::closing::harm;
+use crate::tables::property_table::{EXCLUSION, exclusion, promise_in_brief, violation_in_brief};
+
+/// What the verdicts say about the lock or the data.
+struct Clause {
+    text: String,
+    is_good: bool,
+}
+
+impl Clause {
+    fn good(text: impl Into<String>) -> Clause {
+        Clause {
+            text: text.into(),
+            is_good: true,
+        }
+    }
+
+    fn bad(text: impl Into<String>) -> Clause {
+        Clause {
+            text: text.into(),
+            is_good: false,
+        }
+    }
+
+    fn with_bounds(&self, check: &CheckResult) -> String {
+        if self.is_good && !check.bounds().is_empty() {
+            format!("{} within the bounds", self.text)
+        } else {
+            self.text.clone()
+        }
+    }
+}
+
+/// "the lock works, but the data is not safe: lost updates can happen". `None` if the check is about neither.
+pub(crate) fn lock_and_data(check: &CheckResult) -> Option<String> {
+    let (lock, data) = (lock(check), data(check));
+    let (Some(lock), Some(data)) = (&lock, &data) else {
+        return Some(lock.or(data)?.with_bounds(check));
+    };
+    let [of_lock, of_data] = [lock, data].map(|clause| clause.with_bounds(check));
+    Some(match (lock.is_good, data.is_good) {
+        (true, true) if check.bounds().is_empty() => format!("{of_lock}, and {of_data}"),
+        (true, true) => format!("within the bounds, {}, and {}", lock.text, data.text),
+        (true, false) => format!("{of_lock}, but {of_data}"),
+        (false, _) => format!("{of_lock}. {}", fencepost_trace::capital(&of_data)),
+    })
+}
+
+/// "the lock works".
+pub(crate) fn of_lock(check: &CheckResult) -> Option<String> {
+    Some(lock(check)?.with_bounds(check))
+}
+
+/// The properties that fail the check, and are about neither the lock nor the harms.
+pub(crate) fn other_failures(check: &CheckResult) -> impl Iterator<Item = &PropertyResult> {
+    let rows = check.rows_by_weight();
+    rows.filter(|row| row.status.is_failure() && !is_of_lock(row) && !is_harm(row.id))
+}
+
+pub(crate) fn is_of_lock(row: &PropertyResult) -> bool {
+    match row.id.built_in() {
+        Some(Property::TokenOrder | Property::ForeignRelease) => true,
+        Some(Property::StuckLock | Property::BeliefWithoutEnd) => true,
+        Some(property) => EXCLUSION.contains(&property),
+        None => row.id == PropertyId::Starvation || row.id.is_leak(&row.model().program),
+    }
+}
+
+/// No lease stops a paused holder. So an overlap after a fault is no defect of the lock, if the data is checked.
+fn is_fenced_overlap(check: &CheckResult, row: &PropertyResult) -> bool {
+    row.id == Property::BeliefOverlap.into()
+        && row.status.conclusion() == Conclusion::Holds
+        && exclusion(check).is_some_and(|exclusion| exclusion.id != row.id)
+        && check.rows().any(|other| is_harm(other.id))
+        && row.trace().is_none_or(|trace| trace.faults().total() > 0)
+}
+
+fn lock(check: &CheckResult) -> Option<Clause> {
+    let exclusion = exclusion(check);
+    let mut rows = Vec::from_iter(check.rows_by_weight().filter(|row| is_of_lock(row)));
+    rows.retain(|row| !is_fenced_overlap(check, row));
+    let is_violated = |row: &&&PropertyResult| matches!(row.verdict, Verdict::Violated(_));
+    if let Some(row) = rows.iter().find(is_violated) {
+        let verb = if row.status.is_failure() {
+            "fails"
+        } else {
+            "has a tolerated defect"
+        };
+        let violation = violation_in_brief(row);
+        return Some(Clause::bad(format!("the lock {verb}: {violation}")));
+    }
+    let exclusion = exclusion?;
+    let is_complete = !check.plan.asked_by_name && rows.iter().all(|row| row.verdict.is_proof());
+    let excludes = |row: &&PropertyResult| {
+        row.verdict.is_proof() || !row.id.built_in().is_some_and(|id| EXCLUSION.contains(&id))
+    };
+    Some(
+        if exclusion.vacuity().is_some() || !rows.iter().all(excludes) {
+            Clause::bad("whether the lock works is not decided")
+        } else if is_complete {
+            Clause::good("the lock works")
+        } else {
+            Clause::good(promise_in_brief(exclusion))
+        },
+    )
+}
+
+fn data(check: &CheckResult) -> Option<Clause> {
+    let words = |harms: Vec<&str>| joined(harms.into_iter().map(String::from).collect(), "and");
+    let failing = harm::found(check).filter(|(id, _)| check.properties[id].status.is_failure());
+    let failing = Vec::from_iter(failing.map(|(_, words)| words));
+    if !failing.is_empty() {
+        let harms = words(failing);
+        return Some(Clause::bad(format!(
+            "the data is not safe: {harms} can happen"
+        )));
+    }
+    let ruled_out = harm::ruled_out(check);
+    if ruled_out.is_empty() {
+        if !check.rows().any(|row| is_harm(row.id)) {
+            let has_lock = exclusion(check).is_some() && !check.plan.asked_by_name;
+            return has_lock.then(|| Clause::bad("no data is checked"));
+        }
+        // A sentence of its own names each tolerated harm.
+        let is_open = harm::found(check).next().is_none();
+        return is_open.then(|| Clause::bad("whether the data is safe is not decided"));
+    }
+    let claim = format!("{} cannot happen", words(ruled_out));
+    // A failing or undecided property of the user's own may be about the data too.
+    let is_safe = harm::is_ruled_out(check)
+        && (check.conclusion() == Conclusion::Holds
+            || check
+                .rows()
+                .all(|row| row.status == Status::Good || row.id.built_in().is_some()));
+    Some(Clause::good(if is_safe {
+        format!("the data is safe: {claim}")
+    } else {
+        claim
+    }))
+}

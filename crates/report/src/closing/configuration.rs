@@ -1,0 +1,319 @@
+//! Fills the closing block for one configuration, and for one property in a CI report.
+
+use fencepost_check::advice::compare::Comparison;
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_search::{Stop, Verdict};
+use fencepost_trace::capital;
+use indexmap::IndexSet;
+
+use crate::closing::{conclusion, harm, omissions, outcome, pass, verdict, warning};
+use crate::counterexample::{explanation, finding};
+use crate::hints::{accept, fix};
+use crate::output::block::Block;
+use crate::output::command::Invocation;
+use crate::scope::{assumptions, coverage, pace, semantic_rules};
+use crate::tables::property_table::violation_in_brief;
+
+/// Where the block of a configuration is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Medium {
+    Text,
+    VerboseText,
+    /// It has all assumptions elsewhere, and no options to refer to.
+    Page,
+}
+
+pub(crate) fn of_configuration(
+    check: &CheckResult,
+    invocation: &Invocation,
+    verbose: bool,
+) -> Block {
+    let medium = if verbose {
+        Medium::VerboseText
+    } else {
+        Medium::Text
+    };
+    let mut block = without_commands(check, medium, |row| Comparison::of_row(check, row));
+    if check.model_error().is_none() {
+        block.next = crate::closing::storage::commands(check, invocation)
+            .unwrap_or_else(|| commands(check, invocation, verbose));
+    }
+    block
+}
+
+/// The block for a page, which shows no commands. `compare` gives the comparison of the counterexample that it explains.
+pub(crate) fn on_page(
+    check: &CheckResult,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
+    without_commands(check, Medium::Page, compare)
+}
+
+fn without_commands(
+    check: &CheckResult,
+    medium: Medium,
+    compare: impl FnOnce(&PropertyResult) -> Option<Comparison>,
+) -> Block {
+    let is_brief = medium == Medium::Text && !finding::draws_by_default(check);
+    let (result, acceptance) =
+        accept::proposal(check).unwrap_or_else(|| (result(check, is_brief), Vec::new()));
+    let mut block = Block::new(check.conclusion(), result);
+    if check.model_error().is_some() {
+        return block;
+    }
+    block.tone = outcome::tone_of_result(check);
+    block.warnings = warning::in_brief(std::slice::from_ref(check));
+    block.scope = scope(check, medium);
+    block.fix = acceptance;
+    if !is_brief {
+        fix::add_to(&mut block, check, None);
+        if block.fix.is_empty() {
+            block.fix = fix::missing(check);
+        }
+    }
+    match finding::first_drawn(check).filter(|_| !is_brief) {
+        Some(row) => {
+            block.cause.extend(explanation::cause(row));
+            block.replay.extend(compare(row).map(replay));
+        }
+        None => block.replay.extend(nothing_to_compare(check)),
+    }
+    // The user has not written the built-in store, whose code the cause quotes.
+    let quotes_bar = |it: &&mut String| it.contains(" bar`");
+    if check.plan.model.fencing().is_some()
+        && let Some(cause) = block.cause.iter_mut().find(quotes_bar)
+    {
+        *cause += " `bar` is the highest token that the store has seen.";
+    }
+    crate::closing::storage::rewrite(&mut block, check, medium != Medium::Text);
+    for sentence in [
+        omissions::sentence(std::slice::from_ref(check)),
+        coverage::unrun_in_full(check),
+        accept::blind_values(check),
+    ]
+    .iter()
+    .flatten()
+    {
+        block.result = format!("{} {sentence}", block.result)
+            .trim_start()
+            .to_owned();
+    }
+    if medium == Medium::Page {
+        let rows = crate::tables::storage_table::cells(check)
+            .into_iter()
+            .skip(1);
+        block
+            .scope
+            .extend(crate::scope::storage_assumptions::text(check));
+        block
+            .scope
+            .extend(rows.map(|[fault, own, _]| format!("{fault}: {own}.")));
+    }
+    block
+}
+
+fn scope(check: &CheckResult, medium: Medium) -> Vec<String> {
+    let mut scope = Vec::new();
+    let mut assumed = vec![assumptions::in_brief(check)];
+    if has_bounds(check) {
+        scope.extend(pass::conditions(check));
+        scope.extend(pass::durations(check));
+        scope.extend((medium != Medium::VerboseText).then(|| covered(check) + "."));
+        assumed.extend(semantic_rules::annotated(&check.plan.model));
+    } else if let Some(limit) = check.cut_off() {
+        scope.push(format!("Other properties may fail too, beyond {limit}."));
+    } else if check.rows().any(PropertyResult::is_skipped) {
+        scope
+            .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
+    }
+    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        scope.push(format!("Checked only {}.", names.join(", ")));
+    }
+    scope.extend(harm::unexcused_overlap(check));
+    let hint = match medium {
+        Medium::Text => " (--verbose lists all assumptions)",
+        Medium::VerboseText | Medium::Page => "",
+    };
+    let paces = pace::assumed(check).join("; ");
+    if has_bounds(check) && !paces.is_empty() {
+        scope.push(format!("Assumed pace: {paces}."));
+    }
+    scope.push(assumed.join("; ") + hint);
+    scope
+}
+
+fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<String> {
+    let mut commands = Vec::new();
+    // The command has no limits, and gives all its time to this property.
+    if check.conclusion() == Conclusion::Unknown
+        && let Some(row) = check
+            .rows_by_weight()
+            .find(|it| it.status == Status::Unknown)
+    {
+        let details = check.cut_off().map_or(" --verbose", |_| "");
+        commands.push(invocation.recheck(&row.plan, row.id) + details);
+    }
+    if check.conclusion() != Conclusion::Fails {
+        commands.extend(pass::commands(check, invocation));
+    }
+    let is_drawn = verbose || finding::draws_by_default(check);
+    if is_drawn {
+        commands.extend(fix::commands(check, None, invocation));
+    }
+    if check.rows().any(PropertyResult::is_skipped) {
+        commands.push(invocation.verbose(&check.plan));
+    }
+    let shown = finding::first_drawn(check)
+        .filter(|_| is_drawn)
+        .map(|row| row.id);
+    if let Some(id) = shown.filter(|it| it.built_in().is_some()) {
+        commands.push(format!("{} explain {id}", invocation.program));
+    }
+    if !verbose && !check.plan.asked_by_name {
+        let mut others = check.rows_by_weight().filter(|it| shown != Some(it.id));
+        let other = others.find(|it| it.verdict.counterexample().is_some());
+        commands.extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
+    }
+    Vec::from_iter(IndexSet::<_>::from_iter(commands))
+}
+
+/// Whether the block states the bounds. That of a failure claims no proof, so they stay beside the verdicts.
+pub(crate) fn has_bounds(check: &CheckResult) -> bool {
+    check.conclusion() != Conclusion::Fails
+}
+
+pub(crate) fn of_property(
+    check: &CheckResult,
+    row: &PropertyResult,
+    invocation: &Invocation,
+) -> Block {
+    let mut block = Block::new(row.status.conclusion(), verdict::sentence(row));
+    if block.conclusion == Conclusion::Holds {
+        return block;
+    }
+    block.cause.extend(explanation::cause(row));
+    block
+        .replay
+        .extend(Comparison::of_row(check, row).map(replay));
+    block.next.push(invocation.recheck(&row.plan, row.id));
+    block
+        .next
+        .extend(fix::commands(check, Some(row.id), invocation));
+    fix::add_to(&mut block, check, Some(row.id));
+    block
+}
+
+/// The field `Fix` has the verdict of a fix, so only that of a variant is added.
+fn replay(comparison: Comparison) -> String {
+    match comparison.is_fix {
+        true => comparison.sentence,
+        false => format!("{} {}", comparison.sentence, comparison.verdict),
+    }
+}
+
+/// For a check with `--compare` that draws no counterexample.
+fn nothing_to_compare(check: &CheckResult) -> Option<String> {
+    let variant = check.plan.compare.as_deref()?;
+    let mut rows = check.rows_by_weight();
+    Some(
+        match rows.find(|it| it.verdict.counterexample().is_some()) {
+            Some(row) => format!(
+                "Nothing is replayed in variant {variant}; --property {} replays the schedule of that property.",
+                row.id
+            ),
+            None => format!("There is no counterexample to replay in variant {variant}."),
+        },
+    )
+}
+
+/// If the block `is_brief`, its result also has the fix of the tolerated violations.
+fn result(check: &CheckResult, is_brief: bool) -> String {
+    if check.model_error().is_some() {
+        return "The model has an error, so no property has a verdict.".to_owned();
+    }
+    if check.empty_check().is_some() {
+        return "Nothing was checked.".to_owned();
+    }
+    if check.fails_by_warnings() {
+        return warning::denied(std::slice::from_ref(check));
+    }
+    if check.conclusion() == Conclusion::Holds {
+        return pass::result(check, is_brief);
+    }
+    // The proofs may be about another model than the user has meant.
+    let is_claimed =
+        check.conclusion() == Conclusion::Fails || check.plan.model.omissions.is_empty();
+    let answer = conclusion::lock_and_data(check).filter(|_| is_claimed);
+    let mut sentences = Vec::from_iter(answer.map(|text| capital(&text) + "."));
+    if check.conclusion() == Conclusion::Unknown
+        && check.rows().any(|row| row.status == Status::Unknown)
+    {
+        sentences.extend(pass::still_possible(check, is_brief));
+        sentences.push(match verdict::stopped(check) {
+            Some(stopped) => format!("The search {stopped}."),
+            None => format!("Unknown: {}.", verdict::deciding(check)),
+        });
+    }
+    let mut others = Vec::from_iter(conclusion::other_failures(check));
+    let failures = check.rows().filter(|row| row.status.is_failure());
+    if !others.is_empty() && others.len() == failures.count() {
+        let first = others.remove(0);
+        sentences.push(match first.id.built_in() {
+            Some(_) => format!("{} fails: {}.", first.id, violation_in_brief(first)),
+            None => format!("{} is {}.", first.id, first.word()),
+        });
+    }
+    let names = Vec::from_iter(others.iter().map(|row| row.name())).join(", ");
+    sentences.extend((!others.is_empty()).then(|| format!("Also failing: {names}.")));
+    sentences.join(" ")
+}
+
+/// Whether the verdicts cover every schedule, without bounds.
+pub(crate) fn is_exhaustive(check: &CheckResult) -> bool {
+    covered(check) == EXHAUSTIVE
+}
+
+const EXHAUSTIVE: &str =
+    "Every schedule was explored; the verdicts hold for executions of any length";
+
+/// The scope of the search and hence of its verdicts, without a full stop.
+pub(crate) fn covered(check: &CheckResult) -> String {
+    if let Some(error) = check.model_error() {
+        return format!("Model error: {}", error.error.title());
+    }
+    let bounds = check.bounds();
+    let findings = || check.searches.iter().map(|it| &it.found);
+    let within = String::from_iter(bounds.iter().map(|bound| format!("; bound: {bound}")));
+    match check.cut_off() {
+        Some(limit) if findings().any(|it| !it.finished.is_empty() && it.limit().is_some()) => {
+            format!(
+                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{within}"
+            )
+        }
+        Some(limit) => format!(
+            "CUT OFF by {limit}: some states were not visited, so properties without a \
+             counterexample are unknown"
+        ),
+
+        None if check.rows().next().is_none() => "No property was checked".to_string(),
+
+        None if check.rows().any(PropertyResult::is_skipped) => {
+            format!("The search stopped soon after the check had failed{within}")
+        }
+        None if check
+            .rows()
+            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
+        {
+            format!("The search finished, but cannot decide the properties marked unknown{within}")
+        }
+        None if findings().all(|it| it.stop == Stop::Answered) => {
+            format!("The search stopped when every property had its answer{within}")
+        }
+        None if bounds.is_empty() => EXHAUSTIVE.to_owned(),
+        None => format!(
+            "Every schedule within the bounds was explored: {}; the verdicts hold within them",
+            bounds.join("; ")
+        ),
+    }
+}

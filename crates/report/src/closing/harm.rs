@@ -1,0 +1,111 @@
+//! What the verdicts of a check say about the protected data.
+
+use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::blind_writes::{Unfenced, has_blind_write};
+use fencepost_semantics::property::{Property, PropertyId};
+
+/// What each violation does to the data, the worst first.
+const HARMS: [(Property, &str); 4] = [
+    (Property::LostUpdate, "lost updates"),
+    (Property::DuplicateEffect, "duplicate effects"),
+    (Property::StaleOverwrite, "stale writes"),
+    (Property::StaleRead, "stale reads"),
+];
+
+fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
+    HARMS.into_iter().filter_map(|(property, words)| {
+        Some((check.properties.get(&PropertyId::from(property))?, words))
+    })
+}
+
+/// The harms that can happen, the worst first.
+pub(crate) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
+    let violated = rows(check).filter(|(row, _)| matches!(row.verdict, Verdict::Violated(_)));
+    violated.map(|(row, words)| (row.id, words))
+}
+
+/// Likewise, without stale writes that are accepted and lose no update.
+pub(crate) fn unwanted(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'static str)> {
+    found(check).filter(|(id, _)| {
+        !(*id == Property::StaleOverwrite.into()
+            && check.plan.accepts(*id)
+            && loses_no_update(check))
+    })
+}
+
+/// The harms that have a proof which is not vacuous.
+pub(crate) fn ruled_out(check: &CheckResult) -> Vec<&'static str> {
+    let proved = rows(check).filter(|(row, _)| row.verdict.is_proof() && row.vacuity().is_none());
+    let claim = |(row, words): (&PropertyResult, _)| match row.id.built_in() {
+        Some(Property::StaleOverwrite) if has_blind_write(&check.plan.model.program) => {
+            "stale writes under an older grant"
+        }
+        _ => words,
+    };
+    proved.map(claim).collect()
+}
+
+pub(crate) fn loses_no_update(check: &CheckResult) -> bool {
+    excludes(check, Property::LostUpdate)
+}
+
+pub(crate) fn has_no_stale_write(check: &CheckResult) -> bool {
+    excludes(check, Property::StaleOverwrite)
+}
+
+/// Whether the harm has a proof that is not vacuous, and no write is blind.
+fn excludes(check: &CheckResult, harm: Property) -> bool {
+    let row = check.properties.get(&PropertyId::from(harm));
+    row.is_some_and(|row| row.verdict.is_proof() && row.vacuity().is_none())
+        && !has_blind_write(&check.plan.model.program)
+}
+
+/// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
+pub(crate) fn unchecked(check: &CheckResult) -> Vec<&'static str> {
+    if ruled_out(check).is_empty() || !has_blind_write(&check.plan.model.program) {
+        return Vec::new();
+    }
+    let mut all = vec!["the order of a holder's own blind writes"];
+    let lacks_grant =
+        rows(check).any(|(row, _)| row.search.found.unfenced == Some(Unfenced::WithoutGrant));
+    all.extend(lacks_grant.then_some("blind writes without a grant"));
+    all
+}
+
+/// Why the checks of the data do not excuse two holders, and the way out.
+pub(crate) fn unexcused_overlap(check: &CheckResult) -> Option<String> {
+    let (plan, overlap) = (&check.plan, PropertyId::from(Property::BeliefOverlap));
+    let fails = |row: &PropertyResult| row.id == overlap && row.status == Status::Violated;
+    let is_unshared = check.rows().any(fails)
+        && !plan.asked_by_name
+        && plan.model.listed_requirements().is_empty()
+        && plan.model.lacks_shared_data();
+    let why = is_unshared.then_some(Unfenced::Unshared);
+    let reason = match why.or_else(|| check.rows().find_map(PropertyResult::unfenced))? {
+        Unfenced::Unshared => {
+            return Some(
+                "The checks of the data do not show that two holders are harmless: no two holders write the same \
+                 value or do the same job. If they are harmless, use --accept belief-overlap."
+                    .to_owned(),
+            );
+        }
+        Unfenced::NeverRefused => "the store never refuses an earlier holder's write",
+        Unfenced::WithoutGrant => "the store accepts a blind write without a grant",
+    };
+    Some(format!(
+        "That no write is stale does not show that two holders are harmless: {reason}. If they are, use \
+         --accept belief-overlap."
+    ))
+}
+
+/// Whether every harm that applies to the model has a proof, and not all of these are vacuous.
+pub(crate) fn is_ruled_out(check: &CheckResult) -> bool {
+    let applicable = HARMS
+        .iter()
+        .filter(|(it, _)| check.plan.model.why_inapplicable((*it).into()).is_none());
+    rows(check).all(|(row, _)| row.verdict.is_proof())
+        && rows(check).count() >= applicable.count()
+        && !ruled_out(check).is_empty()
+        && unchecked(check).is_empty()
+}

@@ -1,0 +1,13 @@
+//! The closing block of one configuration, of a storage and of several checks, and its sentences.
+
+pub mod answer;
+pub(crate) mod conclusion;
+pub(crate) mod configuration;
+pub(crate) mod harm;
+pub mod omissions;
+pub mod outcome;
+pub(crate) mod pass;
+pub(crate) mod storage;
+pub(crate) mod summary;
+pub mod verdict;
+pub mod warning;

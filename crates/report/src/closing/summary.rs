@@ -1,0 +1,260 @@
+//! The closing block about several checks: the variants of a model, or several models.
+
+use fencepost_check::{
+    CheckResult, Conclusion, PropertyResult, Status, can_try_faults, harm_first,
+};
+use fencepost_document::wording::counted;
+use fencepost_search::Verdict;
+
+use crate::closing::answer::begins_with_fix;
+use crate::closing::{harm, omissions, outcome, verdict, warning};
+use crate::counterexample::explanation;
+use crate::hints::fix;
+use crate::output::block::Block;
+use crate::output::options::ReportOptions;
+use crate::tables::property_table::brief_violation;
+use crate::tables::{variant_list, variant_table};
+
+/// The closing summary of a check. It is empty for a single configuration, whose report has its own.
+#[must_use]
+pub fn summary(checks: &[CheckResult], options: &ReportOptions, verbose: bool) -> String {
+    let gap = match checks.last() {
+        Some(last) if !last.plan.checks_expectations() => "\n",
+        _ => "",
+    };
+    let text = |block: Block| gap.to_owned() + &block.text(options.color, verbose);
+    block(checks, options, verbose)
+        .map(text)
+        .unwrap_or_default()
+}
+
+/// `None` for a single configuration.
+pub(crate) fn block(
+    checks: &[CheckResult],
+    options: &ReportOptions,
+    verbose: bool,
+) -> Option<Block> {
+    let (variants, others): (Vec<_>, Vec<_>) =
+        checks.iter().partition(|it| it.plan.checks_expectations());
+    if variants.is_empty() && others.len() < 2 {
+        return None;
+    }
+    let conclusion = checks
+        .iter()
+        .map(CheckResult::conclusion)
+        .fold(Conclusion::Holds, Ord::max);
+    let is_one_model = checks
+        .iter()
+        .all(|it| it.plan.origin == checks[0].plan.origin);
+    let is_denied = checks.iter().any(CheckResult::has_denied_warnings);
+    let has_no_table = checks.iter().all(|check| check.fault_table.is_none());
+    let untried = crate::closing::pass::untried_in_all(checks.iter()).filter(|_| has_no_table);
+    let violations = of_data(&variants, is_one_model && verbose);
+    let has_violations = !violations.is_empty();
+    let sentences = of_configurations(&others)
+        .into_iter()
+        .chain(of_expectations(&variants))
+        .chain(omissions::sentence(checks))
+        .chain(is_denied.then(|| warning::denied(checks)))
+        .chain(violations)
+        .chain(untried.map(|faults| format!("No {faults} were tried.")));
+    let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
+    // `PASSED` would read as "safe".
+    if has_violations && conclusion == Conclusion::Holds {
+        block.label = "AS EXPECTED";
+    }
+    block.tone = checks
+        .iter()
+        .map(outcome::tone_of_result)
+        .fold(block.tone, Ord::max);
+    let problems = checks
+        .iter()
+        .filter(|it| it.conclusion() != Conclusion::Holds);
+    let is_alone = problems.count() == 1;
+    block.cause = checks
+        .iter()
+        .filter_map(|it| problem(it, is_alone))
+        .collect();
+    block.warnings = warning::in_brief(checks);
+    // With several models, only an HTML report has asked for fixes.
+    if is_one_model && (verbose || !begins_with_fix(&variants)) {
+        block.fix = fixes(&variants);
+    }
+    if !verbose && !variants.is_empty() {
+        if is_one_model {
+            block
+                .scope
+                .extend(variant_list::shared_assumptions(&variants));
+        }
+        if variants.len() > 1 {
+            block
+                .scope
+                .push("Each variant has its own assumptions and bounds.".to_owned());
+        }
+        block
+            .scope
+            .push("--verbose lists all verdicts, fixes, assumptions and bounds.".to_owned());
+    }
+    let unrecorded = variants
+        .iter()
+        .find(|check| check.rows().any(|row| row.status == Status::Violated));
+    block
+        .next
+        .extend(unrecorded.map(|it| options.invocation.save_expect(&it.plan)));
+    block
+        .next
+        .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
+    if is_one_model && untried.is_some() && checks.iter().any(can_try_faults) {
+        let check = options
+            .invocation
+            .check_all(&checks[0].plan.argument, &checks[0].plan.overrides);
+        block.next.push(check + " --try-faults");
+    }
+    Some(block)
+}
+
+fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
+    let passed = checks
+        .iter()
+        .filter(|it| it.conclusion() == Conclusion::Holds);
+    (!checks.is_empty()).then(|| {
+        format!(
+            "{} of {} passed.",
+            passed.count(),
+            counted(checks.len(), "configuration")
+        )
+    })
+}
+
+fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
+    let (errors, variants): (Vec<&CheckResult>, Vec<_>) =
+        variants.iter().partition(|it| it.model_error().is_some());
+    let mut sentences = match errors.len() {
+        0 => Vec::new(),
+        1 => vec!["One variant ends with a model error.".to_owned()],
+        count => vec![format!("{count} variants end with a model error.")],
+    };
+    if variants.is_empty() {
+        return sentences;
+    }
+    let rows = || variants.iter().flat_map(|it| it.rows());
+    let verdicts = rows().count();
+    let unexpected = rows().filter(|row| row.status.is_failure()).count();
+    let unknown = rows().filter(|row| row.status == Status::Unknown).count();
+    let empty = variants.iter().filter_map(|it| it.empty_check()).count();
+    let all = format!(
+        "{} in {}",
+        counted(verdicts, "verdict"),
+        counted(variants.len(), "variant")
+    );
+    let are = |number| if number == 1 { "is" } else { "are" };
+    sentences.push(match (unexpected, unknown) {
+        (0, _) if empty > 0 => format!("Nothing was checked in {}.", counted(empty, "variant")),
+        (0, 0) if verdicts == 1 => "The only verdict is as expected.".to_owned(),
+        (0, 0) => format!("All {all} are as expected."),
+        (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
+        _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
+    });
+    sentences
+}
+
+/// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
+fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
+    let by_harm =
+        variant_table::grouped(variants, |it| Some(harm::unwanted(it).next()?.1.to_owned()));
+    let sentence = |(words, names): (String, Vec<String>)| {
+        let count = counted(names.len(), "variant");
+        let start = format!("{} can happen in {count}", fencepost_trace::capital(&words));
+        match with_names {
+            true => format!("{start}: {}.", names.join(", ")),
+            false => start + ".",
+        }
+    };
+    let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
+    // A model without data can still show a bug.
+    let is_expected = |it: &PropertyResult| it.status == Status::Good && it.is_defect();
+    let broken = variants.iter().filter(|it| it.rows().any(is_expected));
+    let names = Vec::from_iter(broken.map(|it| variant_table::name(it)));
+    if sentences.is_empty() && !names.is_empty() {
+        let place = match with_names {
+            true => names.join(", "),
+            false => counted(names.len(), "variant"),
+        };
+        sentences.push(format!("Violations are expected in {place}."));
+    }
+    sentences
+}
+
+/// Where a check that does not pass is, and which properties decide that.
+fn problem(check: &CheckResult, has_cause: bool) -> Option<String> {
+    let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
+    let what = match conclusion {
+        Conclusion::Mistaken => "model error".to_owned(),
+        _ if check.empty_check().is_some() => "empty check".to_owned(),
+        _ if check.fails_by_warnings() => counted(check.warnings().count(), "warning"),
+        Conclusion::Unknown if check.rows().all(|row| row.status != Status::Unknown) => {
+            omissions::in_brief(check)?
+        }
+        Conclusion::Unknown => match check.cut_off() {
+            Some(limit) => format!("unknown, cut off by {limit}"),
+            None => format!("unknown: {}", verdict::deciding(check)),
+        },
+        _ => failure(check, has_cause)?,
+    };
+    Some(format!("{}: {what}", check.plan.configuration_name()))
+}
+
+/// The weightiest verdict that fails a check, what it means or how it comes about, and the names of the others.
+fn failure(check: &CheckResult, has_cause: bool) -> Option<String> {
+    let mut rows = Vec::from_iter(check.rows_by_weight().filter(|it| it.status.is_failure()));
+    rows.sort_by_key(|it| !it.is_defect());
+    let (row, others) = rows.split_first()?;
+    let mut text = verdict::sentence(row);
+    match explanation::cause(row).filter(|_| has_cause) {
+        Some(cause) => text += &format!(". {cause}"),
+        None if row.is_defect() && matches!(row.status, Status::Unexpected(_)) => {
+            text += &format!(": {}.", brief_violation(row.id, &row.model().program));
+        }
+        None => text += ".",
+    }
+    if !others.is_empty() {
+        let names = Vec::from_iter(others.iter().map(|it| it.name()));
+        text += &format!(" Also failing: {}.", names.join(", "));
+    }
+    Some(text)
+}
+
+fn fixes(variants: &[&CheckResult]) -> Vec<String> {
+    let groups = variant_table::grouped(variants, fix::in_brief);
+    let mut items = Vec::from_iter(
+        groups
+            .iter()
+            .map(|(fix, names)| format!("{}: {fix}", names.join(", "))),
+    );
+    let unfixed = Vec::from_iter(variants.iter().filter(|it| fix::is_missing(it)));
+    if let Some(first) = unfixed.first() {
+        let names = Vec::from_iter(unfixed.iter().map(|it| variant_table::name(it))).join(", ");
+        if variants.len() == 1 {
+            return fix::missing(first);
+        }
+        items.push(format!(
+            "{names}: none found in a short search; --variant searches further."
+        ));
+        items.extend(fix::usual_repair(first).filter(|_| groups.is_empty()));
+    }
+    items
+}
+
+fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
+    let rows = checks.iter().flat_map(CheckResult::rows);
+    rows.filter(|it| {
+        it.status.conclusion() != Conclusion::Holds || matches!(it.verdict, Verdict::Violated(_))
+    })
+    .min_by_key(|it| {
+        (
+            std::cmp::Reverse(it.status.conclusion()),
+            harm_first(it.id),
+            it.plan.model.is_note(it.id),
+        )
+    })
+}

@@ -1,0 +1,99 @@
+//! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
+
+use fencepost_check::{CheckResult, PropertyResult, Status};
+use fencepost_search::{Undecided, Verdict};
+use indexmap::IndexMap;
+
+use crate::hints::annotations;
+use crate::scope::clients;
+
+/// Every verdict, in report order, with its symbol in the table of variants.
+pub(crate) const VERDICTS: [(&str, char); 7] = [
+    ("proved", '+'),
+    ("proved within bounds", 'b'),
+    ("violated", 'X'),
+    ("reached", 'r'),
+    ("unreachable", 'U'),
+    ("unreachable within bounds", 'u'),
+    ("unknown", '?'),
+];
+
+/// Includes the reason for a failure. Has no full stop.
+pub fn sentence(row: &PropertyResult) -> String {
+    let name = row.name();
+
+    let scope = clients::scope(row).map(|it| format!(" for {it}"));
+    let scoped = row.predicate().to_owned() + &scope.unwrap_or_default();
+    match row.status {
+        Status::Unexpected(expected) => {
+            format!(
+                "{name} is {scoped}, but \"{}\" is expected",
+                row.info().word(expected.verdict.word())
+            )
+        }
+        Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
+        Status::Unknown => match row.verdict {
+            Verdict::Unknown(why @ (Undecided::Cutoff(_) | Undecided::AnyClients)) => format!(
+                "{name} is {scoped}: {}",
+                annotations::obstacle(row).unwrap_or(why.to_string())
+            ),
+            Verdict::Unknown(why) => format!("{name} is {scoped}: {why}"),
+            _ => format!("{name} is {scoped}"),
+        },
+        Status::Good | Status::Finding | Status::Note => match row.vacuity() {
+            Some(vacuity) => format!("{name} is {scoped}, but {vacuity}"),
+            None => format!("{name} is {scoped}"),
+        },
+    }
+}
+
+/// A vacuous proof, or a verdict that a guard leaves unknown, with its reason.
+pub(crate) fn qualified(row: &PropertyResult) -> Option<String> {
+    match row.verdict {
+        Verdict::Unknown(_) => Some(format!("unknown because {}", annotations::obstacle(row)?)),
+        _ => Some(format!("{}, but {}", row.predicate(), row.vacuity()?)),
+    }
+}
+
+/// "LABEL: name, name" for each distinct label, in order of appearance.
+pub(crate) fn names_by<L: Into<String>>(
+    check: &CheckResult,
+    label: impl Fn(&PropertyResult) -> Option<L>,
+) -> Vec<String> {
+    let mut groups = IndexMap::<String, Vec<&str>>::new();
+    for row in check.rows_by_weight() {
+        if let Some(label) = label(row) {
+            groups.entry(label.into()).or_default().push(row.name());
+        }
+    }
+    groups
+        .iter()
+        .map(|(label, names)| format!("{label}: {}", names.join(", ")))
+        .collect()
+}
+
+/// The names of the properties that cause the conclusion.
+pub(crate) fn deciding(check: &CheckResult) -> String {
+    let rows = check.rows_by_weight();
+    let deciding = rows.filter(|it| it.status.conclusion() == check.conclusion());
+    Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
+}
+
+/// Whether the property is one of several that are unknown only because a limit stopped the search. A report lists these once.
+pub(crate) fn is_among_stopped(check: &CheckResult, row: &PropertyResult) -> bool {
+    let is_stopped = |it: &PropertyResult| {
+        matches!(it.verdict, Verdict::Unknown(why) if why.is_limit())
+            && !it.status.is_failure()
+            && it.clients.is_none()
+    };
+    is_stopped(row) && check.rows().filter(|it| is_stopped(it)).count() > 2
+}
+
+/// "stopped before 12 properties had a verdict", for those of [`is_among_stopped`].
+pub(crate) fn stopped(check: &CheckResult) -> Option<String> {
+    let count = check
+        .rows()
+        .filter(|it| is_among_stopped(check, it))
+        .count();
+    (count > 0).then(|| format!("stopped before {count} properties had a verdict"))
+}

@@ -1,0 +1,70 @@
+//! A replayed counterexample with its check and property: the input of every trace format.
+
+use fencepost_check::{CheckResult, PropertyResult};
+use fencepost_language::settings::Override;
+use fencepost_search::Counterexample;
+use fencepost_trace::{Metadata, Trace, timeline};
+
+use crate::counterexample::explanation::explain_row;
+use crate::output::command::Invocation;
+
+/// A counterexample, or the example of a note or goal.
+#[derive(Debug)]
+pub struct Replayed<'a> {
+    pub check: &'a CheckResult,
+    pub row: &'a PropertyResult,
+    pub found: &'a Counterexample,
+    pub trace: Trace,
+}
+
+impl<'a> Replayed<'a> {
+    /// `None` if the property has no counterexample.
+    pub fn of(check: &'a CheckResult, row: &'a PropertyResult) -> Option<Replayed<'a>> {
+        Some(Replayed {
+            check,
+            row,
+            found: row.verdict.counterexample()?,
+            trace: row.trace()?,
+        })
+    }
+
+    /// The timeline, with the line numbers of the model file. With `verbose`, it has every step in detail.
+    pub fn timeline(&self, style: timeline::Style, verbose: bool) -> String {
+        view(self.row, verbose).draw(&self.trace, self.row.check(), style)
+    }
+
+    /// A prose explanation of the violation.
+    pub fn explanation(&self) -> String {
+        explain_row(self.row, &self.trace)
+    }
+}
+
+/// The view of a timeline that refers to the lines of the model file.
+pub(crate) fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
+    timeline::View {
+        sources: &row.model().sources,
+        // With a storage, the user has not seen the lines.
+        file: if verbose || row.model().storage.is_none() {
+            &row.plan.origin
+        } else {
+            ""
+        },
+        verbose,
+    }
+}
+
+/// The metadata of an exported trace.
+pub(crate) fn metadata(row: &PropertyResult, trace: &Trace, invocation: &Invocation) -> Metadata {
+    let plan = &row.plan;
+    Metadata {
+        model: plan.name.clone(),
+        variant: plan.variant.clone(),
+        set: plan.overrides.iter().map(Override::argument).collect(),
+        world: plan.model.line(),
+        property: row.name(),
+        verdict: row.verdict.word(),
+        explanation: explain_row(row, trace),
+        faults: trace.faults().to_string(),
+        command: invocation.recheck(plan, row.id),
+    }
+}

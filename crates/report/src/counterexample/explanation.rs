@@ -1,0 +1,102 @@
+//! A trace's explanation, with the source location of a user property's condition or of a missing annotation.
+
+use fencepost_check::PropertyResult;
+use fencepost_loader::Model;
+use fencepost_semantics::property::CheckId;
+use fencepost_trace::Trace;
+use fencepost_trace::escape::printable;
+use fencepost_trace::explanation::{Explanation, Symptom};
+use fencepost_trace::timeline::View;
+
+use crate::hints::annotations::advice;
+use crate::output::options::wrapped;
+
+fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
+    let view = View {
+        sources: &model.sources,
+        // With a storage, the user has not seen the lines.
+        file: model.storage.map_or(file, |_| ""),
+        verbose: false,
+    };
+    let mut explanation = Explanation::of(trace, property, view);
+    explanation.notes.extend(match condition(model, trace) {
+        Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
+        None => advice(model, trace, property).map(|it| format!("{it}.")),
+    });
+    explanation.notes.extend(
+        fencepost_check::verdict::verdict_words::needed_pace(trace.program()).map(String::from),
+    );
+    explanation
+}
+
+/// The cause and the notes in one paragraph. `file` is the origin of the model file.
+pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: CheckId) -> String {
+    of(model, file, trace, property).paragraph()
+}
+
+/// The explanation of the counterexample of a row.
+pub fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
+    explain(row.model(), &row.plan.origin, trace, row.check())
+}
+
+/// Why the property is violated, if it has a counterexample.
+pub fn cause(row: &PropertyResult) -> Option<String> {
+    Some(of(row.model(), &row.plan.origin, &row.trace()?, row.check()).cause)
+}
+
+/// The defects of the design that the counterexample shows, if there is one.
+pub(crate) fn symptoms(row: &PropertyResult) -> Vec<Symptom> {
+    row.trace().map_or_else(Vec::new, |trace| {
+        of(row.model(), &row.plan.origin, &trace, row.check()).symptoms
+    })
+}
+
+pub(crate) fn is_split_vote(row: &PropertyResult) -> bool {
+    row.check().is_progress() && symptoms(row).contains(&Symptom::SplitVote)
+}
+
+/// The lines of the model file that the cause names, after a blank line, or nothing.
+pub(crate) fn excerpt(row: &PropertyResult, trace: &Trace) -> String {
+    let lines = of(row.model(), &row.plan.origin, trace, row.check()).lines;
+    let Some((first, last)) = lines.keys().next().zip(lines.keys().next_back()) else {
+        return String::new();
+    };
+    let width = last.to_string().len();
+    let mut text = format!(
+        "\n{:width$}--> {}:{first}\n",
+        "",
+        printable(&row.plan.origin)
+    );
+    text.extend(
+        lines
+            .iter()
+            .map(|(number, line)| format!("{number:width$} | {line}\n")),
+    );
+    text
+}
+
+/// What the cause leaves out, as a paragraph after a blank line, or nothing.
+pub(crate) fn notes(row: &PropertyResult, trace: &Trace) -> String {
+    match &of(row.model(), &row.plan.origin, trace, row.check()).notes[..] {
+        [] => String::new(),
+        notes => format!("\n{}\n", wrapped(&notes.join(" "), "", "")),
+    }
+}
+
+/// The cause above a timeline, and the notes below it.
+pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> String {
+    let explanation = of(row.model(), &row.plan.origin, trace, row.check());
+    format!(
+        "{}\n\n{timeline}{}",
+        wrapped(&explanation.cause, "", ""),
+        notes(row, trace)
+    )
+}
+
+/// The file, line and column of the condition.
+pub(crate) fn condition<'a>(model: &'a Model, trace: &Trace) -> Option<(&'a str, usize, usize)> {
+    let evidence = trace.evidence()?;
+    let source = model.sources.get(usize::from(evidence.source))?;
+    let (line, column) = source.line_and_column(&evidence.span);
+    Some((source.origin(), line, column))
+}

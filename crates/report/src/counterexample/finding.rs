@@ -1,0 +1,242 @@
+//! The counterexample section of the text report: cause, timeline and commands to reproduce it.
+
+use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
+use fencepost_document::wording::counted;
+use fencepost_search::Verdict;
+use fencepost_semantics::property::Property;
+use fencepost_trace::{Trace, timeline};
+
+use crate::counterexample::address;
+use crate::counterexample::case::{Replayed, view};
+use crate::counterexample::explanation::{around, excerpt, notes};
+use crate::hints::advice;
+use crate::output::options::{ReportOptions, ruled, wrapped};
+use crate::output::terminal::width;
+
+/// The timeline and its notes, for a CI report.
+pub(crate) fn evidence(row: &PropertyResult) -> Option<String> {
+    let trace = row.trace()?;
+    let drawing = view(row, false).draw(&trace, row.check(), timeline::Style::default());
+    Some(drawing + &notes(row, &trace))
+}
+
+/// The counterexample that the closing block explains.
+pub(crate) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
+    check
+        .rows_by_weight()
+        .find(|row| is_drawn(row) && row.verdict.counterexample().is_some())
+}
+
+/// Whether the report on one configuration has a timeline without `--verbose`.
+pub(crate) fn draws_by_default(check: &CheckResult) -> bool {
+    let plan = &check.plan;
+    check.conclusion() == Conclusion::Fails || plan.asked_by_name || plan.compare.is_some()
+}
+
+/// How much a report says about its counterexamples.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detail {
+    /// A closing block has the first cause, and the command for another counterexample.
+    BeforeBlock,
+    Standalone,
+    Verbose,
+}
+
+/// The counterexamples and examples of the selected rows, the weightiest first.
+///
+/// One is shown in full, or all that were selected by name, and each other one is a command. With `--verbose`, only
+/// goals and the properties that are not required go without a timeline.
+pub(crate) fn findings(
+    check: &CheckResult,
+    is_selected: impl Fn(&PropertyResult) -> bool,
+    options: &ReportOptions,
+    detail: Detail,
+) -> String {
+    if detail == Detail::BeforeBlock && !draws_by_default(check) {
+        return String::new();
+    }
+    let verbose = detail == Detail::Verbose;
+    let rows = check.rows_by_weight();
+    let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
+    let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
+    if !verbose && !check.plan.asked_by_name && drawn.len() > 1 {
+        others.splice(0..0, drawn.split_off(1));
+    }
+    let replayed = |row| Replayed::of(check, row);
+    let mut text = String::new();
+    let (mut commands, mut above_block) = (Vec::new(), String::new());
+    for (index, case) in drawn.into_iter().filter_map(replayed).enumerate() {
+        text += &aligned(&commands);
+        text += &counterexample(&case, options, index == 0, detail);
+        commands = ways_to_see(&case, options, verbose);
+        if index == 0 && detail == Detail::BeforeBlock && check.storage_answer.is_none() {
+            above_block = excerpt(case.row, &case.trace);
+        }
+    }
+    if verbose {
+        let notes = others.into_iter().filter_map(replayed);
+        return text
+            + &aligned(&commands)
+            + &notes.map(|it| note(&it, options)).collect::<String>();
+    }
+    others.retain(|_| detail == Detail::Standalone);
+    commands.extend(others.into_iter().map(|row| {
+        let command = options.invocation.recheck(&row.plan, row.id);
+        (format!("Show {}:", row.name()), command)
+    }));
+    text + &aligned(&commands) + &above_block
+}
+
+/// The Explorer's command and link for the first counterexample, or nothing.
+pub(crate) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> String {
+    let case = first_drawn(check).and_then(|row| Replayed::of(check, row));
+    case.map_or_else(String::new, |it| aligned(&ways_to_see(&it, options, false)))
+}
+
+/// Labelled commands and links.
+fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
+    let (row, invocation) = (case.row, &options.invocation);
+    let again = invocation.recheck(&row.plan, row.id);
+    let browse = match case.check.rows().any(PropertyResult::needs_fast_steps) {
+        // The paths of the two paces may number their messages differently.
+        true => invocation.command("explore", &row.plan, &[row.id]),
+        false => invocation.repeat("explore", &row.plan, &row.search.query.properties),
+    };
+    let [timeline, stateright] = address::links(invocation.explorer, case.check, row, case.found);
+    let all = [
+        verbose.then_some(("Show it again:", again)),
+        Some(("Browse it:", browse)),
+        Some(("then open", stateright)),
+        verbose.then_some(("or the timeline", timeline)),
+    ];
+    let shown = all.into_iter().flatten();
+    shown
+        .map(|(label, text)| (label.to_owned(), text))
+        .collect()
+}
+
+/// A paragraph of two columns, or nothing.
+fn aligned(lines: &[(String, String)]) -> String {
+    let Some(width) = lines.iter().map(|(label, _)| label.len()).max() else {
+        return String::new();
+    };
+    let lines = lines
+        .iter()
+        .map(|(label, text)| format!("{label:width$} {text}\n"));
+    format!("\n{}", lines.collect::<String>())
+}
+
+fn is_drawn(row: &PropertyResult) -> bool {
+    !matches!(row.status, Status::Note | Status::Good) || row.plan.asked_by_name
+}
+
+fn note(case: &Replayed, options: &ReportOptions) -> String {
+    let row = case.row;
+    let title = format!(
+        "{} is {}, with {}",
+        row.name(),
+        row.label(),
+        cost(&case.trace)
+    );
+    format!(
+        "\n{}\n\n{}\n{}\nShow it:  {}\n",
+        heading(row, &title, options),
+        wrapped(&case.explanation(), "", ""),
+        advice_on(row),
+        options.invocation.recheck(&row.plan, row.id)
+    )
+}
+
+fn counterexample(
+    case: &Replayed,
+    options: &ReportOptions,
+    is_first: bool,
+    detail: Detail,
+) -> String {
+    let (row, verbose) = (case.row, detail == Detail::Verbose);
+    let style = timeline::Style {
+        width: width(),
+        color: options.color,
+        legend: is_first && verbose,
+    };
+    let heading = heading(row, &title(row, &case.trace), options);
+    let drawing = case.timeline(style, verbose);
+    let is_in_block = is_first && !row.plan.checks_expectations();
+    let without_leases = || {
+        let (timeline, _leases) = drawing
+            .split_once("\n\n")
+            .unwrap_or((drawing.trim_end(), ""));
+        format!("{timeline}\n")
+    };
+    let is_about_leases = matches!(
+        row.id.built_in(),
+        Some(Property::GrantOverlap | Property::DoubleGrant)
+    );
+    let narrative = match detail {
+        Detail::BeforeBlock if case.check.storage_answer.is_some() => {
+            return format!("\n{heading}\n{}", without_leases());
+        }
+        Detail::BeforeBlock if is_in_block && !is_about_leases => {
+            without_leases() + &notes(row, &case.trace)
+        }
+        Detail::BeforeBlock if is_in_block => drawing + &notes(row, &case.trace),
+        Detail::Verbose if is_in_block => {
+            drawing + &notes(row, &case.trace) + &excerpt(row, &case.trace)
+        }
+        _ => around(&drawing, row, &case.trace) + &excerpt(row, &case.trace),
+    };
+    format!("\n{heading}\n{narrative}{}", advice_on(row))
+}
+
+/// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
+pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
+    let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
+    let what = match row.verdict {
+        Verdict::Reached(_) => format!("an example of {name}"),
+        _ if trace.program().timing.is_some() => match is_cheapest || trace.faults().total() == 0 {
+            true => format!("a counterexample to {name} with the fewest faults"),
+            false => format!("a counterexample to {name}, perhaps not with the fewest faults"),
+        },
+        // A lasso minimises faults and steps in its stem; another may have a shorter cycle.
+        _ if is_cheapest && trace.loop_from.is_some() => {
+            format!("the counterexample to {name} that reaches its loop soonest")
+        }
+        _ if is_cheapest => format!("the cheapest counterexample to {name}"),
+        _ => format!("a counterexample, perhaps not the cheapest, to {name}"),
+    };
+    format!("{what}: {}", cost(trace))
+}
+
+fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String {
+    let paint = options.paint();
+    let heading = ruled(title);
+    match row.status {
+        Status::Finding | Status::Note => paint.note(&heading),
+        Status::Good => paint.good(&heading),
+        _ => paint.bad(&heading),
+    }
+}
+
+/// "1 pause, 20 steps". The timeline of a storage has few of the steps, so they are not counted.
+fn cost(trace: &Trace) -> String {
+    let steps = counted(trace.steps.len(), "step");
+    let store = fencepost_language::library_work::storage(trace.program());
+    let delay = store.and_then(|store| trace.program().network.delay(store));
+    let has_endless_delay = delay.is_some_and(|delay| delay.endless);
+    if !fencepost_check::plan::faults::are_relevant(trace.program()) {
+        steps
+    } else if trace.faults().total() == 0 && has_endless_delay {
+        "only message delays".to_owned()
+    } else if store.is_some() {
+        trace.faults().to_string()
+    } else {
+        format!("{}, {steps}", trace.faults())
+    }
+}
+
+fn advice_on(row: &PropertyResult) -> String {
+    match advice::of_finding(row) {
+        Some(advice) => format!("\n{}\n", wrapped(advice, "", "")),
+        None => String::new(),
+    }
+}

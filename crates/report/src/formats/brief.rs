@@ -1,0 +1,37 @@
+//! A check inside the report of `margin`, which has its own closing block.
+
+use fencepost_check::CheckResult;
+
+use crate::counterexample::finding::{self, Detail};
+use crate::formats::text;
+use crate::output::options::{ReportOptions, wrapped};
+use crate::scope::assumptions::{self, Assumptions};
+
+/// The main assumptions and all bounds.
+pub fn scope(check: &CheckResult) -> String {
+    [vec![assumptions::in_brief(check)], check.bounds()]
+        .concat()
+        .join("; ")
+}
+
+/// All assumptions, as a paragraph.
+pub fn all_assumptions(check: &CheckResult) -> String {
+    wrapped(
+        &format!("Assumptions: {}.", Assumptions::of_configuration(check)),
+        "",
+        "  ",
+    ) + "\n"
+}
+
+/// The counterexample, or without `verbose` only the link to it.
+pub fn violation(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
+    match verbose {
+        true => finding::findings(check, |_| true, options, Detail::Standalone),
+        false => finding::explorer_link(check, options),
+    }
+}
+
+/// The verdicts, the warnings and the counterexample, or the model error.
+pub fn verdicts(check: &CheckResult, options: &ReportOptions) -> String {
+    text::body(check, options, Detail::Standalone)
+}

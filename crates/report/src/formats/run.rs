@@ -1,0 +1,240 @@
+//! The reports of `fencepost run`: timeline, verdicts and explanations for one schedule.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use fencepost_document::SpecError;
+use fencepost_language::settings::Override;
+use fencepost_schedule::{Execution, ExecutionExt, ScheduleFile, ScheduleFileExt};
+use fencepost_semantics::property::Property;
+use fencepost_trace::{time, timeline};
+
+use crate::Invocation;
+use crate::counterexample::explanation::explain;
+use crate::hints::advice::advice;
+use crate::output::options::{ReportOptions, ruled, wrapped};
+use crate::output::terminal::width;
+use crate::tables::property_table::verdict_columns;
+
+/// The `check` command for the configuration in which the schedule ran.
+///
+/// # Errors
+/// Never for a schedule that has been parsed.
+pub fn search(
+    file: &ScheduleFile,
+    overrides: &[Override],
+    execution: &Execution,
+    invocation: &Invocation,
+) -> Result<String, SpecError> {
+    // `check` refuses a key that is set twice.
+    let mut changes = file.overrides(&[])?;
+    changes.retain(|own| overrides.iter().all(|given| given.key() != own.key()));
+    changes.extend_from_slice(overrides);
+    if file.variant().is_none() {
+        changes = with_fencing(changes, execution);
+    }
+    Ok(invocation.check_variant(file.model.argument(), file.variant(), &changes))
+}
+
+/// Renders the report. `name` is the schedule's command-line argument; `search` comes from [`search`].
+/// With `verbose`, it also lists the code and data of every step.
+#[must_use]
+pub fn run(
+    name: &str,
+    file: &ScheduleFile,
+    search: &str,
+    execution: &Execution,
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
+    let view = timeline::View {
+        sources: &execution.model.sources,
+        file: &file.model.origin,
+        verbose,
+    };
+    let value = match execution.model.program.data.is_empty() {
+        true => String::new(),
+        false => format!("The value at the end is {}.\n\n", execution.value()),
+    };
+    // `Execution::of` has reported any error.
+    let others = execution.user_properties().unwrap_or_default();
+    let all = || [execution].into_iter().chain(&others);
+    format!(
+        "{}\n{}\n{value}{}{}\n{}\n\n  {search}\n",
+        heading(name, file, execution, options),
+        drawing(execution, &others, &view, options),
+        all().map(|it| verdicts(it, options)).collect::<String>(),
+        all()
+            .map(|it| explanations(it, view.file, options))
+            .collect::<String>(),
+        wrapped(CAVEAT, "", ""),
+    )
+}
+
+/// The verdicts as JSON, specified in `docs/run.schema.json`.
+pub fn json(
+    file: &ScheduleFile,
+    execution: &Execution,
+    exit_code: u8,
+) -> serde_json::Result<String> {
+    let others = execution.user_properties().unwrap_or_default();
+    let mut properties = Vec::new();
+    for run in [execution].into_iter().chain(&others) {
+        for property in run.asked.iter() {
+            let (info, is_found) = (run.info(property), run.violations().contains(property));
+            let negation = if is_found { "" } else { "not " };
+            properties.push(serde_json::json!({
+                "name": info.name(),
+                "verdict": format!("{negation}{}", info.word("violated")),
+                "fails": run.deciding_violations().contains(property),
+                "explanation": is_found.then(|| explanation(run, &file.model.origin, property)),
+            }));
+        }
+    }
+    let report = serde_json::json!({
+        "format": 1,
+        "fencepost": env!("CARGO_PKG_VERSION"),
+        "exit_code": exit_code,
+        "model": file.model.name,
+        "properties": properties,
+    });
+    Ok(serde_json::to_string_pretty(&report)? + "\n")
+}
+
+const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
+                      nothing about other schedules. To explore them all:";
+
+/// Without any override, `check` would run all variants.
+fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {
+    let key = "resource.fencing";
+    if let Some(fencing) = execution.model.fencing()
+        && !overrides.iter().any(|set| set.key() == key)
+    {
+        overrides.insert(0, Override::new(key, fencing.name()));
+    }
+    overrides
+}
+
+fn heading(
+    name: &str,
+    file: &ScheduleFile,
+    execution: &Execution,
+    options: &ReportOptions,
+) -> String {
+    let paint = options.paint();
+    let mut text = format!("{}\n", paint.strong(&format!("{name}, a written schedule")));
+    for line in [&file.summary, &file.source].into_iter().flatten() {
+        let _ = writeln!(text, "{}", wrapped(line, "", "  "));
+    }
+    let model_line = format!("Model {}: {}", file.model.name, execution.model.line());
+    let _ = writeln!(text, "{}", wrapped(&model_line, "", ""));
+    text
+}
+
+fn drawing(
+    execution: &Execution,
+    others: &[Execution],
+    view: &timeline::View<'_>,
+    options: &ReportOptions,
+) -> String {
+    let style = timeline::Style {
+        width: width(),
+        color: options.color,
+        legend: true,
+    };
+    let others: Vec<_> = others
+        .iter()
+        .map(|it| (&it.trace, it.violated_checks()))
+        .collect();
+    view.draw_replays(
+        (&execution.trace, execution.violated_checks()),
+        &others,
+        style,
+    )
+}
+
+fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
+    let asked = execution.asked.iter();
+    asked
+        .map(|property| verdict(execution, property, options))
+        .collect()
+}
+
+fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -> String {
+    let paint = options.paint();
+    let info = execution.info(property);
+    let Some(tick) = execution.violated_at(property).first().copied() else {
+        let word = if info.is_goal() {
+            "not reached"
+        } else {
+            "not violated"
+        };
+        return verdict_columns(info.name(), word, |it| paint.good(it), "");
+    };
+    let word = format!(
+        "{}, {}",
+        info.word("violated"),
+        time::instant(&execution.model.program, tick)
+    );
+    let decides = execution.deciding_violations().contains(property);
+    let beyond = if decides || info.is_goal() || execution.model.notes(property) {
+        ""
+    } else {
+        " (beyond what this rule promises)"
+    };
+    let style = |word: &str| match decides {
+        true => paint.bad(word),
+        false => paint.note(word),
+    };
+    verdict_columns(info.name(), &word, style, &(info.meaning(true) + beyond))
+}
+
+/// One explanation per tick in which a property is first violated.
+fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> String {
+    let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
+    for property in execution.violations().iter() {
+        if let Some(tick) = execution.violated_at(property).first() {
+            by_tick.entry(*tick).or_default().push(property);
+        }
+    }
+    let explanations = by_tick
+        .values()
+        .map(|properties| story(execution, file, properties, options));
+    explanations.collect()
+}
+
+fn story(
+    execution: &Execution,
+    file: &str,
+    properties: &[Property],
+    options: &ReportOptions,
+) -> String {
+    let paint = options.paint();
+    let deciding = execution.deciding_violations();
+    let decides = properties
+        .iter()
+        .any(|property| deciding.contains(*property));
+    let names: Vec<_> = properties
+        .iter()
+        .map(|it| execution.info(*it).name())
+        .collect();
+    let title = ruled(&names.join(", "));
+    let title = if decides {
+        paint.bad(&title)
+    } else {
+        paint.note(&title)
+    };
+    let story = explanation(execution, file, properties[0]);
+    let fencing = execution.model.fencing();
+    let advice = fencing
+        .and_then(|it| advice(properties[0], it))
+        .filter(|_| !decides)
+        .map_or(String::new(), |advice| {
+            format!("\n{}\n", wrapped(advice, "", ""))
+        });
+    format!("\n{title}\n\n{}\n{advice}", wrapped(&story, "", ""))
+}
+
+fn explanation(run: &Execution, file: &str, property: Property) -> String {
+    explain(&run.model, file, &run.trace, run.check(property))
+}

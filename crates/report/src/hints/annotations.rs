@@ -1,0 +1,229 @@
+//! Names the line at which a model lacks `want`, `under` or `indefinitely`.
+
+use fencepost_check::PropertyResult;
+use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
+use fencepost_loader::Model;
+use fencepost_oracle::Witness;
+use fencepost_search::Undecided;
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{CheckId, Property};
+use fencepost_trace::Trace;
+use indexmap::IndexSet;
+
+use crate::hints::evidence::{annotation, statement, witness};
+use crate::hints::threads;
+
+const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
+
+/// Why a guard prevents a proof, with the line to change if that is known.
+pub fn obstacle(row: &PropertyResult) -> Option<String> {
+    if let Some(reason) = crate::scope::clients::obstacle(row) {
+        return Some(reason);
+    }
+    let (model, program) = (row.model(), &row.model().program);
+    let located = match row.search.obstacle(row.id)? {
+        Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {
+            format!(
+                "the model does not say where a client asks for the lock; add `{}` before {}",
+                annotation("want", program, lock),
+                statement(model, code, pc)
+            )
+        }),
+        Undecided::Cutoff(Cutoff::MissingUnder) => program.writes_without_under().first().map(|&(code, pc, lock)| {
+            format!(
+                "a thread writes under no grant although its node has had one; add `{}` where it decides to write, before {}",
+                annotation("under", program, lock),
+                statement(model, code, pc)
+            )
+        }),
+        Undecided::Cutoff(cutoff) => {
+            let pruned = || site(&row.search.found.coverage.as_ref()?.pruned(program), cutoff);
+            let site = site(program, cutoff).or_else(pruned);
+            let sites = site.map_or_else(|| candidates(program, cutoff), |(code, pc, _)| vec![(code, pc)]);
+            let places: IndexSet<String> = sites.into_iter().map(|(code, pc)| statement(model, code, pc)).collect();
+            let remedy = if cutoff == Cutoff::NoticeQueue { WAKEUP } else { "" };
+            (!places.is_empty()).then(|| format!("at {}, {}{remedy}", Vec::from_iter(places).join(" or "), cutoff.reason()))
+        }
+        _ => None,
+    };
+    located.or_else(|| row.obstacle().map(str::to_owned))
+}
+
+/// The lines that can cause a cutoff, if only the search knows which one does.
+fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
+    let lines = |is_cause: &dyn Fn(&Instruction) -> bool| -> Vec<(CodeId, Pc)> {
+        let codes = program.reachable_codes().into_iter();
+        codes
+            .flat_map(|code| {
+                let lines = (0..).zip(&program.codes[usize::from(code)].lines);
+                lines
+                    .filter(|it| is_cause(it.1))
+                    .map(move |it| (code, it.0))
+            })
+            .collect()
+    };
+    match cutoff {
+        Cutoff::NoticeQueue => {
+            let overflows = |notice| {
+                (0..)
+                    .take(program.clients.len())
+                    .any(|it| !program.notice_queue(it, notice).merges)
+            };
+            lines(&|it| matches!(it, Instruction::Notify { notice, .. } if overflows(*notice)))
+        }
+        Cutoff::Jobs => lines(&|it| matches!(it, Instruction::Effect { .. })),
+        _ => Vec::new(),
+    }
+}
+
+/// The line that causes a cutoff.
+fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
+    let annotations = program.annotations();
+    match cutoff {
+        Cutoff::InstantSection => program.instant_section(),
+        Cutoff::UnclearHolder => program.unclear_holder(),
+        Cutoff::UnderWithoutGrant => annotations
+            .under
+            .iter()
+            .find_map(|it| program.delegation(it.0, it.2)),
+        Cutoff::Nesting => annotations.contenders.keys().find_map(|&(code, lock)| {
+            Some((
+                code,
+                *program.codes[usize::from(code)].inner_wants(lock).last()?,
+                lock,
+            ))
+        }),
+        _ => None,
+    }
+}
+
+/// What to write if a counterexample only shows that the model has not stated its intent. Has no full stop.
+pub fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
+    shared_hold(model, trace, property)
+        .or_else(|| missing_mark(model, trace, property))
+        .or_else(|| of_witness(model, trace, property))
+}
+
+/// For a violation that is none if threads share their holds and do not nest them.
+fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
+    let program = &model.program;
+    program.annotations().contenders.first_key_value()?;
+    witness(program, trace, property)?;
+    if witness(&model.with_shared_holds().program, trace, property).is_some() {
+        return None;
+    }
+    let describe = |(code, pc, lock)| {
+        (
+            statement(model, code, pc),
+            annotation("under", program, lock),
+        )
+    };
+    let nests = site(program, Cutoff::Nesting).map(describe);
+    let nests = nests.map(|(want, under)| {
+        format!(
+            "A `want` and `hold` by a holder nest, and need a `drop` of their own. \
+             If {want} only acquires the lock again, add `{under}` after it"
+        )
+    });
+    let mut contenders = program.annotations().contenders.iter();
+    let want = contenders
+        .find(|it| it.1.has_rivals)
+        .and_then(|(&(code, lock), _)| {
+            let mut lines = (0..).zip(&program.codes[usize::from(code)].lines);
+            let (pc, _) = lines.find(|it| *it.1 == Instruction::Want(lock))?;
+            Some((code, pc, lock))
+        });
+    let shares = want.map(describe).map(|(want, under)| {
+        format!(
+            "Each thread with a {want} holds the lock for itself. \
+             If threads share one hold on purpose, add `{under}` where a thread joins it, such as directly after its `want`"
+        )
+    });
+    Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
+}
+
+fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
+    const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or accept `work-done`";
+    let program = &model.program;
+    if matches!(
+        property.built_in(),
+        Some(Property::BeliefOverlap | Property::ForeignRelease | Property::BeliefWithoutEnd)
+    ) {
+        program.annotations().work.workers.first()?;
+        return threads::advice(model, &witness(program, trace, property)?);
+    }
+    if property == Property::GrantOverlap.into() {
+        return crate::hints::promises::advice(model, trace, &witness(program, trace, property)?);
+    }
+    if !property.is_liveness()
+        && property != Property::LostUpdate.into()
+        && property != Property::FalseRejection.into()
+    {
+        return None;
+    }
+    let mut repeated = trace
+        .loop_from
+        .iter()
+        .flat_map(|it| &trace.steps[*it..])
+        .flat_map(|it| &it.seen);
+    match witness(program, trace, property)? {
+        Witness::LeakedMinorities(_) => Some(
+            "Release at all servers after a failed attempt too, or let the leases expire"
+                .to_owned(),
+        ),
+        Witness::FailingLeader(_) => Some(NO_WORK.to_owned()),
+        Witness::NoWorkDone(_)
+            if repeated
+                .clone()
+                .any(|it| matches!(it, Observation::Held { .. }))
+                && !repeated.any(|it| matches!(it, Observation::WriteRefused(..))) =>
+        {
+            Some(NO_WORK.to_owned())
+        }
+        Witness::StuckLock(it) | Witness::NoWorkDone(it) | Witness::LeakedLock(it)
+            if !it.holders.is_empty() =>
+        {
+            let (code, pc, _) = program.unnamed_mark()?;
+            Some(format!(
+                "A mark is for one lock. If the holder may keep several at {}, name each, as in `{}`",
+                statement(model, code, pc),
+                annotation("indefinitely", program, it.holders[0].lock)
+            ))
+        }
+        other => crate::hints::replicas::advice(model, trace, &other),
+    }
+}
+
+/// For a lasso with a holder that no mark makes healthy, where that holder stays. Has no full stop.
+fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
+    let program = &model.program;
+    let places = fencepost_trace::explanation::unmarked_holders(trace, property)
+        .into_iter()
+        // A holder can also pass a mark at moments when it has no quorum. A further mark would not help.
+        .filter(|(thread, pc)| {
+            let code = program.threads[usize::from(*thread)].code;
+            !program.annotations().is_marked(code, *pc)
+        })
+        .map(|(thread, pc)| {
+            let code = program.threads[usize::from(thread)].code;
+            let is_waiting = program.thread_code(thread).lines[usize::from(pc)].can_wait();
+            let verb = if is_waiting {
+                "stays at"
+            } else {
+                "keeps repeating"
+            };
+            format!(
+                "{} {verb} {}",
+                program.thread_name(thread),
+                statement(model, code, pc)
+            )
+        });
+    let places: Vec<String> = places.collect();
+    (!places.is_empty()).then(|| {
+        format!(
+            "{}. If a holder may do that for ever, mark the statement where it stays, or the `loop` that it repeats, with `indefinitely`",
+            places.join(", and ")
+        )
+    })
+}

@@ -1,0 +1,291 @@
+//! Words the advice of a check: its checked fix, or else the commands that may lead to one.
+
+use fencepost_check::verdict::verdict_words;
+use fencepost_check::{Assessment, Candidate, CheckResult, CheckedFix};
+use fencepost_document::wording::joined;
+use fencepost_loader::origin::is_built_in;
+use fencepost_loader::{Change, Fencing};
+use fencepost_semantics::property::blind_writes::Unfenced;
+use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::explanation::Symptom;
+
+use crate::closing::outcome;
+use crate::counterexample::explanation;
+use crate::hints::repair;
+use crate::output::block::Block;
+use crate::output::command::Invocation;
+use crate::tables::property_table::brief_violation;
+
+/// Adds the advice about all violations of the check, or about one.
+pub(crate) fn add_to(block: &mut Block, check: &CheckResult, only: Option<PropertyId>) {
+    let advice = &check.advice;
+    let is_about = |properties: &[PropertyId]| only.is_none_or(|id| properties.contains(&id));
+    if !is_about(&advice.violated) {
+        return;
+    }
+    if let Some(fix) = advice.fix.as_ref().filter(|it| is_about(&it.effect.proved)) {
+        let (action, checked) = (action(&fix.candidate), checked(fix, Some(check)));
+        block.fix.push(format!("{action}: {checked}"));
+        block.fix.extend(instructions(check, &fix.candidate));
+        // A refused write is mended along with the progress that it prevents.
+        let failing = fix.effect.failing.iter().copied();
+        let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
+        block
+            .fix
+            .extend(first.map(|id| format!("{id} still fails the check.")));
+        // Another rule of the store can protect the data, but leaves the tokens as they are.
+        if first == Some(Property::TokenOrder.into()) {
+            let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);
+            block
+                .fix
+                .push(format!("Its usual repair (not checked): {repair}"));
+        }
+    }
+    if let Some(candidate) = unchecked(check) {
+        block.scope.push(format!(
+            "Not checked within the limits: whether `{}` helps.",
+            candidate.arguments()
+        ));
+    }
+}
+
+/// The best candidate whose check did not finish. Another variant's settings are no lead against a split vote.
+fn unchecked(check: &CheckResult) -> Option<&Candidate> {
+    let advice = &check.advice;
+    let is_split = || explanation::is_split_vote(&check.properties[&advice.violated[0]]);
+    advice.unchecked.as_ref().filter(|_| !is_split())
+}
+
+/// What the changes mean for the application, in the model's words.
+fn instructions(check: &CheckResult, candidate: &Candidate) -> Vec<String> {
+    let described = check.plan.described();
+    let instruction = |Change { key, value }: &Change| {
+        let parameter = described.iter().find(|known| known.key == *key)?;
+        let summary = parameter.summary.trim_end_matches('.');
+        let summary = (!summary.is_empty()).then(|| format!("`{key}`: {summary}."));
+        let instruction = parameter
+            .instructions
+            .get(value.as_ref()?.trim_matches('"'));
+        summary
+            .into_iter()
+            .chain(instruction.cloned())
+            .reduce(|first, next| first + " " + &next)
+    };
+    candidate.changes.iter().filter_map(instruction).collect()
+}
+
+/// Whether a search for a fix has found none. A violation that the user accepts needs none.
+pub(crate) fn is_missing(check: &CheckResult) -> bool {
+    let advice = &check.advice;
+    advice.fix.is_none() && advice.violated.iter().any(|id| !check.plan.accepts(*id))
+}
+
+/// For a defect without a checked fix: why there is none, and the usual repair.
+pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
+    let (advice, plan) = (&check.advice, &check.plan);
+    if !is_missing(check) {
+        return Vec::new();
+    }
+    let mut variants = plan.file.as_deref().into_iter().flat_map(|it| &it.variants);
+    let reason = if advice.unchecked.is_some() {
+        "the search for one did not finish"
+    } else if plan.model.storage.is_some() {
+        "no rule of this storage helps"
+    } else if !is_built_in(&plan.origin)
+        && plan
+            .described()
+            .iter()
+            .any(|known| !known.choices.is_empty())
+    {
+        "no single flag or choice helps, nor do the settings of a similar variant"
+    } else if variants.any(|it| Some(&it.name) != plan.variant.as_ref()) {
+        "the search tries only the settings of the model's most similar variants"
+    } else {
+        "the model has no other variant whose settings could be tried"
+    };
+    let none = format!("None found: {reason}.");
+    [none].into_iter().chain(usual_repair(check)).collect()
+}
+
+/// For the worst violation that the advice is about, if its counterexample shows what the design lacks.
+pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
+    let violated = &check.advice.violated;
+    let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
+    let row = worst.or_else(|| check.properties.get(violated.first()?))?;
+    let repair = match row.unfenced() {
+        Some(Unfenced::WithoutGrant) => {
+            "Act as holder only after the lock has been granted.".to_owned()
+        }
+        _ => repair::of_symptoms(row.name(), &explanation::symptoms(row)),
+    };
+    (!repair.is_empty()).then(|| format!("The usual repair for {} (not checked): {repair}", row.id))
+}
+
+/// The commands that may lead to a fix of all violations of the check, or of one.
+pub(crate) fn commands(
+    check: &CheckResult,
+    only: Option<PropertyId>,
+    invocation: &Invocation,
+) -> Vec<String> {
+    let (advice, mut commands) = (&check.advice, Vec::new());
+    if only.is_some_and(|id| !advice.violated.contains(&id)) {
+        return commands;
+    }
+    if let Some(candidate) = unchecked(check) {
+        let named = check.plan.named_properties();
+        let applies = |id: &PropertyId| candidate.plan.properties.contains(id);
+        let named = Vec::from_iter(named.iter().copied().filter(applies));
+        commands.push(invocation.with_accepted("check", &candidate.plan, &named));
+    }
+    if let Some(key) = &advice.margin_key {
+        let plan = &check.properties[&advice.violated[0]].plan;
+        commands.push(invocation.margin(plan, key, &advice.violated));
+    }
+    commands
+}
+
+/// "`--fencing reads` prevents that (checked)", for the tolerated violations of a pass.
+pub(crate) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Option<String> {
+    let fix = check.advice.fix.as_ref()?;
+    let (candidate, effect) = (&fix.candidate, &fix.effect);
+    let mut proved = tolerated.to_vec();
+    proved.retain(|id| effect.proved.contains(id));
+    let what = match proved.len() {
+        0 => return None,
+        count if count == tolerated.len() => "that".to_owned(),
+        _ => names(&proved),
+    };
+    let mut text = format!("`{}` prevents {what} ({})", candidate.arguments(), how(fix));
+    if !effect.worse.is_empty() {
+        text += &format!(", but {}", price(fix, false));
+    }
+    if !effect.open.is_empty() {
+        text += &format!(", and leaves {} unknown", names(&effect.open));
+    }
+    Some(text)
+}
+
+fn how(fix: &CheckedFix) -> &'static str {
+    if fix.candidate.is_hypothetical {
+        "checked, but in no release"
+    } else {
+        "checked"
+    }
+}
+
+/// The fix of a variant, for a list of several.
+pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
+    Some(checked(check.advice.fix.as_ref()?, None))
+}
+
+/// "Check tokens on reads and writes", "Turn on fenced, and set ttl to 8".
+fn action(candidate: &Candidate) -> String {
+    if candidate.options.is_empty() {
+        let keys = candidate.changes.iter().map(|it| it.key.clone());
+        return format!(
+            "Take {} from another variant",
+            joined(keys.collect(), "and")
+        );
+    }
+    let phrase = |Change { key, value }: &Change| {
+        let value = value.as_deref().unwrap_or_default().trim_matches('"');
+        // A parameter of the model's own means whatever its code says.
+        let is_rule = key.ends_with(".fencing");
+        let rule = Fencing::named(value).filter(|_| is_rule);
+        match (rule, value) {
+            (Some(rule), _) => rule_in_words(rule).to_owned(),
+            (_, "issued") if is_rule => "let the database issue tokens".to_owned(),
+            (_, "idempotency-key") if is_rule => "make the call idempotent".to_owned(),
+            _ if is_rule => "make the write conditional".to_owned(),
+            (_, "true") => format!("turn on {key}"),
+            (_, "false") => format!("turn off {key}"),
+            _ if value.starts_with('[') => format!("change {key}"),
+            _ => format!("set {key} to {value}"),
+        }
+    };
+    let phrases = Vec::from_iter(candidate.changes.iter().map(phrase));
+    fencepost_trace::capital(&phrases.join(", and "))
+}
+
+fn rule_in_words(rule: Fencing) -> &'static str {
+    match rule {
+        Fencing::Off => "accept every write",
+        Fencing::On => "check tokens on writes",
+        Fencing::Reads => "check tokens on reads and writes",
+        Fencing::Strict => "accept each token for one write only",
+        Fencing::Cas => "compare versions on writes",
+        Fencing::Owner => "check the lock in the same step as the write",
+        Fencing::Ask => "ask the lock service before each write",
+    }
+}
+
+/// "`--fencing reads` (checked). With it, no update is lost. Nothing gets worse." With `explained`, the check that it fixes,
+/// it also explains violations and bounds.
+///
+/// The price comes first, because a long field is cut at its end.
+fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
+    let (candidate, effect) = (&fix.candidate, &fix.effect);
+    let mut text = format!("`{}` ({}).", candidate.arguments(), how(fix));
+    if !effect.worse.is_empty() {
+        text += &format!(" The price: {}.", price(fix, explained.is_some()));
+    }
+    let claims = verdict_words::claims(&effect.proved, &candidate.plan.model.program);
+    text += &format!(" With it, {claims}");
+    match explained {
+        _ if effect.bounds.is_empty() => {}
+        Some(check) if effect.bounds == check.bounds() => text += ", within the same bounds",
+        Some(_) => text += &format!(", within bounds ({})", effect.bounds.join("; ")),
+        None => text += ", within bounds",
+    }
+    text += match effect.worse.is_empty() {
+        true => ". Nothing gets worse.",
+        false => ".",
+    };
+    text += match fix.with_pause {
+        Some(Assessment::Holds) if effect.proved.contains(&Property::LostUpdate.into()) => {
+            " One pause loses no update either."
+        }
+        Some(Assessment::Holds) => " One pause causes no harm either.",
+        Some(_) => " But one pause still causes harm.",
+        None if candidate.plan.lacks_pauses() => " Not checked with pauses.",
+        None => "",
+    };
+    for (label, properties) in [
+        ("Not fixed", &effect.remaining),
+        ("Still unknown", &effect.open),
+        ("No longer checked", &effect.lapsed),
+    ] {
+        if !properties.is_empty() {
+            text += &format!(" {label}: {}.", names(properties));
+        }
+    }
+    text
+}
+
+/// "it violates stuck-lock and work-done; token-order no longer applies".
+fn price(fix: &CheckedFix, explains: bool) -> String {
+    let program = &fix.candidate.plan.model.program;
+    let (mut violated, mut losses) = (Vec::new(), Vec::new());
+    for &(id, assessment) in &fix.effect.worse {
+        match assessment {
+            Assessment::Violated if id.is_goal(program) => {
+                losses.push(format!("{id} becomes unreachable"));
+            }
+            Assessment::Violated if explains => {
+                violated.push(format!("{id} ({})", brief_violation(id, program)));
+            }
+            Assessment::Violated => violated.push(id.to_string()),
+            Assessment::Vacuous => losses.push(format!("the check of {id} becomes vacuous")),
+            Assessment::Inapplicable => losses.push(format!("{id} no longer applies")),
+            _ => losses.push(format!("{id} becomes unknown")),
+        }
+    }
+    if !violated.is_empty() {
+        losses.insert(0, format!("it violates {}", joined(violated, "and")));
+    }
+    losses.join("; ")
+}
+
+fn names(properties: &[PropertyId]) -> String {
+    joined(properties.iter().map(ToString::to_string).collect(), "and")
+}

@@ -1,0 +1,70 @@
+//! What to write if leases overlap because a model promises more than a fast clock can keep.
+
+use fencepost_language::program::{CodeId, Instruction, Pc, ServerId};
+use fencepost_loader::Model;
+use fencepost_oracle::{Claim, Witness};
+use fencepost_semantics::interpreter::Observation;
+use fencepost_trace::Trace;
+use indexmap::IndexSet;
+
+use crate::hints::evidence::statement;
+use crate::scope::coverage::source_line;
+
+/// Has no full stop.
+pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {
+    let Witness::GrantOverlap(server, conflict) = witness else {
+        return None;
+    };
+    let earlier = conflict.others.iter();
+    let (code, pc) = earlier
+        .filter(|it| expires_by(trace, *server, it, conflict.new.step))
+        .find_map(|it| grant_without_promised(trace, it))?;
+    let (_, text) = source_line(model, code, pc);
+    let length = text.split_once(" for ").map_or("ttl", |it| it.1.trim());
+    Some(format!(
+        "{} promises the whole lease in true time, but the server's clock ran fast or jumped ahead, and ended it early. \
+         If clients rely on less, add `promised {length} - allowance` to that line, \
+         with an allowance for all that the clock can gain during a lease",
+        statement(model, code, pc)
+    ))
+}
+
+/// Whether the server has expired this very lease by a step. A renewal or a copy could have shortened it on any clock.
+fn expires_by(trace: &Trace, at: ServerId, lease: &Claim, step: usize) -> bool {
+    let steps = trace.steps[lease.step..=step].iter();
+    let mut changes = steps.flat_map(|it| &it.seen).filter(|it| {
+        matches!(
+            **it,
+            Observation::Granted { lock, server, client, .. }
+            | Observation::Joined { lock, server, client }
+            | Observation::Expired { lock, server, client }
+            if (lock, server, client) == (lease.lock, at, lease.client)
+        )
+    });
+    matches!(changes.next(), Some(Observation::Granted { .. }))
+        && matches!(changes.next(), Some(Observation::Expired { .. }))
+}
+
+/// The line that granted a lease, if only one can have, and it has a `for` but no `promised`.
+fn grant_without_promised(trace: &Trace, lease: &Claim) -> Option<(CodeId, Pc)> {
+    let program = trace.program();
+    let line =
+        |(code, pc): (CodeId, Pc)| program.codes[usize::from(code)].lines.get(usize::from(pc));
+    let executed = trace.steps[lease.step].lines.iter().copied();
+    let grants: IndexSet<_> = executed
+        .filter(|it| {
+            matches!(line(*it), Some(Instruction::Grant { place, joins: false, .. })
+                if program.locks_of(place).contains(&lease.lock))
+        })
+        .collect();
+    let only = *grants.first().filter(|_| grants.len() == 1)?;
+    matches!(
+        line(only),
+        Some(Instruction::Grant {
+            length: Some(_),
+            promised: None,
+            ..
+        })
+    )
+    .then_some(only)
+}

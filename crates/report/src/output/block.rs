@@ -1,0 +1,245 @@
+//! The closing block of `check`, `margin`, `test` and `audit`, as text, as a JUnit outcome and as a GitHub annotation.
+
+use fencepost_check::Conclusion;
+use fencepost_trace::escape::printable;
+
+use crate::output::annotation::{Annotation, Severity};
+use crate::output::colour::{Paint, Tone};
+use crate::output::options::wrapped;
+use crate::output::terminal::{WIDTH, with_width};
+use crate::output::test_suite::{Outcome, Problem};
+
+/// The label of a result that neither passes nor fails.
+pub const MEASURED: &str = "MARGIN";
+
+const MAX_ROWS: usize = 18;
+/// The position of `Fix` among the fields.
+const FIX: usize = 2;
+const INDENT: &str = "        ";
+const OMISSION: &str = "… (--verbose shows the rest)";
+
+/// The answer of a whole command, or for one property in a CI report.
+///
+/// Each item of a field starts a row, and an empty field is left out. The renderers escape all texts.
+#[derive(Clone, Debug)]
+pub struct Block {
+    pub conclusion: Conclusion,
+    /// The colour of the label. A pass that tolerates or expects a defect is not good news.
+    pub tone: Tone,
+    /// The first word, such as `FAILED`.
+    pub label: &'static str,
+    pub result: String,
+    pub cause: Vec<String>,
+    /// A checked remedy, a defect's usual repair, or why there is none.
+    pub fix: Vec<String>,
+    /// What the counterexample's schedule does with the fix, or in another variant.
+    pub replay: Vec<String>,
+    pub warnings: Vec<String>,
+    /// What the result covers, the most important first.
+    pub scope: Vec<String>,
+    /// Commands, which are never cut.
+    pub next: Vec<String>,
+}
+
+impl Block {
+    pub fn new(conclusion: Conclusion, result: impl Into<String>) -> Block {
+        Block {
+            conclusion,
+            tone: conclusion.into(),
+            label: match conclusion {
+                Conclusion::Holds => "PASSED",
+                Conclusion::Fails => "FAILED",
+                Conclusion::Unknown => "UNKNOWN",
+                Conclusion::Mistaken => "ERROR",
+            },
+            result: result.into(),
+            cause: Vec::new(),
+            fix: Vec::new(),
+            replay: Vec::new(),
+            warnings: Vec::new(),
+            scope: Vec::new(),
+            next: Vec::new(),
+        }
+    }
+
+    /// Unless `verbose`, the longest fields are cut until the block has 18 rows in a pipe. A narrow terminal
+    /// gets the same words in more rows.
+    pub fn text(&self, color: bool, verbose: bool) -> String {
+        let paint = Paint { color };
+        let mut fields = [
+            std::slice::from_ref(&self.result),
+            &self.cause,
+            &self.fix,
+            &self.replay,
+            &self.warnings,
+            &self.scope,
+        ]
+        .map(<[String]>::to_vec);
+        let next: Vec<_> = self.next.iter().map(|it| printable(it)).collect();
+        if !verbose {
+            let height = |it: &String| (INDENT.len() + it.chars().count()).div_ceil(WIDTH);
+            let taken = next.iter().map(height).sum();
+            with_width(WIDTH, || {
+                shorten(&mut fields, MAX_ROWS.saturating_sub(taken));
+            });
+        }
+        let fields = fields.map(|it| rows(&it));
+        let mut text = String::new();
+        let labels = [
+            self.label, "Cause", "Fix", "Replay", "Warning", "Scope", "Next",
+        ];
+        for (label, rows) in labels.into_iter().zip(fields.into_iter().chain([next])) {
+            if rows.is_empty() {
+                continue;
+            }
+            text += &match label == self.label && label != MEASURED {
+                true => paint.by_result(self.tone, label),
+                false => paint.strong(label),
+            };
+            match label.len() < INDENT.len() {
+                true => text += &INDENT[label.len()..],
+                false => text += &format!("\n{INDENT}"),
+            }
+            text += &(rows.join(&format!("\n{INDENT}")) + "\n");
+        }
+        text
+    }
+
+    /// For a JUnit case. `verdict` is a word or two, and `evidence` is a timeline or empty.
+    pub fn outcome(&self, verdict: &str, evidence: &str) -> Outcome {
+        let problem = || Problem {
+            kind: verdict.to_owned(),
+            message: self.result.clone(),
+            details: Some(paragraphs([evidence, &self.text(false, true)]) + "\n"),
+        };
+        match self.conclusion {
+            Conclusion::Holds => {
+                let next = self.next.join("\n");
+                Outcome::Passed(paragraphs([&self.result, &self.fields(), evidence, &next]) + "\n")
+            }
+            Conclusion::Fails => Outcome::Failure(problem()),
+            Conclusion::Unknown | Conclusion::Mistaken => Outcome::Error(problem()),
+        }
+    }
+
+    /// An error for a failure, and otherwise a warning. The evidence comes last, because GitHub cuts long messages.
+    pub fn annotation<'a>(
+        &self,
+        title: String,
+        place: (&'a str, usize, usize),
+        evidence: &str,
+    ) -> Annotation<'a> {
+        Annotation {
+            severity: match self.conclusion {
+                Conclusion::Fails | Conclusion::Mistaken => Severity::Error,
+                Conclusion::Holds | Conclusion::Unknown => Severity::Warning,
+            },
+            place,
+            title,
+            message: paragraphs([&self.result, &self.fields(), evidence]),
+            command: self.next.first().cloned(),
+        }
+    }
+
+    /// One unwrapped line for each field of prose.
+    fn fields(&self) -> String {
+        let fields = [
+            ("Cause", &self.cause),
+            ("Fix", &self.fix),
+            ("Replay", &self.replay),
+            ("Scope", &self.scope),
+        ];
+        let filled = fields.into_iter().filter(|(_, items)| !items.is_empty());
+        filled
+            .map(|(label, items)| format!("{label}: {}\n", items.join(" ")))
+            .collect()
+    }
+}
+
+fn paragraphs<const N: usize>(texts: [&str; N]) -> String {
+    let texts = texts.into_iter().map(str::trim_end);
+    let filled: Vec<_> = texts.filter(|it| !it.is_empty()).collect();
+    filled.join("\n\n")
+}
+
+/// Wrapped to fit beside the labels.
+fn rows(items: &[String]) -> Vec<String> {
+    let texts = Vec::from_iter(
+        items
+            .iter()
+            .map(|it| wrapped(&printable(it), INDENT, INDENT)),
+    );
+    let lines = texts.iter().flat_map(|it| it.lines()).map(str::trim_start);
+    Vec::from_iter(lines.filter(|it| !it.is_empty()).map(str::to_owned))
+}
+
+/// Each field keeps at least its first row, and says that it was cut.
+fn shorten(fields: &mut [Vec<String>], room: usize) {
+    let mut heights = Vec::from_iter(fields.iter().map(|it| rows(it).len()));
+    // Half of a fix cannot be carried out.
+    let fix = std::mem::take(&mut heights[FIX]).min(MAX_ROWS / 2);
+    while heights.iter().sum::<usize>() + fix > room
+        && let Some(highest) = heights.iter_mut().max().filter(|it| **it > 2)
+    {
+        *highest -= 1;
+    }
+    let others: usize = heights.iter().sum();
+    heights[FIX] = room.saturating_sub(others).max(2);
+    for (items, height) in fields.iter_mut().zip(heights) {
+        if rows(items).len() > height {
+            let mut left = height - 1;
+            for item in items.iter_mut() {
+                let mut kept = rows(std::slice::from_ref(item));
+                kept.truncate(left);
+                left -= kept.len();
+                *item = kept.join(" ");
+            }
+            items.push(OMISSION.to_owned());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn failure() -> Block {
+        Block {
+            cause: vec!["A pauses.".to_owned(), "B\u{1b} writes.".to_owned()],
+            scope: vec!["2 clients".to_owned()],
+            next: vec!["fencepost explore".to_owned()],
+            ..Block::new(Conclusion::Fails, "lost-update")
+        }
+    }
+
+    #[test]
+    fn fields_are_aligned_and_empty_ones_are_left_out() {
+        assert_eq!(
+            failure().text(false, false),
+            "FAILED  lost-update\nCause   A pauses.\n        B\u{fffd} writes.\nScope   2 clients\nNext    fencepost explore\n"
+        );
+    }
+
+    #[test]
+    fn a_long_block_is_cut_visibly_unless_verbose() {
+        let mut block = failure();
+        block.cause = vec!["word ".repeat(500)];
+        let text = block.text(false, false);
+        assert_eq!(text.lines().count(), MAX_ROWS);
+        assert!(text.ends_with("the rest)\nScope   2 clients\nNext    fencepost explore\n"));
+        assert_eq!(block.text(false, true).matches("word").count(), 500);
+    }
+
+    #[test]
+    fn ci_reports_have_the_same_fields() {
+        let Outcome::Failure(problem) = failure().outcome("violated", "timeline\n") else {
+            panic!("not a failure");
+        };
+        let text = failure().text(false, true);
+        assert_eq!(problem.details.unwrap(), format!("timeline\n\n{text}"));
+        let annotation = failure().annotation(String::new(), ("a", 1, 1), "timeline");
+        assert_eq!(annotation.severity, Severity::Error);
+        assert!(annotation.message.ends_with("Scope: 2 clients\n\ntimeline"));
+        assert_eq!(annotation.command.unwrap(), "fencepost explore");
+    }
+}

@@ -1,0 +1,137 @@
+//! Builds the shell commands that reports suggest for reproducing a result.
+
+use fencepost_check::plan::arguments::override_arguments;
+use fencepost_check::{CheckPlan, Query};
+use fencepost_document::wording::for_a_shell;
+use fencepost_language::settings::Override;
+use fencepost_semantics::property::PropertyId;
+
+/// The program name and Explorer address to use in suggested commands.
+#[derive(Clone, Debug)]
+pub struct Invocation {
+    /// `fencepost`, or `cargo run --` in a checkout.
+    pub program: String,
+    /// The listen address of `explore`.
+    pub explorer: std::net::SocketAddr,
+}
+
+impl Invocation {
+    /// The command that adds each further fault to the plan.
+    pub(crate) fn try_faults(&self, plan: &CheckPlan) -> String {
+        self.with_accepted("check", plan, plan.named_properties()) + " --try-faults"
+    }
+
+    /// The same check, which decides every property.
+    pub(crate) fn verbose(&self, plan: &CheckPlan) -> String {
+        self.with_accepted("check", plan, &[]) + " --verbose"
+    }
+
+    /// The command that records the verdicts of the plan's variant.
+    pub(crate) fn save_expect(&self, plan: &CheckPlan) -> String {
+        self.command("check", plan, &[]) + " --save-expect"
+    }
+
+    /// The command that checks the model with these overrides.
+    #[must_use]
+    pub fn check_all(&self, model: &str, overrides: &[Override]) -> String {
+        self.check_variant(model, None, overrides)
+    }
+
+    /// As [`Invocation::check_all`], for a variant.
+    pub(crate) fn check_variant(
+        &self,
+        model: &str,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> String {
+        format!(
+            "{} check {}",
+            self.program,
+            arguments(model, variant, overrides)
+        )
+        .trim_end()
+        .to_string()
+    }
+
+    /// The subcommand that repeats one search of the plan, which has these properties.
+    pub(crate) fn repeat(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
+        let is_in_first = |it: &PropertyId| Query::is_in_first(&plan.model, properties, *it);
+        let is_default = !plan.asked_by_name && properties.iter().all(is_in_first);
+        self.with_accepted(subcommand, plan, if is_default { &[] } else { properties })
+    }
+
+    /// The command that varies one key of the plan. Unlike the others, it needs the name of the default model.
+    pub(crate) fn margin(&self, plan: &CheckPlan, key: &str, properties: &[PropertyId]) -> String {
+        let [model, key] = [&plan.argument, key].map(for_a_shell);
+        let options = options(plan.variant.as_deref(), &plan.overrides);
+        let properties = Vec::from_iter(properties.iter().map(|it| it.name())).join(",");
+        let command = format!("{} margin {model} {key} {options}", self.program);
+        match properties.is_empty() {
+            true => command.trim_end().to_owned(),
+            false => format!("{command}--property {properties}"),
+        }
+    }
+
+    /// As [`Invocation::command`], with the plan's `--accept` unless `--property` excludes it.
+    pub(crate) fn with_accepted(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
+        let accepted = plan.accepted.iter().filter(|_| properties.is_empty());
+        self.command(subcommand, plan, properties)
+            + &String::from_iter(accepted.map(|id| format!(" --accept {id}")))
+    }
+
+    pub(crate) fn command(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
+        let model = arguments(&plan.argument, plan.variant.as_deref(), &plan.overrides);
+        let properties: String = properties
+            .iter()
+            .map(|id| format!("--property {id} "))
+            .collect();
+        let compare = plan
+            .compare
+            .as_deref()
+            .map(|it| format!("--compare {} ", for_a_shell(it)));
+        let compare = compare.unwrap_or_default();
+        let command = format!("{} {subcommand} {model}{compare}{properties}", self.program);
+        command.trim_end().to_string()
+    }
+
+    /// The command that checks one property of the plan.
+    pub fn recheck(&self, plan: &CheckPlan, id: PropertyId) -> String {
+        self.command("check", plan, &[id])
+    }
+}
+
+/// Each argument is followed by a space.
+fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
+    let options = options(variant, overrides);
+    // Omit the default model unless it would be the only argument.
+    match model == fencepost_language::settings::DEFAULT_MODEL && !options.is_empty() {
+        true => options,
+        false => format!("{} {options}", for_a_shell(model)),
+    }
+}
+
+/// Likewise, without the model.
+fn options(variant: Option<&str>, overrides: &[Override]) -> String {
+    let variant = variant
+        .into_iter()
+        .flat_map(|name| ["--variant".to_string(), name.to_string()]);
+    variant
+        .chain(overrides.iter().flat_map(override_arguments))
+        .map(|argument| format!("{} ", for_a_shell(&argument)))
+        .collect()
+}

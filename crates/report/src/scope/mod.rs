@@ -1,0 +1,10 @@
+//! What the verdicts assume and cover.
+
+pub(crate) mod assumptions;
+pub mod clients;
+pub(crate) mod coverage;
+pub mod pace;
+pub mod searches;
+pub(crate) mod semantic_rules;
+pub(crate) mod storage_assumptions;
+pub(crate) mod work_assumptions;

@@ -1,0 +1,66 @@
+//! What reports say about the pace of clients: what the proofs assume.
+
+use fencepost_check::{CheckResult, PropertyResult};
+use fencepost_document::duration;
+use fencepost_language::pace;
+use fencepost_language::program::{Instruction, Program, ThreadId};
+use fencepost_search::Steps;
+use fencepost_semantics::fairness::idle_handlers_fact;
+use indexmap::IndexSet;
+
+/// For a sweep of a model that asks for lockstep.
+pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per tick.";
+
+/// The bounds on the length of a step that the proofs need, as phrases.
+pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
+    let program = &Steps::Faster.of(&check.plan.model.program);
+    let threads = || (0..).take(program.threads.len());
+    let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
+    let mut phrases = Vec::from_iter(bounds.iter().flatten().map(|bound| {
+        let bounded = threads().filter(|it| step_bound(program, *it).as_ref() == Some(bound));
+        let names = Vec::from_iter(bounded.map(|it| program.thread_name(it)));
+        match bounds.len() {
+            1 => format!("a step takes {bound}"),
+            _ => format!("a step of {} takes {bound}", names.join(" or ")),
+        }
+    }));
+    if program.timing.is_none() && threads().any(|it| reacts_at_once(program, it)) {
+        phrases.push("no delay after a wait".to_owned());
+    }
+    let proves_progress =
+        |row: &PropertyResult| row.check().is_liveness() && row.verdict.is_proof();
+    if idle_handlers_fact(program).is_some() && check.rows().any(proves_progress) {
+        phrases.push("for progress, handlers catch up with their notices".to_owned());
+    }
+    phrases
+}
+
+/// "at most one tick"; `None` if the thread can have any pace.
+fn step_bound(program: &Program, thread: ThreadId) -> Option<String> {
+    let can_stall = pace::can_stall(program, thread);
+    if let Some(timing) = &program.timing {
+        return (!can_stall).then(|| format!("at most {}", duration::format(timing.step)));
+    }
+    let bound = match (pace::can_step_again(program, thread, None), can_stall) {
+        (true, false) => "at most one tick",
+        (false, false) => "exactly one tick (lockstep)",
+        (false, true) if pace::measures_time(program) => "at least one tick",
+        (_, true) => return None,
+    };
+    Some(bound.to_owned())
+}
+
+/// Whether a thread waits for something, and cannot be late when that has come.
+fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
+    let waits = |line: &Instruction| match line {
+        Instruction::Wait { most, .. } => most.is_some(),
+        Instruction::WaitUntil(_) | Instruction::Await { .. } => true,
+        Instruction::Call(call) => {
+            program.callee(call).waits || program.network.delay(call.service).is_some()
+        }
+        _ => false,
+    };
+    !pace::can_stall(program, thread)
+        && (program.thread_code(thread).lines.iter().any(waits)
+            || !program.kind_of_thread(thread).handlers.is_empty())
+}

@@ -1,0 +1,8 @@
+//! The tables of properties, variants and faults.
+
+pub(crate) mod fault_table;
+pub(crate) mod property_table;
+pub(crate) mod storage_table;
+pub(crate) mod symbol_table;
+pub(crate) mod variant_list;
+pub(crate) mod variant_table;

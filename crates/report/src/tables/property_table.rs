@@ -1,0 +1,340 @@
+//! The table of one configuration in the text report: each property, its verdict, and what that means.
+
+use fencepost_check::verdict::verdict_words;
+use fencepost_check::{CheckResult, PropertyResult, Status, is_harm};
+use fencepost_language::program::Program;
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_trace::escape::printable;
+use indexmap::IndexMap;
+
+use crate::closing::verdict;
+use crate::counterexample::explanation;
+use crate::hints::annotations;
+use crate::scope::clients;
+use crate::{Paint, wrapped};
+
+const NOT_ASKED: &str = "not asked";
+
+/// The columns at which the verdict and its meaning start.
+#[derive(Clone, Copy)]
+struct Columns {
+    verdict: usize,
+    meaning: usize,
+}
+
+/// Room for every built-in name and verdict.
+const WIDE: Columns = Columns {
+    verdict: 22,
+    meaning: 43,
+};
+
+/// The properties of mutual exclusion, from the servers' view to the clients'.
+pub(crate) const EXCLUSION: [Property; 3] = [
+    Property::GrantOverlap,
+    Property::DoubleGrant,
+    Property::BeliefOverlap,
+];
+
+/// The first property of exclusion that has a verdict which is not vacuous, or else the first that was checked.
+pub(crate) fn exclusion(check: &CheckResult) -> Option<&PropertyResult> {
+    let rows = EXCLUSION.map(|property| check.properties.get(&PropertyId::from(property)));
+    let rows = rows.into_iter().flatten();
+    rows.min_by_key(|row| row.vacuity().is_some())
+}
+
+/// Whether a fence is there to make its violation harmless.
+pub(crate) fn needs_no_accept(row: &PropertyResult) -> bool {
+    matches!(
+        row.id.built_in(),
+        Some(Property::BeliefOverlap | Property::UnlockedWrite)
+    )
+}
+
+/// Whether a report without `--verbose` has a row for the property.
+pub(crate) fn is_listed(check: &CheckResult, row: &PropertyResult) -> bool {
+    let is_predefined = row.id.built_in().is_some() || row.id.is_leak(&row.model().program);
+    let is_plain = match row.status {
+        Status::Good => row.vacuity().is_none(),
+
+        Status::Note => row.verdict.is_proof() || row.is_tolerated() && needs_no_accept(row),
+        _ => false,
+    };
+    check.plan.asked_by_name
+        || !is_predefined
+        || !is_plain
+        || is_harm(row.id)
+        || exclusion(check).is_some_and(|exclusion| exclusion.id == row.id)
+}
+
+/// Unless it is `verbose`, only the [listed](is_listed) properties have a row, of one line if they are built in.
+pub(crate) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
+    let shown = check.rows().filter(|row| verbose || is_listed(check, row));
+    // The verdicts of goals can be longer, and then take a line of their own.
+    let words = shown.clone().map(|row| row.label().len());
+    let widest = words.fold(NOT_ASKED.len(), usize::max);
+    let columns = Columns {
+        meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
+        ..WIDE
+    };
+    let mut hints = IndexMap::<String, String>::new();
+    let mut line = |row: &PropertyResult| {
+        let style = |word: &str| match row.status {
+            Status::Good => paint.good(word),
+            status if status.is_failure() => paint.bad(word),
+            _ => paint.note(word),
+        };
+        let mut meaning = if verbose {
+            meaning(row)
+        } else {
+            brief_meaning(row)
+        };
+        if let (Verdict::Unknown(_), Some(hint)) = (&row.verdict, annotations::obstacle(row)) {
+            let first = hints
+                .entry(hint.clone())
+                .or_insert_with(|| row.name().to_owned());
+            if first != row.name() {
+                meaning = meaning.replace(&hint, &format!("see {first}"));
+            }
+        }
+        columns.line(row.name(), row.label(), style, &meaning)
+    };
+    let mut groups = IndexMap::<_, String>::new();
+    let (stopped, rows): (Vec<_>, Vec<_>) =
+        shown.partition(|it| !verbose && verdict::is_among_stopped(check, it));
+    for row in rows {
+        *groups.entry(clients::scope(row)).or_default() += &line(row);
+    }
+    // "any number" comes before the digits.
+
+    groups.sort_by(|one, _, other, _| other.cmp(one));
+    let groups = groups.into_iter().map(|(scope, lines)| match scope {
+        Some(scope) => format!(
+            "{}\n{lines}",
+            wrapped(&clients::heading(check, &scope), "", "")
+        ),
+        None => lines,
+    });
+    let mut text = groups.collect::<String>();
+    if !stopped.is_empty() {
+        let names = Vec::from_iter(stopped.iter().map(|it| it.name())).join(", ");
+        text += &(paint.note(&wrapped(&names, "  unknown: ", "    ")) + "\n");
+    }
+    text += &not_asked(check, columns, verbose);
+    let has_label = |row: &PropertyResult| row.verdict.is_proof() && row.label() != row.word();
+    if verbose && check.rows().any(has_label) {
+        text += &format!(
+            "  ({})\n",
+            verdict_words::legend(!check.bounds().is_empty())
+        );
+    }
+    text
+}
+
+/// One row of a table whose other rows are not known.
+pub(crate) fn verdict_columns(
+    name: &str,
+    word: &str,
+    style: impl Fn(&str) -> String,
+    meaning: &str,
+) -> String {
+    WIDE.line(name, word, style, meaning)
+}
+
+impl Columns {
+    /// A long name or verdict pushes the rest onto the next line.
+    fn line(self, name: &str, word: &str, style: impl Fn(&str) -> String, meaning: &str) -> String {
+        let gap = |from: usize, to: usize| match from < to {
+            true => " ".repeat(to - from),
+            false => format!("\n{}", " ".repeat(to)),
+        };
+        let indent = " ".repeat(self.meaning);
+        let meaning = wrapped(&printable(meaning), &indent, &indent);
+        let line = format!(
+            "  {name}{}{}{}{}",
+            gap(2 + name.len(), self.verdict),
+            style(word),
+            gap(self.verdict + word.len(), self.meaning),
+            meaning.trim_start()
+        );
+        format!("{}\n", line.trim_end())
+    }
+}
+
+/// A property that `require` lists always gets its reason.
+fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
+    if check.plan.asked_by_name {
+        return String::new();
+    }
+    let model = &check.plan.model;
+    let is_listed = |id: &PropertyId| model.listed_requirements().contains(id);
+    let mut text = String::new();
+    for id in PropertyId::predefined()
+        .filter(|id| id.built_in().is_some() || *id == PropertyId::LEAKED_LOCK || is_listed(id))
+    {
+        match model.why_inapplicable(id) {
+            Some(reason) if is_listed(&id) => {
+                text += &columns.line(
+                    id.name(),
+                    NOT_ASKED,
+                    str::to_owned,
+                    &format!("required, but {reason}"),
+                );
+            }
+            Some(reason) if verbose => {
+                text += &columns.line(id.name(), NOT_ASKED, str::to_owned, &reason);
+            }
+            _ => {}
+        }
+    }
+    text
+}
+
+/// What the verdict says about the model, without a full stop.
+pub(crate) fn meaning(row: &PropertyResult) -> String {
+    match &row.verdict {
+        Verdict::Proved | Verdict::ProvedWithin(_) => {
+            let meaning = row.info().meaning(false);
+            match row.vacuity() {
+                Some(vacuity) => format!("{meaning}: {vacuity}"),
+                None => meaning,
+            }
+        }
+        Verdict::Violated(_) if row.status == Status::Finding => {
+            let reason = if row.plan.accepted.contains(&row.id) {
+                "by --accept"
+            } else {
+                "the model accepts this"
+            };
+            format!("{} ({reason})", row.info().violation())
+        }
+        Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
+        Verdict::Unknown(why @ Undecided::NotSearched) => why.to_string(),
+        Verdict::Unknown(_) => annotations::obstacle(row)
+            .unwrap_or_else(|| "the search was cut off before a verdict".to_owned()),
+    }
+}
+
+/// [`meaning`] in fewer words.
+fn brief_meaning(row: &PropertyResult) -> String {
+    let text = match row.verdict {
+        _ if row.id.built_in().is_none() || row.vacuity().is_some() => meaning(row),
+        Verdict::Unknown(_) => meaning(row),
+        Verdict::Proved | Verdict::ProvedWithin(_) => promise_in_brief(row),
+        Verdict::Violated(_) | Verdict::Reached(_) => violation_in_brief(row),
+    };
+    match row.status {
+        Status::Note if !row.is_tolerated() => text + " (not required)",
+        _ => text,
+    }
+}
+
+/// What a proof means, in few words.
+pub(crate) fn promise_in_brief(row: &PropertyResult) -> String {
+    match row.id.built_in() {
+        Some(property) => brief_sentences(property, &row.model().program).0.to_owned(),
+        None => row.info().promise(),
+    }
+}
+
+/// What the counterexample of a row shows, in few words.
+pub(crate) fn violation_in_brief(row: &PropertyResult) -> String {
+    if explanation::is_split_vote(row) {
+        return "attempts keep splitting the servers".to_owned();
+    }
+    brief_violation(row.id, &row.model().program)
+}
+
+/// What a violation means, in few words.
+pub(crate) fn brief_violation(id: PropertyId, program: &Program) -> String {
+    match id.built_in() {
+        Some(property) => brief_sentences(property, program).1.to_owned(),
+        None => id.violation(program),
+    }
+}
+
+/// The promise and the violation. With a single exclusive lock, they fit beside the longest verdict.
+fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
+    let mut locks = (0..).take(program.locks.len());
+    let has_shared = locks.any(|it| program.sharing.is_shared(it));
+    let has_several = program.locks.len() > 1;
+    match property {
+        Property::GrantOverlap if has_shared => (
+            "no more leases overlap than allowed",
+            "too many leases overlap",
+        ),
+        Property::DoubleGrant if has_shared => (
+            "no more hold a quorum than allowed",
+            "too many hold a quorum",
+        ),
+        Property::BeliefOverlap if has_shared => (
+            "no more act as holder than allowed",
+            "too many clients act as holder",
+        ),
+        Property::GrantOverlap if has_several => (
+            "a server's leases of one lock never overlap",
+            "a server's leases of one lock overlap",
+        ),
+        Property::DoubleGrant if has_several => (
+            "no two hold a quorum of one lock at once",
+            "two hold a quorum of one lock at once",
+        ),
+        Property::BeliefOverlap if has_several => (
+            "no two act as holder of one lock at once",
+            "two act as holder of one lock at once",
+        ),
+        Property::GrantOverlap => (
+            "leases of one server never overlap",
+            "two leases of one server overlap",
+        ),
+        Property::DoubleGrant => (
+            "no two clients hold a quorum at once",
+            "two clients hold a quorum at once",
+        ),
+        Property::TokenOrder => (
+            "later grants carry higher tokens",
+            "a later grant has no higher token",
+        ),
+        Property::ForeignRelease => (
+            "no foreign or late call ends a grant",
+            "a foreign or late call ends a grant",
+        ),
+        Property::BeliefOverlap => (
+            "no two clients act as holder at once",
+            "two clients act as holder at once",
+        ),
+        Property::StaleOverwrite => (
+            "no stale write replaces a newer one",
+            "a stale write replaces a newer one",
+        ),
+        Property::LostUpdate => (
+            "no write builds on a replaced value",
+            "a write builds on a replaced value",
+        ),
+        Property::StaleRead => ("no replaced value is served", "a replaced value is served"),
+        Property::DuplicateEffect => (
+            "no effect happens twice for a job",
+            "an effect happens twice for a job",
+        ),
+        Property::FalseRejection => (
+            "no valid holder's write is refused",
+            "a valid holder's write is refused",
+        ),
+        Property::UnlockedWrite => (
+            "no write passes without a quorum",
+            "a write passes with no quorum",
+        ),
+        Property::BeliefWithoutEnd => (
+            "no endless hold without a quorum",
+            "a holder without a quorum never stops",
+        ),
+        Property::StuckLock => (
+            "a lock in demand never gets stuck",
+            "clients ask, but the lock is stuck",
+        ),
+        Property::WorkDone => (
+            "work in demand never stalls for ever",
+            "clients ask, but no write passes",
+        ),
+    }
+}

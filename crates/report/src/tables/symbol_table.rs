@@ -1,0 +1,81 @@
+//! The layout of a table with a row per variant, a column per property, and a symbol in each cell.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use fencepost_semantics::property::PropertyId;
+use textwrap::core::display_width;
+
+use crate::closing::verdict::VERDICTS;
+use crate::{width, wrapped};
+
+/// A longer variant name gets a line of its own.
+const MAX_NAME_WIDTH: usize = 32;
+
+/// `cell` gets the index of a name, and returns text that is two characters wide.
+pub(crate) fn render(
+    names: &[String],
+    columns: BTreeSet<PropertyId>,
+    mut cell: impl FnMut(usize, PropertyId) -> String,
+) -> String {
+    let margin = margin(names);
+    let mut text = String::new();
+    for block in blocks(columns, width() - margin) {
+        for (index, id) in block.iter().enumerate() {
+            let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
+        }
+        for (row, name) in names.iter().enumerate() {
+            let mut line = row_heading(name, margin);
+            line.extend(block.iter().map(|id| cell(row, *id)));
+            let _ = writeln!(text, "{}", line.trim_end());
+        }
+        text.push('\n');
+    }
+    text
+}
+
+/// The column at which the text beside the names starts.
+pub(crate) fn margin(names: &[String]) -> usize {
+    let widths = names.iter().map(|it| display_width(it));
+    4 + widths
+        .filter(|it| *it <= MAX_NAME_WIDTH)
+        .fold(0, usize::max)
+}
+
+/// The name, padded to the margin.
+pub(crate) fn row_heading(name: &str, margin: usize) -> String {
+    match margin.checked_sub(display_width(name) + 4) {
+        Some(padding) => format!("  {name}  {:padding$}", ""),
+        None => format!("  {name}\n{:margin$}", ""),
+    }
+}
+
+/// Splits the columns into tables whose staggered headings fit the width.
+fn blocks(columns: BTreeSet<PropertyId>, width: usize) -> Vec<Vec<PropertyId>> {
+    let mut blocks: Vec<Vec<PropertyId>> = Vec::new();
+    for id in columns {
+        match blocks.last_mut() {
+            Some(block) if 2 * block.len() + id.name().len().max(2) <= width => block.push(id),
+            _ => blocks.push(vec![id]),
+        }
+    }
+    blocks
+}
+
+/// The symbol of a verdict, as `expect` spells it.
+pub(crate) fn symbol(verdict: &str) -> String {
+    let matching = VERDICTS.iter().filter(|(word, _)| *word == verdict);
+    matching.map(|(_, symbol)| symbol).collect()
+}
+
+/// Explains the used symbols, which are verdicts or among `others`.
+pub(crate) fn legend(used: &str, others: &[(&str, char)]) -> String {
+    const NO_BREAK: &str = "\u{a0}";
+    let entries: Vec<_> = VERDICTS
+        .iter()
+        .chain(others)
+        .filter(|(_, symbol)| used.contains(*symbol))
+        .map(|(meaning, symbol)| format!("{symbol} {meaning}").replace(' ', NO_BREAK))
+        .collect();
+    wrapped(&entries.join("   "), "  ", "  ").replace(NO_BREAK, " ")
+}
