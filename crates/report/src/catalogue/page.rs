@@ -24,7 +24,7 @@ const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
 const LEGEND: &str = "\n## Reading the verdicts\n\n\
     These are the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
     executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
-    variant. A property without an expectation is not checked, except that `leaked-lock` must then hold. \
+    variant. A property without an expectation must hold if it is required. \
     This command prints a counterexample:\n\n\
     ```sh\nfencepost check MODEL --variant VARIANT --property PROPERTY\n```\n\n\
     | Kind of variant | Describes |\n|---|---|\n\
