@@ -32,7 +32,7 @@ pub struct CheckResult {
     pub(crate) plan: Arc<CheckPlan>,
     pub(crate) searches: Vec<Arc<Search>>,
     /// In report order.
-    pub(crate) properties: IndexMap<PropertyId, PropertyResult>,
+    pub properties: IndexMap<PropertyId, PropertyResult>,
     /// A model error. There are then no searches and no properties.
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.

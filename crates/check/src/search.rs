@@ -241,7 +241,7 @@ pub struct Search {
 }
 
 impl Search {
-    pub(crate) fn new(query: Query, findings: Findings) -> Search {
+    pub fn new(query: Query, findings: Findings) -> Search {
         Search {
             query,
             findings: super::released::findings::Findings::of(&findings),

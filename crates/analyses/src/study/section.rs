@@ -14,8 +14,10 @@ use super::{
 /// A section of the study guide in which there is something to compute.
 #[derive(Clone, Copy)]
 pub struct GuideSection {
-    pub(super) number: &'static str,
-    pub(super) title: &'static str,
+    /// Its number in the guide.
+    pub number: &'static str,
+    /// Its heading, without the number.
+    pub title: &'static str,
     render: fn(&ReportOptions, &SearchOptions<'_>) -> Result<Body, StudyError>,
 }
 
