@@ -7,11 +7,9 @@
 mod models;
 
 use divan::Bencher;
-use fencepost::search::Engine;
-use fencepost::search::Fast;
 use fencepost_search::fast::Reductions;
 use fencepost_search::stateright_bfs::StaterightBfs;
-use fencepost_search::{Limits, Reference, Task};
+use fencepost_search::{Engine, Fast, Limits, Pass, Reference, Task, driver};
 
 fn main() {
     divan::main();
@@ -24,8 +22,8 @@ const MODELS: [&str; 3] = [
 ];
 
 fn explore(bencher: Bencher<'_, '_>, name: &str, engine: &impl Engine) {
-    let task = task(name);
-    bencher.bench_local(|| engine.explore(&task, &Limits::default()));
+    let pass = Pass::new(&task(name));
+    bencher.bench_local(|| driver::run_pass(engine, &pass, &Limits::default()));
 }
 
 /// One property: stateright checks one per run.

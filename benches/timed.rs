@@ -159,7 +159,7 @@ fn on_safety(
     settings: &[&str],
 ) -> Fallible<Run> {
     let (is_margin, system) = (command[0] == "margin", command[1]);
-    let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
+    let file = fencepost_catalogue::get(system).ok_or("unknown model")?;
     let overrides = settings
         .iter()
         .map(|it| Override::parse(it).map_err(|error| error.to_string()));
@@ -186,8 +186,8 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
     println!(
         "\n| Model | Zones | `check` (s) | Peak MB | Longest safe pause | `margin` (s) | With progress (s) |\n|---|--:|--:|--:|--:|--:|--:|"
     );
-    for (system, _) in fencepost::catalogue::entries() {
-        let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
+    for (system, _) in fencepost_catalogue::entries() {
+        let file = fencepost_catalogue::get(system).ok_or("unknown model")?;
         let Ok(model) = file.model(Some("defaults"), &[]) else {
             continue;
         };
@@ -361,7 +361,7 @@ fn compare(fencepost: &Fencepost, other: &Path, models: &Path) -> Fallible<()> {
     println!("\n| Model | `check`: speed | Memory | `margin … pause`: speed | Memory |");
     println!("|---|--:|--:|--:|--:|");
     let mut all = Vec::new();
-    for (system, _) in fencepost::catalogue::entries() {
+    for (system, _) in fencepost_catalogue::entries() {
         let path = models.join(format!("{system}.toml"));
         if !ModelFile::read(&path).is_ok_and(|it| it.variant("defaults").is_ok()) {
             continue;

@@ -1,5 +1,5 @@
-//! Protocols live in model files: the checker's code must not special-case any of them. And released adapters stay at
-//! the edge, and tests where they are run.
+//! Protocols live in model files: the checker's code must not special-case any of them. And tests stay where
+//! they are run.
 
 mod imports;
 
@@ -62,51 +62,6 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
 
 fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
     move |_, word| parts.iter().any(|it| word.to_lowercase().contains(it))
-}
-
-/// The users of `report::formats::test_suite`.
-const JUNIT_WRITERS: [&str; 6] = [
-    "crates/audit-report",
-    "crates/harness-report",
-    "crates/report/src/block.rs",
-    "crates/report/src/formats/junit.rs",
-    "crates/report/src/formats/test_suite.rs",
-    "src/cli/test.rs",
-];
-
-#[test]
-fn only_adapters_use_the_released_result_types() {
-    let is_forbidden = |path: &Path, word: &str| {
-        let is_in = |places: &[&str]| places.iter().any(|it| path.starts_with(it));
-        let is_adapter = path
-            .iter()
-            .any(|it| it == "released" || it == "released.rs")
-            || is_in(&["src/compat", "src/lib.rs"]);
-        let is_released = match word {
-            "Job" | "PassCriterion" | "check_of" | "checks_of" | "compat" => true,
-            "carrier" => !is_in(&["crates/schedule/src/execution.rs"]),
-            // These have types of their own with the same names.
-            "Run" => !is_in(&["src/cli/mod.rs", "src/cli/run.rs"]),
-            "Case" => !is_in(&JUNIT_WRITERS),
-            "Outcome" => !is_in(&["crates/analyses/src/study"]) && !is_in(&JUNIT_WRITERS),
-            _ => false,
-        };
-        is_released && !is_adapter
-    };
-    assert_never_mentions(Path::new("src"), &is_forbidden);
-    for name in [
-        "schedule",
-        "check",
-        "report",
-        "pipeline",
-        "checker",
-        "explore",
-        "analyses",
-        "audit-report",
-        "harness-report",
-    ] {
-        assert_never_mentions(&Path::new("crates").join(name), &is_forbidden);
-    }
 }
 
 /// Other code matches on `EventKind`, `PauseScope` and `CheckId`.

@@ -8,7 +8,7 @@ mod common;
 
 use fencepost_loader::Fencing;
 use fencepost_search::Task;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 /// A model that is measured, by name.
 pub struct Benchmark {
@@ -43,7 +43,7 @@ pub fn all() -> Vec<Benchmark> {
 
 /// The model and what is asked of it.
 pub fn task(benchmark: &Benchmark) -> Task {
-    let asked: PropertySet = benchmark.asked.iter().copied().collect();
+    let asked: CheckSet = benchmark.asked.iter().copied().collect();
     common::task(&common::model(&benchmark.text), asked)
 }
 

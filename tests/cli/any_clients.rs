@@ -124,7 +124,7 @@ fn a_bug_that_needs_six_clients_is_unknown_with_the_largest_proved_number() {
 fn a_proof_is_not_vacuous_if_more_clients_reach_its_subject() {
     let line = "--set lock.ttl=3 --clients 1 --property grant-overlap";
     assert!(first_run(line)["properties"][0]["hollow"].is_string());
-    let text = fencepost::catalogue::text("redis-single").unwrap();
+    let text = fencepost_catalogue::text("redis-single").unwrap();
     let checker = Checker::from_toml("m.toml", &text.replace("copies = 2", "copies = 1")).unwrap();
     let checker = checker
         .variant("no-pauses")

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Output;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use serde_json::Value;
 
 use crate::process::{command, fencepost, stderr, stdout};

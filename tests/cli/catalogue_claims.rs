@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_language::program::{Instruction, LossKind};
 use fencepost_loader::{ModelFile, VariantKind};
 use serde_json::{Value, json};

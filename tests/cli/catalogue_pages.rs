@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use fencepost::catalogue;
-use fencepost::report::catalogue as report;
+use fencepost_catalogue as catalogue;
 use fencepost_loader::{ModelFile, VariantKind};
+use fencepost_report::catalogue as report;
 
 use super::catalogue_claims::{rows, text};
 use crate::process::{fencepost, run, stderr, stdout};

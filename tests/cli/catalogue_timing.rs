@@ -84,7 +84,7 @@ fn one_pause(length: &str) -> String {
 }
 
 fn smallest_faults(model: &str) -> [(&'static str, Vec<String>); 12] {
-    let file = fencepost::catalogue::get(model).unwrap();
+    let file = fencepost_catalogue::get(model).unwrap();
     let program = file.program(Some("defaults"), &[]).unwrap();
     let each = |key| {
         Vec::from_iter(

@@ -65,12 +65,11 @@ fn result(output: &Output) -> (u64, Vec<String>) {
 #[test]
 fn released_models_load() {
     for (directory, count) in RELEASED_MODELS {
-        assert_eq!(
-            fencepost::spec::resolve(&released(directory))
-                .unwrap()
-                .len(),
-            count
-        );
+        let entries = std::fs::read_dir(released(directory)).unwrap();
+        let paths = entries.map(|entry| entry.unwrap().path());
+        let models = paths.filter(|path| path.extension().is_some_and(|end| end == "toml"));
+        let files = Vec::from_iter(models.map(|path| ModelFile::read(&path).unwrap()));
+        assert_eq!(files.len(), count, "{directory}");
     }
 }
 
@@ -96,7 +95,7 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
-        let new = fencepost::catalogue::get(name).unwrap();
+        let new = fencepost_catalogue::get(name).unwrap();
         for parameter in old.parameters() {
             assert!(new.parameters().contains(&parameter), "{name}: {parameter}");
         }

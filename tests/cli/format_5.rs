@@ -1,7 +1,7 @@
 //! What format 5 requires, what the report advises, and what only warns in an older file.
 
-use fencepost::check::{Conclusion, Run, one_world};
-use fencepost::search::{Fast, Limits};
+use fencepost_check::prelude::*;
+use fencepost_check::{Conclusion, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
@@ -364,7 +364,7 @@ fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
 
 #[test]
 fn clients_that_only_may_loop_within_a_tick_let_time_pass_for_any_number() {
-    let model = fencepost::catalogue::text("postgres-locks").unwrap();
+    let model = fencepost_catalogue::text("postgres-locks").unwrap();
     let options = [
         "--variant=session-lock",
         "--clients=any",
@@ -383,19 +383,22 @@ fn a_rule_that_empties_a_queue_lets_time_pass_for_any_number() {
 }
 
 #[test]
-fn the_run_of_a_job_fails_on_a_leak_that_fails_the_check() {
+fn a_leak_alone_fails_the_check() {
     let run = |text: &str| {
         let file = ModelFile::parse("model.toml", text).unwrap();
-        let job = one_world(&file, None, &[], &[]).unwrap();
-        let run = Run::of(job, &Fast::default(), &Limits::default()).unwrap();
-        (run.conclusion(), run.job.selected())
+        let check = crate::runs::check(&file, Options::default());
+        let failures = check.rows().filter(|row| row.status.is_failure());
+        (
+            check.conclusion(),
+            Vec::from_iter(failures.map(|row| row.id)),
+        )
     };
     let leaking = model("soundness/waiters-give-up");
     assert_eq!(
         run(&leaking),
-        (Conclusion::Fails, Some(PropertyId::LEAKED_LOCK))
+        (Conclusion::Fails, vec![PropertyId::LEAKED_LOCK])
     );
-    assert_eq!(run(&in_format_4(&leaking)), (Conclusion::Holds, None));
+    assert_eq!(run(&in_format_4(&leaking)), (Conclusion::Holds, vec![]));
 }
 
 #[test]

@@ -1,14 +1,12 @@
 //! Defects that a pass must not hide, each beside correct designs that must stay silent.
 
-use fencepost::check::{Job, Run};
-use fencepost::margin;
-use fencepost::report::human::ReportOptions;
-use fencepost::search::{Fast, Limits};
-use fencepost::spec::ModelFile;
+use fencepost_analyses::margin;
+use fencepost_loader::ModelFile;
+use fencepost_report::ReportOptions;
 
 use super::format_6::{in_format, model};
 use crate::process::{check_text, directory_with, run_in, shows};
-use crate::runs::invocation;
+use crate::runs::{invocation, session};
 
 fn named(name: &str) -> String {
     model(&format!("cli/models/{name}"))
@@ -492,8 +490,8 @@ fn margin_and_sweep_count_an_overlap_whose_shared_write_never_runs() {
     let file = ModelFile::parse("m.toml", &edited("own-rows", &unreached)).unwrap();
     let plan = margin::Plan::new(&file, None, &[], "ttl", &[]).unwrap();
     let range = plan.range(None, None, None).unwrap();
-    let run = |job: &Job| Run::of(job.clone(), &Fast::default(), &Limits::default());
-    let margin = plan.measure(range, |jobs| jobs.iter().map(run).collect());
+    let mut session = session();
+    let margin = plan.bisect(range, |plan| session.check_one(plan, None).map(Some));
     let text = margin::text(&margin.unwrap(), &ReportOptions::plain(invocation()));
     assert!(text.contains("At 8, belief-overlap fails"), "{text}");
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use serde_json::Value;
 
 use crate::process::fencepost;

@@ -4,11 +4,9 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use fencepost::report::Invocation;
-use fencepost::report::human::ReportOptions;
-use fencepost::search::Fast;
-use fencepost::study::{SearchOptions, Section, StudyError, tell};
-use fencepost_search::{Limit, Limits};
+use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError};
+use fencepost_report::{Invocation, ReportOptions};
+use fencepost_search::{Fast, Limit, Limits};
 
 use crate::process::{fencepost, stderr, stdout};
 use crate::server::Server;
@@ -193,14 +191,17 @@ fn a_timeout_cuts_off_only_study_sections_that_search() {
     };
     let fast = Fast::default();
     let search_options = SearchOptions::new(&fast, limits);
+    let compute = |number| {
+        let section = GuideSection::find(number).unwrap();
+        section
+            .compute(&report_options, &search_options)
+            .map(|body| body.text)
+    };
     assert_eq!(
-        tell(Section::NoExpiry, &report_options, &search_options),
+        compute("5.1"),
         Err(StudyError::CutOff(Limit::Time(Duration::ZERO)))
     );
-    assert!(
-        tell(Section::Corrupted, &report_options, &search_options).is_ok(),
-        "it searches nothing"
-    );
+    assert!(compute("6.1").is_ok(), "it searches nothing");
 }
 
 #[test]

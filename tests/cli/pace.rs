@@ -1,5 +1,7 @@
 //! No proof of safety rests on lockstep, unless the model or the report says so.
 
+use fencepost_semantics::property::PropertyId;
+
 use super::format_6::{assert_check, in_format, model};
 use crate::process::{check_text, directory_with, run, run_in, shows, stdout};
 use crate::server::{browse, request};
@@ -258,18 +260,14 @@ fn the_counterexample_opens_in_the_explorer() {
 }
 
 #[test]
-fn the_released_run_has_the_counterexample_beside_those_of_lockstep() {
+fn a_check_has_the_counterexample_of_fast_steps_beside_those_of_lockstep() {
     use fencepost::Property::{LostUpdate, StaleOverwrite, StuckLock};
-    let run = crate::runs::released_run("shedlock", &["clock-of=node", "clock.offset=3"]);
+    let check = crate::runs::checked("shedlock", &["clock-of=node", "clock.offset=3"]);
     for property in [LostUpdate, StaleOverwrite] {
-        assert!(
-            run.counterexample(property)
-                .unwrap()
-                .violation(property)
-                .is_some()
-        );
+        let trace = check.properties[&PropertyId::from(property)].trace();
+        assert!(trace.unwrap().violation(property).is_some());
     }
-    assert!(run.verdict(StuckLock).is_some());
+    assert!(check.properties.contains_key(&PropertyId::from(StuckLock)));
 }
 
 #[test]

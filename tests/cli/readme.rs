@@ -126,7 +126,7 @@ fn fencing_rules_tolerate_the_documented_violations() {
         for property in Property::ALL.into_iter().filter(|it| !it.is_note()) {
             let name = property.name();
             assert_eq!(
-                model.decides(property),
+                model.requires(property.into()),
                 !tolerated.contains(name),
                 "{name} in {row}"
             );

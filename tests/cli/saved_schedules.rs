@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Output;
 
-use fencepost::schedule::ScheduleFile;
+use fencepost_schedule::ScheduleFile;
 use fencepost_test_support::catalogue;
 use fencepost_trace::describe_event;
 

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
-use fencepost::check::rendered;
-use fencepost::schedule::{Execution, Plan, ScheduleFile, catalogue};
+use fencepost_check::rendered;
 use fencepost_document::SpecError;
 use fencepost_loader::Override;
+use fencepost_schedule::{Execution, Plan, ScheduleFile, catalogue};
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
@@ -167,7 +167,7 @@ fn described(text: &str) -> Vec<String> {
         .unwrap_or_else(|error| panic!("{error}"))
         .trace;
     let describe = |position: usize| {
-        let event = fencepost::trace::describe_event(&trace, position);
+        let event = fencepost_trace::describe_event(&trace, position);
         format!("{} {event}", trace.steps[position].tick)
     };
     (0..trace.steps.len()).map(describe).collect()
@@ -517,8 +517,8 @@ fn study_prints_all_sections_and_succeeds() {
     let output = fencepost(&["study", "--verbose"]);
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
-    for section in fencepost::study::Section::ALL {
-        assert!(text.contains(&format!("── {}  ", section.number())));
+    for section in fencepost_analyses::study::GuideSection::ALL {
+        assert!(text.contains(&format!("── {}  ", section.number)));
     }
     let page = fencepost_test_support::manual::page("docs/guides/study.md");
     let claims = stdout(&fencepost(&["study"]));
@@ -536,9 +536,9 @@ fn study_prints_all_sections_and_succeeds() {
 /// Whether each event of the execution is enabled in its state. Panics if the schedule cannot be executed.
 fn is_a_path(plan: &Plan, file: &ScheduleFile, overrides: &[Override]) -> bool {
     let model = file.in_model(overrides).unwrap();
-    let events = fencepost::schedule::execute(&model, plan).unwrap();
+    let events = fencepost_schedule::execute(&model, plan).unwrap();
     assert!(!events.is_empty());
-    let checked = Product::new(&model.program, PropertySet::EMPTY);
+    let checked = Product::new(&model.program, CheckSet::EMPTY.into());
     let mut node = checked.initial();
     events.into_iter().all(|event| {
         let possible = checked.events(&node).contains(&event);

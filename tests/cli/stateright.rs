@@ -2,13 +2,8 @@
 
 use std::io::Write;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use fencepost::explore::{self, Listing};
-use fencepost_loader::Fencing;
-use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::PropertySet;
 use serde_json::Value;
 
 use crate::server::{Server, browse, command, request, send};
@@ -390,24 +385,4 @@ fn a_model_can_come_from_a_pipe() {
     command.stdin(reader);
     let server = Server::launch(command);
     assert!(last_step(server.addr, "0/0", "state").contains("ticket"));
-}
-
-#[test]
-fn without_stateright_the_library_redirects_its_links_to_the_timeline() {
-    let model = crate::common::study_guide(Fencing::Off);
-    let checked = Product::new(&model.program, PropertySet::EMPTY);
-    let listing = Listing {
-        world: model.line(),
-        findings: Vec::new(),
-    };
-    let server = explore::Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
-    let stop = AtomicBool::new(false);
-    let [page, link] = std::thread::scope(|scope| {
-        scope.spawn(|| server.serve(checked, &listing, &stop).unwrap());
-        let responses = ["/", "/stateright/"].map(|path| request(server.addr(), "GET", path));
-        stop.store(true, Ordering::Relaxed);
-        responses
-    });
-    assert!(page.contains("<p hidden><a id=\"stateright\""), "{page}");
-    assert!(link.contains("Location: /\r\n"), "{link}");
 }

@@ -385,7 +385,7 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
 #[test]
 #[ignore = "slow"]
 fn the_proof_without_the_lock_does_not_cover_a_model_that_touches_the_store() {
-    let text = fencepost::catalogue::text("lease").unwrap();
+    let text = fencepost_catalogue::text("lease").unwrap();
     for meddling in [
         "look: seen = store.read\n    if seen is not none\n      put: store.write(seen)",
         "loaded = none",

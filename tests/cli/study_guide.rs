@@ -2,16 +2,14 @@
 //!
 //! The figures are computed from executions of the model, independently of the section renderers.
 
-use fencepost::report::Invocation;
-use fencepost::report::human::ReportOptions;
-use fencepost::schedule::Execution;
-use fencepost::search::Fast;
-use fencepost::study::experiment::{A, B, Experiment};
-use fencepost::study::grid::{self, Outcome};
-use fencepost::study::{SearchOptions, Section, heading, tell};
+use fencepost_analyses::study::experiment::{A, B, Experiment};
+use fencepost_analyses::study::grid::{self, Outcome};
+use fencepost_analyses::study::{GuideSection, SearchOptions};
 use fencepost_language::program::{ClientId, PauseTarget};
 use fencepost_loader::Fencing;
-use fencepost_search::Limits;
+use fencepost_report::{Invocation, ReportOptions};
+use fencepost_schedule::Execution;
+use fencepost_search::{Fast, Limits};
 use fencepost_semantics::interpreter::{Event, Observation, Response, ThreadStatus};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{LeaseInterval, describe_event};
@@ -542,43 +540,51 @@ fn is_over(execution: &Execution) -> bool {
     state.paused.is_empty() && clients.all(is_idle)
 }
 
-fn section_text(section: Section) -> String {
+fn section_text(section: &GuideSection) -> String {
     let report_options = ReportOptions::plain(Invocation {
         program: "fencepost".to_string(),
         explorer: std::net::SocketAddr::from(([127, 0, 0, 1], 3000)),
     });
     let fast = Fast::default();
     let search_options = SearchOptions::new(&fast, Limits::default());
-    heading(section, &report_options) + &tell(section, &report_options, &search_options).unwrap()
+    let body = section.compute(&report_options, &search_options).unwrap();
+    section.heading(&report_options) + &body.text
 }
 
 #[test]
 #[ignore = "slow"]
 fn sections_match_their_snapshots() {
-    for section in sample(Section::ALL) {
+    let numbers = [
+        "5.1", "6.1", "6.2", "6.3", "6.4", "6.5", "6.6", "7.2", "7.3", "9",
+    ];
+    for number in sample(numbers) {
+        let section = GuideSection::find(number).unwrap();
         let text = section_text(section);
         for line in text.lines() {
             assert!(
                 line.chars().count() <= 100,
                 "{}: too wide: {line}",
-                section.number()
+                section.number
             );
         }
         insta::with_settings!({ omit_expression => true }, {
-            insta::assert_snapshot!(format!("section_{}", section.number().replace('.', "_")), text);
+            insta::assert_snapshot!(format!("section_{}", section.number.replace('.', "_")), text);
         });
     }
 }
 
 #[test]
 fn a_section_is_found_only_by_its_exact_number() {
-    for section in Section::ALL {
-        assert_eq!(Section::find(section.number()), Ok(section));
+    for section in GuideSection::ALL {
+        assert_eq!(
+            GuideSection::find(section.number).unwrap().title,
+            section.title
+        );
     }
     for unknown in ["", "6", "6.7", "five", "6.1.1"] {
-        let error = Section::find(unknown).unwrap_err().to_string();
-        for section in Section::ALL {
-            assert!(error.contains(section.number()) && error.contains(section.title()));
+        let error = GuideSection::find(unknown).err().unwrap().to_string();
+        for section in GuideSection::ALL {
+            assert!(error.contains(section.number) && error.contains(section.title));
         }
     }
 }

@@ -349,7 +349,7 @@ fn a_client_of_the_short_form_does_not_write_after_a_failed_read() {
 #[ignore = "slow"]
 fn a_model_error_under_an_added_fault_leaves_its_row_undecided() {
     // The client then computes with the result of a read that has failed.
-    let model = fencepost::catalogue::text("s3-conditional-writes").unwrap();
+    let model = fencepost_catalogue::text("s3-conditional-writes").unwrap();
     let model = model.replace("          if seen is none\n            go to unlock\n", "");
     let options = ["--variant", "lost-answers-read-back", "--try-faults"];
     let text = stdout(&check_text(&model, &options));

@@ -3,11 +3,8 @@
 use std::fs;
 use std::process::Output;
 
-use fencepost::check::{Conclusion, Run, one_world, plan};
-use fencepost::search::Fast;
 use fencepost::{Checker, ErrorKind, Property, Verdict};
-use fencepost_loader::{ModelFile, template};
-use fencepost_search::Limits;
+use fencepost_loader::template;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -211,7 +208,7 @@ fn every_format_names_the_property_even_for_an_empty_path() {
         let text = fs::read_to_string(&file)
             .unwrap()
             .replace([' ', '\u{a0}'], "-");
-        // The carriers of safety and liveness properties.
+        // No file may report a user property under the name of a built-in one.
         for property in [Property::GrantOverlap, Property::BeliefWithoutEnd] {
             assert!(!text.contains(property.name()), "{property:?} in {file:?}");
         }
@@ -348,26 +345,15 @@ fn the_facade_accepts_user_property_names() {
 }
 
 #[test]
-fn released_entry_points_do_not_ignore_a_violation() {
+fn a_violated_user_property_fails_a_model_whose_built_in_properties_hold() {
     let template = template::text("t");
     let (correct, _) = template.split_once("[adversary]").unwrap();
     let model = format!("{correct}[property.unused]\nalways = 'lock.owner is nobody'");
-    let file = ModelFile::parse("t.toml", &model).unwrap();
-    let jobs = plan(&file, None, &[], &[]).unwrap().into_iter();
-    let runs: Vec<_> = jobs
-        .map(|job| Run::of(job, &Fast::default(), &Limits::default()).unwrap())
-        .collect();
-    assert_eq!(
-        Vec::from_iter(runs.iter().map(Run::conclusion)),
-        [Conclusion::Holds, Conclusion::Fails]
-    );
-    assert_eq!(runs[1].verdict(Property::GrantOverlap), None);
-    assert!(
-        one_world(&file, None, &[], &[])
-            .unwrap_err()
-            .to_string()
-            .contains("`unused`")
-    );
+    let checker = Checker::from_toml("t.toml", &model).unwrap();
+    let report = checker.run().unwrap();
+    assert!(!report.passed());
+    report.assert_holds(Property::GrantOverlap);
+    report.assert_violated("unused");
     assert_output(
         &check_text(&model, &[]),
         1,

@@ -4,13 +4,13 @@ pub(crate) use fencepost_test_support::effort;
 
 use std::sync::Arc;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_loader::{Fencing, Model, ModelFile, Override};
 use fencepost_search::{
     Abort, Engine, Failure, Findings, Limits, Pass, Reference, Restart, Task, Until, driver,
 };
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use proptest::prelude::*;
 
 /// Two clients that loop for ever, five servers, leases of ten ticks, any pause (study guide, 4).
@@ -81,26 +81,27 @@ pub(crate) fn models_of_the_catalogue() -> Vec<(String, Model)> {
     models
 }
 
-/// Every property that applies to this model.
-pub(crate) fn asked_of(model: &Model) -> PropertySet {
+/// Every built-in property that applies to this model.
+pub(crate) fn applicable(model: &Model) -> impl Iterator<Item = Property> {
     let all = Property::ALL.into_iter();
     all.filter(|property| model.not_asked(*property).is_none())
-        .collect()
+}
+
+/// The [`applicable`] properties, as a search takes them.
+pub(crate) fn asked_of(model: &Model) -> CheckSet {
+    applicable(model).collect()
 }
 
 /// The applicable safety properties.
-pub(crate) fn violable(model: &Model) -> PropertySet {
-    asked_of(model)
-        .iter()
-        .filter(|property| !property.is_about_loops())
-        .collect()
+pub(crate) fn violable(model: &Model) -> CheckSet {
+    asked_of(model).filter(|check| !check.is_liveness())
 }
 
 /// The search task for these properties.
-pub(crate) fn task(model: &Model, asked: PropertySet) -> Task {
+pub(crate) fn task(model: &Model, asked: CheckSet) -> Task {
     Task {
         program: Arc::clone(&model.program),
-        asked,
+        asked: asked.into(),
     }
 }
 
@@ -114,14 +115,14 @@ pub(crate) fn max_states(states: usize) -> Limits {
 
 /// The interpreter with the monitors of every applicable safety property.
 pub(crate) fn checked(model: &Model) -> Product {
-    Product::new(&model.program, violable(model))
+    Product::new(&model.program, violable(model).into())
 }
 
 /// Runs the driver as the command does, but through all states, so that counts can be compared.
 pub(crate) fn search(
     engine: &dyn Engine,
     model: &Model,
-    asked: PropertySet,
+    asked: CheckSet,
     limits: &Limits,
 ) -> Result<Findings, Failure> {
     driver::check_until(engine, &task(model, asked), Until::Complete, limits).map(|it| it.findings)
@@ -156,9 +157,8 @@ pub(crate) fn explore(model: &Model) -> Findings {
 }
 
 /// The properties that a search found violated.
-pub(crate) fn violated(outcome: &Findings) -> PropertySet {
-    let is_violated = |it: &Property| outcome.violations.contains_key(&(*it).into());
-    Property::ALL.into_iter().filter(is_violated).collect()
+pub(crate) fn violated(outcome: &Findings) -> CheckSet {
+    outcome.violations.keys().copied().collect()
 }
 
 /// A client of an arbitrary model.

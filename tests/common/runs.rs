@@ -1,13 +1,16 @@
 //! Finished checks as test fixtures: built-in models, names that attempt injection, and long counterexamples.
 
-use fencepost::catalogue;
-use fencepost_check::released::search::Verdict;
-use fencepost_check::released::{self, Row, Run};
-use fencepost_check::{Backend, CheckResult, Mode, Options, Session, Status, WantedFixes};
+use std::sync::Arc;
+
+use fencepost_catalogue as catalogue;
+use fencepost_check::prelude::*;
+use fencepost_check::{
+    Backend, CheckResult, Mode, Options, Request, Search, Session, Status, WantedFixes,
+};
 use fencepost_loader::{ModelFile, Override};
 use fencepost_report::formats::files;
 use fencepost_report::{Invocation, TraceFormat};
-use fencepost_search::{Counterexample, Fast, Limits};
+use fencepost_search::{Counterexample, Fast, Limits, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 
@@ -42,25 +45,14 @@ pub(crate) fn check(file: &ModelFile, mut options: Options) -> CheckResult {
     result.expect("no error").0.checks.remove(0)
 }
 
-fn session() -> Session {
+/// The default engine, without limits.
+pub(crate) fn session() -> Session {
     Session::new(Backend::Fast(Fast::default()), &Limits::default())
 }
 
 fn overrides(settings: &[&str]) -> Vec<Override> {
     let parse = |it: &&str| Override::parse(it).expect("a setting");
     settings.iter().map(parse).collect()
-}
-
-/// Like `checked`, through the released adapters.
-pub(crate) fn released_run(model: &str, settings: &[&str]) -> Run {
-    let file = catalogue::get(model).expect("a built-in model");
-    let mut jobs = released::plan(&file, None, &overrides(settings), &[]).expect("a plan");
-    Run::of(
-        jobs.remove(0),
-        &released::search::Fast::default(),
-        &Limits::default(),
-    )
-    .expect("no runtime error")
 }
 
 /// Text that tries to break out of HTML, XML, Mermaid, templates and terminals.
@@ -71,34 +63,36 @@ pub(crate) const HOSTILE: &str = "</script><script>hacked=1</script><img src=x o
 pub(crate) fn hostile() -> CheckResult {
     let file = catalogue::get("study-guide").expect("a built-in model");
     let set = overrides(&["resource.fencing=on"]);
-    let mut plan = fencepost_check::Request::new(&file, &set, &[])
-        .plan(None)
-        .expect("a plan");
+    let mut plan = Request::new(&file, &set, &[]).plan(None).expect("a plan");
     plan.name = HOSTILE.to_string();
     plan.summary = HOSTILE.to_string();
     plan.origin = HOSTILE.to_string();
     plan.argument = HOSTILE.to_string();
     plan.variant = Some(HOSTILE.to_string());
-    let program = std::sync::Arc::make_mut(&mut plan.model.program);
+    let program = Arc::make_mut(&mut plan.model.program);
     for client in &mut program.clients {
         client.name = format!("{}{HOSTILE}", client.name);
     }
     session().check_one(plan, None).expect("no error")
 }
 
-/// A run whose only finding is an arbitrary path of `steps` steps. Only the released types let a test make up a result.
+/// A check of the study guide whose only finding is an arbitrary path of `steps` steps.
 pub(crate) fn long_run(settings: &[&str], steps: usize) -> CheckResult {
-    let mut run = released_run("study-guide", settings);
-    let asked = run.job.asked.iter().copied().collect();
-    let found = varied_path(&Product::new(&run.job.model.program, asked), steps);
-    let row = Row {
-        property: Property::UnlockedWrite,
-        verdict: Verdict::Reached(found),
-        standing: Status::Note,
-    };
-    run.outcome.violations.clear();
-    run.rows = vec![row];
-    released::check_of(&run, &[])
+    let file = catalogue::get("study-guide").expect("a built-in model");
+    let plan = Request::new(&file, &overrides(settings), &[]).plan(None);
+    let mut check = session()
+        .check_one(plan.expect("a plan"), None)
+        .expect("no error");
+    let id = Property::UnlockedWrite.into();
+    check.properties.retain(|other, _| *other == id);
+    let row = check.properties.get_mut(&id).expect("the property applies");
+    // The real counterexample would otherwise be the witness of the arbitrary path.
+    let mut findings = row.search.found().clone();
+    findings.violations.clear();
+    row.search = Arc::new(Search::new(row.search.query.clone(), findings));
+    row.verdict = Verdict::Reached(varied_path(&row.search.product(), steps));
+    row.status = Status::Note;
+    check
 }
 
 /// A deterministic path that takes many different events.

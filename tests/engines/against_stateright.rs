@@ -9,25 +9,26 @@ use fencepost_search::parallel::cross_checked;
 use fencepost_search::stateright_bfs::ExhaustiveModel;
 use fencepost_search::{Fast, Findings, Limits, Pass, Reference, StaterightBfs};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use proptest::prelude::*;
 use stateright::{Checker, Model};
 
 use crate::common::effort::{cases, sample, scale};
 use crate::common::{
-    any_model, max_states, models_of_the_catalogue, study_guide, task, try_pass, violable,
+    any_model, applicable, max_states, models_of_the_catalogue, study_guide, task, try_pass,
+    violable,
 };
 
 /// Returns false if the model's counters cannot be reduced to ranks, which makes the counts meaningless.
 #[must_use]
 fn compare(model: &Spec) -> bool {
-    for property in violable(model).iter() {
-        let asked: PropertySet = [property].into_iter().collect();
+    for property in applicable(model).filter(|property| !property.is_about_loops()) {
+        let asked: CheckSet = [property].into_iter().collect();
         let pass = Pass::new(&task(model, asked));
         let Some(ours) = try_pass(&Reference, &pass, &Limits::default()).unwrap() else {
             return false;
         };
-        let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked), property);
+        let to_the_end = ExhaustiveModel::of(Product::new(&model.program, asked.into()), property);
         let theirs = to_the_end.checker().spawn_bfs().join();
         let name = property.name();
         assert_eq!(
@@ -88,7 +89,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
 }
 
 /// The results that two engines must agree on.
-fn summary(outcome: Findings) -> (usize, usize, PropertySet) {
+fn summary(outcome: Findings) -> (usize, usize, CheckSet) {
     (
         outcome.statistics.states,
         outcome.statistics.transitions,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_check::Options;
 use fencepost_check::prelude::*;
 use fencepost_document::SpecError;
@@ -13,7 +13,7 @@ use fencepost_semantics::property::Property;
 
 use super::work::{self, Group};
 use crate::common::effort::{sample, scale};
-use crate::common::{asked_of, max_states, search};
+use crate::common::{applicable, asked_of, max_states, search};
 use crate::process::{fencepost, stderr};
 
 /// The verdict of a complete search on every applicable property.
@@ -25,7 +25,7 @@ fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
 fn of_outcome(model: &Model, outcome: &Findings) -> BTreeMap<Property, Verdict> {
     let bounds = model.bounds();
     let verdict = |property| (property, outcome.verdict(property, &bounds));
-    asked_of(model).iter().map(verdict).collect()
+    applicable(model).map(verdict).collect()
 }
 
 fn words(verdicts: &BTreeMap<Property, Verdict>) -> BTreeMap<&str, &str> {
@@ -50,7 +50,7 @@ fn no_expectation_is_missing() {
     for file in catalogue::models() {
         for variant in &file.variants {
             let model = file.model(Some(&variant.name), &[]).unwrap();
-            let asked: BTreeSet<_> = asked_of(&model).iter().map(Property::name).collect();
+            let asked: BTreeSet<_> = applicable(&model).map(Property::name).collect();
             let listed = expected(&file, &variant.name).into_keys().collect();
             assert_eq!(asked, listed, "{}, {}", file.name, variant.name);
         }
@@ -75,7 +75,7 @@ fn small_variants_meet_their_expectations() {
                 // A check also has the counterexamples that need faster steps.
                 let options = Options {
                     variant: Some(variant.name.clone()),
-                    property: asked_of(&model).iter().map(Into::into).collect(),
+                    property: applicable(&model).map(Into::into).collect(),
                     ..Options::default()
                 };
                 let check = crate::runs::check(&file, options);

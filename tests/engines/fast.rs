@@ -5,7 +5,7 @@ use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
 use fencepost_search::{Fast, Findings, Limits, Pass, Reference};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, Property};
 use proptest::prelude::*;
 
 use crate::common::effort::{cases, sample, scale};
@@ -97,9 +97,7 @@ fn compare_with(model: &Model, plain: &Findings) {
 
 /// Without client symmetry, one search rules out exactly the liveness properties that hold.
 fn assert_rules_out_what_holds(model: &Model, plain: &Findings, name: &str) {
-    let is_liveness = |property: &Property| property.is_about_loops();
-    let liveness: PropertySet = asked_of(model).iter().filter(is_liveness).collect();
-    let holds = |property: &Property| !plain.violations.contains_key(&(*property).into());
+    let liveness = asked_of(model).filter(CheckId::is_liveness);
     let engine = Fast {
         threads: 2,
         reductions: Reductions::NONE,
@@ -111,11 +109,8 @@ fn assert_rules_out_what_holds(model: &Model, plain: &Findings, name: &str) {
     let found =
         cross_checked(|| try_pass(&engine, &pass, &Limits::default())).expect("no runtime error");
     let unviolated = found.unwrap_or_default().unviolated;
-    let ruled_out: PropertySet = liveness
-        .iter()
-        .filter(|it| unviolated.contains(*it))
-        .collect();
-    let expected: PropertySet = liveness.iter().filter(holds).collect();
+    let ruled_out = liveness.filter(|check| unviolated.contains(check));
+    let expected = liveness.filter(|check| !plain.violations.contains_key(&check));
     if plain.bounds.is_empty() && plain.cutoffs.is_empty() {
         assert_eq!(ruled_out, expected, "ruled out in {name}");
     }

@@ -11,7 +11,7 @@ use fencepost_search::{
     StaterightBfs,
 };
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{CheckId, Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use crate::common::effort::scale;
 use crate::common::{asked_of, model, one_pass, search, short_form, study_guide, task, workers};
@@ -36,7 +36,7 @@ fn ends_in_violation(
     property: impl Into<CheckId>,
     counterexample: &Counterexample,
 ) -> bool {
-    let checked = Product::new(&model.program, asked_of(model));
+    let checked = Product::new(&model.program, asked_of(model).into());
     let mut node = checked.initial();
     for choice in &counterexample.choices {
         let event = checked.events(&node)[*choice].clone();
@@ -131,7 +131,7 @@ fn the_time_limit_stops_stateright() {
         ..Limits::default()
     };
     let asked = [Property::GrantOverlap, Property::StaleOverwrite];
-    let task = task(&large(), asked.into_iter().collect::<PropertySet>());
+    let task = task(&large(), asked.into_iter().collect::<CheckSet>());
     let found = one_pass(&StaterightBfs { threads: 1 }, &task, &limits).expect("no error");
     assert_eq!(found.limit(), Some(Limit::Time(time)));
     assert_eq!(found.verdict(Property::GrantOverlap, &[]).word(), "unknown");

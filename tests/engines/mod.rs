@@ -5,7 +5,7 @@ mod against_stateright;
 mod cancellation;
 mod catalogue;
 mod cluster;
-mod custom;
+mod confirmation;
 mod fast;
 mod limits;
 mod messages;

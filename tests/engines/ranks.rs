@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::{Fencing, Model};
 use fencepost_search::{Engine, Fast, Limits, Reference, Task};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
@@ -23,10 +23,10 @@ fn without_ranks(model: &Model) -> Program {
 }
 
 /// The violated properties and the state count with concrete counter values.
-fn explore_without_ranks(model: &Model) -> (PropertySet, usize) {
+fn explore_without_ranks(model: &Model) -> (CheckSet, usize) {
     let task = Task {
         program: Arc::new(without_ranks(model)),
-        asked: asked_of(model),
+        asked: asked_of(model).into(),
     };
     let found = one_pass(&Reference, &task, &Limits::default()).expect("no runtime error");
     (violated(&found), found.statistics.states)
@@ -71,7 +71,7 @@ fn a_counter_that_is_reset_is_bounded_and_violates_token_order() {
          loop\n  wait any\n  take: want\n        retry token = lock.acquire\n        hold with token\n        \
          wait 2\n  done: drop\n'''\n",
     );
-    let asked: PropertySet = [Property::TokenOrder].into_iter().collect();
+    let asked: CheckSet = [Property::TokenOrder].into_iter().collect();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
         let found = search(engine, &model, asked, &Limits::default());

@@ -1,6 +1,6 @@
 //! A reachable state from which time can never pass is a model error, in every engine.
 
-use fencepost::check::RuntimeError;
+use fencepost_check::RuntimeError;
 use fencepost_loader::Model;
 use fencepost_search::fast::Reductions;
 use fencepost_search::{Engine, Failure, Fast, Limits, Reference, StaterightBfs};

@@ -5,12 +5,12 @@
 use std::fmt::Write;
 use std::fs;
 
-use fencepost::resolve;
 use fencepost_document::SpecError;
 use fencepost_loader::{Arrival, ExpectedVerdict, Fencing, Model, ModelFile, Override};
 use proptest::prelude::*;
 
 use crate::common::effort::cases;
+use crate::process::{fencepost, stderr, stdout};
 
 /// A valid model that uses every key.
 const VALID: &str = include_str!("../common/valid.toml");
@@ -379,13 +379,29 @@ fn errors_escape_control_characters() {
         first_error("# A model", "# \u{1b}]0;title\u{7}"),
         first(ModelFile::parse(&format!("{hostile}.toml"), "").unwrap_err()),
         load(Some(hostile), &[]).unwrap_err(),
-        first(resolve(&format!("{hostile}/\u{1b}[2J")).unwrap_err()),
     ];
-    for error in errors {
-        let report = error.render(false);
+    let reports = errors.iter().map(|error| error.render(false));
+    for report in reports.chain([rejection(&format!("{hostile}/\u{1b}[2J"))]) {
         let raw = |c: char| (c.is_control() && c != '\n') || hostile.contains(c) && !c.is_ascii();
         assert!(!report.contains(raw), "{report:?}");
     }
+}
+
+/// The error of `check` on an argument that names no valid model, with an empty line below it.
+fn rejection(argument: &str) -> String {
+    let output = fencepost(&["check", argument]);
+    assert_eq!(output.status.code(), Some(2), "{argument}");
+    format!("{}\n\n", stderr(&output).trim_end())
+}
+
+/// A field of each run in the JSON report of `check` on this argument.
+fn of_each_run(argument: &str, field: &str) -> Vec<String> {
+    let options = ["--set=lock.ttl=3", "--max-states=1", "--format=json"];
+    let output = fencepost(&[&["check", argument], &options[..]].concat());
+    let report: serde_json::Value = serde_json::from_str(&stdout(&output)).unwrap();
+    let runs = report["runs"].as_array().unwrap().iter();
+    runs.map(|run| run[field].as_str().unwrap().to_owned())
+        .collect()
 }
 
 #[test]
@@ -401,12 +417,8 @@ fn paths_resolve_to_models_or_errors() {
     fs::write(path("latin1.toml"), b"# caf\xe9\nname = \"x\"").unwrap();
     fs::write(path("no-model.toml"), "[package]\nname = \"x\"").unwrap();
     fs::write(path("large.toml"), " ".repeat((1 << 20) + 1)).unwrap();
-    let resolved = |name: &str| resolve(path(name).to_str().unwrap());
 
-    let names = |name: &str| -> Vec<String> {
-        let files = resolved(name).unwrap().into_iter();
-        files.map(|file| file.name).collect()
-    };
+    let names = |name: &str| of_each_run(path(name).to_str().unwrap(), "model");
     assert_eq!(names("models"), ["a", "b"]);
     assert_eq!(names("models/b.toml"), ["b"]);
 
@@ -417,11 +429,9 @@ fn paths_resolve_to_models_or_errors() {
         "large.toml",
         "missing.toml",
     ];
-    let reports = joined(
-        wrong
-            .into_iter()
-            .flat_map(|name| resolved(name).unwrap_err()),
-    );
+    let reports = wrong
+        .map(|name| rejection(path(name).to_str().unwrap()))
+        .concat();
     let reports = reports.replace(path("").to_str().unwrap(), "DIR/");
     snapshot!(reports);
     assert!(ModelFile::read(&path("empty")).is_err());
@@ -429,12 +439,12 @@ fn paths_resolve_to_models_or_errors() {
 
 #[test]
 fn names_resolve_to_built_in_models_or_errors() {
-    let file = &resolve("study-guide").unwrap()[0];
-    assert_eq!(file.origin, "models/study-guide.toml (built in)");
+    assert_eq!(
+        of_each_run("study-guide", "origin"),
+        ["models/study-guide.toml (built in)"]
+    );
     let wrong = ["study-giude", "models/recheck", "banana", ""];
-    snapshot!(joined(
-        wrong.iter().flat_map(|name| resolve(name).unwrap_err())
-    ));
+    snapshot!(wrong.map(rejection).concat());
 }
 
 /// Parsing must not panic, and every error must point into the text.

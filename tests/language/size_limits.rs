@@ -3,7 +3,7 @@
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_test_support::manual;
 
 use crate::common;
@@ -289,7 +289,7 @@ fn notices_that_overflow_the_state_are_an_error() {
         "next: await large",
     );
     let program = common::model(&text).program;
-    let error = Compiled::new(&program, PropertySet::EMPTY, Options::default()).err();
+    let error = Compiled::new(&program, CheckSet::EMPTY.into(), Options::default()).err();
     assert!(error.unwrap().contains("more than 65,535 values"));
 }
 

@@ -14,15 +14,16 @@ mod timers;
 mod translate;
 mod value;
 
+use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Parser, value_parser};
-use fencepost::Property;
 use fencepost_check::{PlanError, Request};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
+use fencepost_semantics::property::Property;
 
 use driver::{Config, System};
 use error::{Error, Result};
@@ -98,6 +99,19 @@ fn main() -> ExitCode {
     ExitCode::from(error.exit_code())
 }
 
+/// Loads a model file, or else the built-in model of that name.
+fn load_model(argument: &str) -> Result<ModelFile> {
+    let path = Path::new(argument);
+    if path.is_dir() {
+        Err(Error::setup("name one model, not a directory"))
+    } else if path.exists() {
+        Ok(ModelFile::read(path)?)
+    } else {
+        let text = fencepost_catalogue::text(argument)?;
+        Ok(fencepost_catalogue::parse(argument, text)?)
+    }
+}
+
 struct Session {
     arguments: Arguments,
     file: ModelFile,
@@ -116,9 +130,7 @@ struct Job {
 impl Session {
     fn new(arguments: Arguments) -> Result<Session> {
         interrupt::install_handler()?;
-        let Ok([file]) = <[_; 1]>::try_from(fencepost::resolve(&arguments.model)?) else {
-            return Err(Error::setup("name one model, not a directory"));
-        };
+        let file = load_model(&arguments.model)?;
         let overrides = arguments.set.iter().map(|it| Override::parse(it));
         Ok(Session {
             overrides: overrides.collect::<Result<_, _>>()?,

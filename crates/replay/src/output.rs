@@ -4,7 +4,7 @@
 
 use std::io::Write;
 
-use fencepost::report::sanitise::Sanitised;
+use fencepost_report::sanitise::Sanitised;
 
 const MODEL_WIDTH: usize = 46;
 

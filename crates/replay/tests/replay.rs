@@ -89,7 +89,7 @@ fn processes_in(directory: &Path) -> usize {
 
 /// A copy of a catalogue model with one text replaced.
 fn edited(model: &str, old: &str, new: &str) -> NamedTempFile {
-    let text = fencepost::catalogue::text(model).expect("a catalogue model");
+    let text = fencepost_catalogue::text(model).expect("a catalogue model");
     assert!(text.contains(old), "{model} has no `{old}`");
     let file = NamedTempFile::new().expect("a file");
     fs::write(&file, text.replace(old, new)).expect("our file");

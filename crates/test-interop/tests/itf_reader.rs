@@ -1,6 +1,6 @@
 //! ITF traces parse with the `itf` crate and keep their content.
 
-use fencepost::report::TraceFormat;
+use fencepost_report::TraceFormat;
 use fencepost_semantics::property::Property;
 use itf::de::{As, Option as ItfOption};
 use serde::Deserialize;

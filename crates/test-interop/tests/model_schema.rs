@@ -1,6 +1,6 @@
 //! The JSON Schema of model files agrees with the parser wherever a schema can express the rule.
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_loader::ModelFile;
 use jsonschema::Validator;
 use serde_json::Value;

@@ -3,9 +3,9 @@
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use fencepost::catalogue;
-use fencepost::sweep::boundary::{Shape, boundary};
-use fencepost::sweep::{Axis, Formula, Grid, Kind, Plan, Prediction, SweepOptions};
+use fencepost_analyses::sweep::boundary::{Shape, boundary};
+use fencepost_analyses::sweep::{Axis, Formula, Grid, Kind, Plan, Prediction, SweepOptions};
+use fencepost_catalogue as catalogue;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Limits, Reference};
 use fencepost_semantics::property::Property;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 
 use crate::process::{fencepost, stderr, stdout};
 

@@ -10,22 +10,19 @@ use fencepost_loader::{Fencing, Model};
 use fencepost_search::fast::{Distributed, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
 use fencepost_search::{Cause, Failure, Fast, Findings, Limit, Limits, Task};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckId;
 
 use super::hosts;
-use crate::common::{asked_of, one_pass, study_guide, study_guide_with, task};
+use crate::common::{asked_of, one_pass, study_guide, study_guide_with, task, violable};
 
 /// All safety properties.
 fn safety_task(model: &Model) -> Task {
-    let asked = asked_of(model).iter();
-    task(model, asked.filter(|it| !it.is_about_loops()).collect())
+    task(model, violable(model))
 }
 
 /// All liveness properties, in one search.
 fn liveness_task(model: &Model) -> Task {
-    let asked = asked_of(model).iter();
-    let asked: PropertySet = asked.filter(|it| it.is_about_loops()).collect();
-    task(model, asked)
+    task(model, asked_of(model).filter(CheckId::is_liveness))
 }
 
 fn cluster(hosts: &[String], process: usize) -> Cluster {

@@ -5,9 +5,9 @@ mod relays;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_search::parallel::cross_checked;
 use fencepost_search::{Fast, Limits, Reference, StaterightBfs};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
-use crate::common::{asked_of, model, search, violable, violated};
+use crate::common::{applicable, asked_of, model, search, violable, violated};
 
 /// A lock without expiry.
 const LOCK: &str = "name = \"messages\"
@@ -40,7 +40,7 @@ loop
 
 /// The violated properties. Asserts that the engines agree on them and on the lengths of the
 /// counterexamples.
-fn violations(model: &Model) -> PropertySet {
+fn violations(model: &Model) -> CheckSet {
     let limits = Limits::default();
     let asked = asked_of(model);
     let plain = search(&Reference, model, asked, &limits).expect("no error");
@@ -58,8 +58,7 @@ fn violations(model: &Model) -> PropertySet {
         assert_eq!(one.choices.len(), other.choices.len(), "{property:?}");
     }
     let stateright = violated(&stateright.expect("no error"));
-    let transitions = found.iter().filter(|property| !property.is_about_loops());
-    assert_eq!(stateright, transitions.collect());
+    assert_eq!(stateright, found.filter(|check| !check.is_liveness()));
     found
 }
 
@@ -247,7 +246,7 @@ fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
         Property::LostUpdate,
         Property::UnlockedWrite,
     ];
-    let mut expected: PropertySet = unsafe_data.into_iter().collect();
+    let mut expected: CheckSet = unsafe_data.into_iter().collect();
     assert_eq!(found(&[]), expected);
     expected.insert(Property::BeliefOverlap);
     assert_eq!(found(&["validity-check=false"]), expected);
@@ -257,7 +256,7 @@ fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
 #[test]
 #[ignore = "slow"]
 fn each_property_has_the_same_verdict_when_checked_alone() {
-    let text = fencepost::catalogue::text("redis-single").expect("a model of the catalogue");
+    let text = fencepost_catalogue::text("redis-single").expect("a model of the catalogue");
     let file = ModelFile::parse("redis-single.toml", text).expect("a valid model");
     let model = file
         .model(Some("plain-delete"), &[])
@@ -269,7 +268,7 @@ fn each_property_has_the_same_verdict_when_checked_alone() {
         &Limits::default(),
     );
     let together = violated(&together.expect("no error"));
-    for property in asked_of(&model).iter() {
+    for property in applicable(&model) {
         let alone = [property].into_iter().collect();
         let alone = search(&Fast::default(), &model, alone, &Limits::default());
         let is_violated = violated(&alone.expect("no error")).contains(property);

@@ -1,11 +1,11 @@
 //! Server-to-server messages in flight, on models small enough to derive the verdicts by reasoning.
 
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use crate::common::model;
 
 /// The violated properties, on which the engines must agree.
-fn violations(text: &str) -> PropertySet {
+fn violations(text: &str) -> CheckSet {
     super::violations(&model(text))
 }
 

@@ -106,20 +106,3 @@ fn report_files_are_deterministic() {
     };
     assert_eq!(files(), files());
 }
-
-#[test]
-fn released_runs_give_the_same_counterexample_files() {
-    let set = ["resource.fencing=on"];
-    let (runs, checks) = (
-        [crate::runs::released_run("study-guide", &set)],
-        [checked("study-guide", &set)],
-    );
-    for format in [TraceFormat::Svg, TraceFormat::Json] {
-        let released = fencepost::report::files::in_form(format, &runs, &invocation()).unwrap();
-        assert!(!released.is_empty());
-        assert_eq!(
-            released,
-            files::in_form(format, &checks, &invocation()).unwrap()
-        );
-    }
-}

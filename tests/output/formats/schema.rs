@@ -2,7 +2,7 @@
 //!
 //! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test integration formats:: -- --ignored`.
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_check::{CheckResult, Conclusion};
 use fencepost_report::TraceFormat;
 use fencepost_report::formats::{files, json};

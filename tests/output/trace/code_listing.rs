@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 use std::path::Path;
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::Trace;
 use fencepost_trace::code_listing::CodeListing;
 
@@ -42,7 +42,7 @@ impl Files {
 
     /// Checks the listing and the last step of an arbitrary path. Returns the files of the listing.
     fn check(&mut self, model: &Model) -> Vec<String> {
-        let product = Product::new(&model.program, PropertySet::EMPTY);
+        let product = Product::new(&model.program, CheckSet::EMPTY.into());
         let trace = Trace::replay(&product, &path_of(&product, &[0; 4]), None).unwrap();
         let listing = CodeListing::of(&trace, None, &model.sources);
         for block in &listing.blocks {

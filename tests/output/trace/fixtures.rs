@@ -1,6 +1,6 @@
 //! Fixtures for trace tests: small models and their counterexamples.
 
-use fencepost::catalogue;
+use fencepost_catalogue as catalogue;
 use fencepost_loader::{Fencing, Model, Override};
 use fencepost_search::{Counterexample, Fast, Limits};
 use fencepost_semantics::interpreter::{Event, Product};

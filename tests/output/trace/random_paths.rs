@@ -11,7 +11,7 @@ use textwrap::core::display_width;
 
 use super::fixtures::*;
 use crate::common::effort::cases;
-use crate::common::{any_model, any_symmetric_model, asked_of, models_of_the_catalogue};
+use crate::common::{any_model, any_symmetric_model, applicable, models_of_the_catalogue};
 
 fn names() -> impl Strategy<Value = Option<String>> {
     prop::option::weighted(0.2, "[a-z]{2,9}|\\S{1,12}|漢字漢字|[<&>\"']{3}")
@@ -55,11 +55,11 @@ proptest! {
         choices in prop::collection::vec(any::<u8>(), 0..150),
         loop_from in prop::option::of(0..150usize),
     ) {
-        let asked = asked_of(&model);
+        let asked = applicable(&model);
         let model = checked(&model);
         let events = path_of(&model, &choices);
         let trace = Trace::replay(&model, &events, loop_from).expect("the path is valid");
-        for property in asked.iter() {
+        for property in asked {
             let text = draw(&trace, property, Style::default());
             narrow_enough(&text, 80)?;
             narrow_enough(&draw(&trace, property, Style { width: 60, ..Style::default() }), 60)?;

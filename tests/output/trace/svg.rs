@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use fencepost::schedule::ScheduleFile;
 use fencepost_loader::Fencing;
+use fencepost_schedule::ScheduleFile;
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{StateDescription, Trace, describe_node, svg};

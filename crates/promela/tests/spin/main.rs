@@ -12,7 +12,7 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{Engine, Fast, Reference};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{
@@ -56,7 +56,7 @@ fn variants() -> impl Iterator<Item = (String, Model)> {
     })
 }
 
-fn safety(model: &Model) -> PropertySet {
+fn safety(model: &Model) -> CheckSet {
     Property::ALL
         .into_iter()
         .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none())
@@ -68,7 +68,7 @@ fn export(model: &Model) -> Spin {
 }
 
 /// The violated properties, after checking that SPIN and the engine agree.
-fn violations(name: &str, model: &Model, engine: &dyn Engine) -> Vec<Property> {
+fn violations(name: &str, model: &Model, engine: &dyn Engine) -> Vec<CheckId> {
     match compare(&model.program, safety(model), engine, 10_000_000) {
         Ok(Some(Summary::Complete { violated, .. })) => violated,
         other => panic!("{name}: {other:?}"),
@@ -91,7 +91,7 @@ fn assert_most_are_complete(results: &[Option<Summary>]) {
 #[ignore = "slow"]
 fn every_catalogue_variant_exports() {
     for (name, model) in sample(variants()) {
-        let text = promela(&model.program, safety(&model), &Head::default());
+        let text = promela(&model.program, safety(&model).into(), &Head::default());
         assert!(text.is_ok(), "{name}: {text:?}");
     }
 }
@@ -105,7 +105,7 @@ fn user_text_cannot_leave_a_comment() {
         counts: None,
     };
     let model = model(FAULTS);
-    let output = promela(&model.program, safety(&model), &head).unwrap();
+    let output = promela(&model.program, safety(&model).into(), &head).unwrap();
     let (header, code) = output.split_once("\n */\n").unwrap();
     assert!(!header.contains("*/") && !header.contains('\r'), "{header}");
     assert!(
@@ -118,7 +118,7 @@ fn user_text_cannot_leave_a_comment() {
 #[test]
 fn ambiguous_snapshots_are_rejected() {
     let model = soundness_case("snapshot-of-table");
-    let error = promela(&model.program, safety(&model), &Head::default()).unwrap_err();
+    let error = promela(&model.program, safety(&model).into(), &Head::default()).unwrap_err();
     assert!(
         error.to_string().contains("snapshots of a table"),
         "{error}"
@@ -345,7 +345,7 @@ fn spin_agrees_under_each_fault() {
         ),
     ] {
         assert!(
-            violations(&text, &model(&text), &Reference).contains(&property),
+            violations(&text, &model(&text), &Reference).contains(&property.into()),
             "{text}"
         );
     }
@@ -395,12 +395,7 @@ fn spin_agrees_on_random_user_properties() {
         let name =
             ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
         let program = PropertyId::from_name(name).select(&program).unwrap();
-        compare(
-            &program,
-            CheckSet::selected_in(&program).into(),
-            &Reference,
-            5_000,
-        )
+        compare(&program, CheckSet::selected_in(&program), &Reference, 5_000)
     }));
 }
 

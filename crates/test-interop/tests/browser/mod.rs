@@ -12,10 +12,10 @@ mod report;
 mod stateright;
 mod variants;
 
-use fencepost::explore;
 use fencepost_loader::Fencing;
+use fencepost_report::address;
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 
 use crate::server::Server;
 use chrome::Chrome;
@@ -24,7 +24,7 @@ use chrome::Chrome;
 fn counterexample(server: &Server, fencing: Fencing, property: Property) -> (String, usize) {
     let outcome = crate::common::explore(&crate::common::study_guide(fencing));
     let found = &outcome.violations[&property.into()];
-    (explore::address(server.addr, found), found.choices.len())
+    (address::address(server.addr, found), found.choices.len())
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn keys_move_along_the_path() {
 fn the_start_page_lists_verdicts_and_links_to_paths() {
     let server = Server::start("study-guide");
     let chrome = Chrome::start();
-    chrome.open(&explore::start(server.addr));
+    chrome.open(&address::start(server.addr));
     let model = crate::common::study_guide(Fencing::Off);
     let outcome = crate::common::explore(&model);
     let rows = chrome.text("document.querySelector('#findings').innerText");
@@ -146,7 +146,7 @@ fn the_start_page_lists_verdicts_and_links_to_paths() {
 fn the_loop_of_a_lasso_is_marked() {
     let server = Server::start("no-expiry");
     let chrome = Chrome::start();
-    chrome.open(&explore::start(server.addr));
+    chrome.open(&address::start(server.addr));
     chrome.click("#findings a");
     chrome.wait_for("document.querySelectorAll('#steps .repeats').length > 0");
     assert!(chrome.holds("/[?]loop=[0-9]+$/.test(location.hash)"));
@@ -179,7 +179,7 @@ fn an_invalid_address_shows_an_error() {
         ("#/steps/0/0?at=7", "not of the form"),
         ("#/steps/0/0?loop=0", "does not lead back"),
     ] {
-        chrome.open(&(explore::start(server.addr) + address));
+        chrome.open(&(address::start(server.addr) + address));
         chrome.wait_for("!document.querySelector('#message').hidden");
         let shown = chrome.text("document.querySelector('#message').textContent");
         assert!(
@@ -191,7 +191,7 @@ fn an_invalid_address_shows_an_error() {
             "{address}"
         );
     }
-    chrome.open(&(explore::start(server.addr) + "#/steps/0/0/99/1"));
+    chrome.open(&(address::start(server.addr) + "#/steps/0/0/99/1"));
     chrome.picture("wrong");
     chrome.click("#message a");
     chrome.wait_for("document.querySelector('#message').hidden && location.hash === '#/steps/0/0'");
@@ -212,7 +212,7 @@ fn the_page_supports_small_screens_and_dark_mode() {
     ] {
         chrome.resize(width, height);
         chrome.prefer(scheme);
-        for address in [&explore::start(server.addr), &address] {
+        for address in [&address::start(server.addr), &address] {
             chrome.open(address);
             chrome.wait_for("document.querySelector('#drawing svg')");
             let overflows = "document.documentElement.scrollWidth > innerWidth";
@@ -229,9 +229,9 @@ fn the_page_supports_small_screens_and_dark_mode() {
 /// The address of an arbitrary path of `steps` steps.
 fn long_path_address(server: &Server, steps: usize) -> String {
     let program = crate::common::study_guide(Fencing::Off).program;
-    let model = Product::new(&program, PropertySet::EMPTY);
+    let model = Product::new(&program, CheckSet::EMPTY.into());
     let mut node = model.initial();
-    let mut address = explore::start(server.addr) + "#/steps/0";
+    let mut address = address::start(server.addr) + "#/steps/0";
     for step in 0..steps {
         let events = model.events(&node);
         let choice = step * 7 % 11 % events.len();

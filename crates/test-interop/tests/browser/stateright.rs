@@ -2,8 +2,9 @@
 
 use std::sync::atomic::AtomicBool;
 
-use fencepost::explore::{self, Stateright};
 use fencepost_check::prelude::*;
+use fencepost_explore::{Server, Stateright};
+use fencepost_report::address::stateright_address;
 use fencepost_semantics::property::Property;
 
 use super::chrome::Chrome;
@@ -73,8 +74,8 @@ fn the_two_pages_link_to_the_same_step_of_a_lasso() {
 fn markup_in_a_model_stays_text() {
     let run = hostile();
     let stateright = Stateright::serve(&run).unwrap();
-    let server = explore::Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
-    let link = explore::stateright_address(
+    let server = Server::listen(&"127.0.0.1:0".parse().unwrap()).unwrap();
+    let link = stateright_address(
         server.addr(),
         &run.searches()[0].found().violations[&Property::LostUpdate.into()],
     );
