@@ -18,31 +18,27 @@
 //!
 //! # Stability
 //!
-//! The items documented here are the supported API. The module paths of version 0.1.0 still compile, but are
-//! hidden. `fencepost-checker` and `fencepost-actors` are supported too. The other `fencepost-*`
-//! crates are internal; do not depend on them.
+//! The items documented here are the supported API, as are `fencepost-checker` and `fencepost-actors`. The other
+//! `fencepost-*` crates are internal; do not depend on them.
 
 mod atomic_file;
 mod cli;
-mod compat;
 mod explain;
 mod resolve;
 
+use fencepost_check::LoadError;
+use resolve::resolve;
+
+/// For `main.rs` only.
 #[doc(hidden)]
 pub use cli::run_command_line;
-#[doc(hidden)]
-pub use compat::*;
 #[doc(inline)]
 pub use fencepost_actors as actors;
-#[doc(hidden)]
-pub use fencepost_check::LoadError;
 #[doc(inline)]
 pub use fencepost_checker::{
     Checker, Clients, Counterexample, Error, ErrorKind, Level, Property, PropertyId, Report,
     TraceFormat, Verdict,
 };
-#[doc(hidden)]
-pub use resolve::{model_paths, resolve, resolve_each};
 
 /// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]

@@ -155,7 +155,7 @@ mod tests {
             ("models/schedules", "schedule"),
             ("tests/cli/released/format-4/schedules", "schedule"),
         ] {
-            let files = crate::model_paths(Path::new(directory));
+            let files = crate::resolve::paths(Path::new(directory), false);
             let mut kinds = Vec::from_iter(files.iter().map(|it| FileKind::of(it)));
             kinds.dedup();
             assert_eq!(kinds, [FileKind::Other(noun)], "{directory}");

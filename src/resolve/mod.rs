@@ -22,15 +22,12 @@ pub(crate) use directory::Skipped;
 /// # Errors
 /// If nothing matches, a file is unreadable or the directory has no model. If files are invalid,
 /// returns the errors of the first.
-pub fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
-    let models = resolve_each(argument).into_iter();
-    models.map(|it| it.map_err(|error| error.errors)).collect()
-}
-
-/// As [`resolve`], with a result for each file.
-pub fn resolve_each(argument: &str) -> Vec<Result<ModelFile, LoadError>> {
+pub(crate) fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
     let inputs = inputs(argument, false, &mut Skipped::default()).into_iter();
-    inputs.map(|it| it.and_then(Input::load)).collect()
+    let models = inputs.map(|input| input?.load());
+    models
+        .collect::<Result<_, _>>()
+        .map_err(|error| error.errors)
 }
 
 /// A model that an argument names.
@@ -80,12 +77,6 @@ fn failed(path: &Path, errors: Vec<SpecError>) -> LoadError {
 }
 
 /// The model files that a path stands for: a directory's `.toml` files, or else the path itself.
-#[must_use]
-pub fn model_paths(path: &Path) -> Vec<PathBuf> {
-    paths(path, false)
-}
-
-/// As [`model_paths`], optionally with subdirectories.
 pub(crate) fn paths(path: &Path, is_recursive: bool) -> Vec<PathBuf> {
     Listing::of(path, is_recursive).map_or_else(|_| vec![path.to_path_buf()], |it| it.files)
 }
