@@ -215,7 +215,7 @@ pub struct Search {
 }
 
 impl Search {
-    pub(crate) fn new(query: Query, findings: Findings) -> Search {
+    pub fn new(query: Query, findings: Findings) -> Search {
         Search {
             query,
 
