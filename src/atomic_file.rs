@@ -40,10 +40,6 @@ pub(crate) fn probe(path: &Path) -> io::Result<()> {
     create_beside(path).map(drop)
 }
 
-pub(crate) fn write(path: &Path, content: &[u8]) -> io::Result<()> {
-    stage(path, content)?.map_or(Ok(()), Staged::commit)
-}
-
 /// `None` for a pipe or a device, which gets the content at once.
 pub(crate) fn stage(path: &Path, content: &[u8]) -> io::Result<Option<Staged>> {
     let Some(mut staged) = create_beside(path)? else {

@@ -19,6 +19,7 @@ use fencepost_trace::escape::printable;
 use super::invocation::without_option;
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
+use super::overwrite::Inputs;
 use super::search_args::time_limit;
 use super::{CliError, CliResult};
 
@@ -120,8 +121,8 @@ fn precision(text: &str) -> Result<Nanos, &'static str> {
 
 impl Audit {
     pub(super) fn run(self) -> CliResult {
-        self.outputs
-            .check_files([&self.files, self.profile.as_slice()].concat())?;
+        let inputs = Inputs::default().with(&self.files).with(&self.profile);
+        self.outputs.check_files(&inputs)?;
         let request = Request {
             files: self.files.clone(),
             unit: self.time_unit,

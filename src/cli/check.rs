@@ -22,6 +22,7 @@ use super::invocation::invocation;
 use super::model_args::ModelArgs;
 use super::output::{emit_report, emit_stderr, painted, stderr_is_terminal};
 use super::outputs::Outputs;
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
@@ -153,9 +154,10 @@ impl Check {
             ..self.options(Mode::Automatic, set, fixes)
         };
 
+        let inputs = self.inputs(&origins(&files));
         let start = |plans: &[_]| {
-            destinations.check_files()?;
-            outputs.check_files(origins(&files))?;
+            destinations.check_files(plans, &inputs)?;
+            outputs.check_files(&inputs)?;
             self.session(plans, begin, revision)
         };
         let mut gap = "";
@@ -266,10 +268,17 @@ impl Check {
             }
         }
         if !failures.is_empty() {
-            let loaded = Vec::from_iter(files.iter().map(|it| file(it).origin.as_str()));
-            return Err(self.outputs.load_errors(&failures, &loaded));
+            let loaded = files.iter().map(|it| file(it).origin.as_str());
+            let all = Vec::from_iter(loaded.chain(failures.iter().map(|failure| &*failure.origin)));
+            return Err(self.outputs.load_errors(&failures, &self.inputs(&all)));
         }
         Ok((files, skipped))
+    }
+
+    fn inputs(&self, origins: &[&str]) -> Inputs {
+        // Invalid overrides have ended the command before.
+        let overrides = self.model_args.overrides_with_any_clients();
+        Inputs::of_models(origins, &overrides.unwrap_or_default()).with(&self.search.hosts)
     }
 
     fn options(&self, mode: Mode, set: Vec<Override>, fixes: WantedFixes) -> Options {
@@ -292,8 +301,10 @@ impl Check {
         let Error::Plan((origin, error)) = error else {
             return error.into();
         };
-        self.outputs
-            .load_errors(&[plan_failure(origin, error)], &origins(files))
+        self.outputs.load_errors(
+            &[plan_failure(origin, error)],
+            &self.inputs(&origins(files)),
+        )
     }
 }
 

@@ -1,6 +1,6 @@
 //! `fencepost export`: writes a model as Promela.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use fencepost_check::prelude::*;
@@ -10,12 +10,12 @@ use fencepost_language::pace::could_be_faster;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile, without_lockstep};
 use fencepost_promela::Head;
-use fencepost_report::formats::files::place;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
 
@@ -73,9 +73,8 @@ enum Format {
 impl Export {
     pub(super) fn run(&self) -> CliResult {
         let file = one_model("export", &self.model)?;
-        if let Some(out) = &self.out {
-            check_file(out, Path::new(&file.origin))?;
-        }
+        let inputs = Inputs::of_models(&[&file.origin], &self.model_args.overrides()?);
+        inputs.check_reports(&self.out)?;
         let text = self.text(&file)?;
         match &self.out {
             Some(out) => write::replace(&[(out.clone(), text)])?,
@@ -151,14 +150,4 @@ impl Export {
         };
         fencepost_promela::promela(&program, asked.into(), &head).map_err(CliError::invalid)
     }
-}
-
-fn check_file(out: &Path, model: &Path) -> Result<(), CliError> {
-    if place(out) == place(model) {
-        return Err(CliError::invalid(format!(
-            "--out {} would overwrite the model; give it another name",
-            write::shown(out)
-        )));
-    }
-    write::check_file(out)
 }

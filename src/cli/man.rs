@@ -6,6 +6,7 @@ use clap::{Args, Command};
 use clap_mangen::Man;
 
 use super::output::emit;
+use super::overwrite::Inputs;
 use super::{CliError, CliResult, write};
 
 /// Print a man page, or write all of them to a directory
@@ -70,9 +71,7 @@ fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> CliResul
     for (name, page) in pages {
         files.push((directory.join(format!("{name}.1")), rendered(&page)?));
     }
-    files
-        .iter()
-        .try_for_each(|(file, _)| write::check_file(file))?;
+    Inputs::default().check_reports(files.iter().map(|(file, _)| file))?;
     write::replace(&files).map(|()| 0)
 }
 

@@ -8,6 +8,7 @@ use super::errors::{plan_error, spec_error};
 use super::invocation::{invocation, report_options};
 use super::model_args::{ModelArgs, one_model};
 use super::outputs::SingleOutput;
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
@@ -76,7 +77,8 @@ impl Margin {
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
         let target = plan.target(self.tolerate.as_deref()).map_err(plan_error)?;
-        self.output.outputs().check_files([&file.origin])?;
+        let inputs = Inputs::of_models(&[&file.origin], &overrides);
+        self.output.outputs().check_files(&inputs)?;
         let mut session = self.search.local_session("margin")?;
         let mut check = |plan| {
             self.search.check_plan(&plan)?;

@@ -1,6 +1,5 @@
 //! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
@@ -14,7 +13,8 @@ use fencepost_semantics::property::Property;
 use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_report, for_stdout, stdout_is_terminal};
-use super::{CliError, CliResult};
+use super::overwrite::Inputs;
+use super::{CliError, CliResult, write};
 
 /// List the built-in models, or show one of them
 ///
@@ -129,14 +129,13 @@ impl Models {
 
 fn write_pages(directory: &Path) -> Result<(), CliError> {
     let pages = report::pages(&catalogue::models()).map_err(CliError::internal)?;
-    for (name, text) in &pages {
-        let path = directory.join(name);
-        fs::create_dir_all(path.parent().unwrap_or(directory))
-            .and_then(|()| crate::atomic_file::write(&path, text.as_bytes()))
-            .map_err(|error| {
-                CliError::invalid(format!("cannot write {}: {error}", path.display()))
-            })?;
-    }
+    let files = Vec::from_iter(
+        pages
+            .iter()
+            .map(|(name, text)| (directory.join(name), text)),
+    );
+    Inputs::default().check_reports(files.iter().map(|(file, _)| file))?;
+    write::replace(&files)?;
     let written = format!("Wrote {} pages to {}\n", pages.len(), directory.display());
     emit(Sanitised::plain(&written))
 }

@@ -7,7 +7,6 @@ use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
 use fencepost_check::{WantedFixes, rendered};
 use fencepost_pipeline::Reports;
-use fencepost_report::formats::files::place;
 use fencepost_report::formats::test_suite::{self, Suite};
 use fencepost_report::formats::{github, junit, markdown, text};
 use fencepost_report::html::findings::of_error;
@@ -16,6 +15,7 @@ use fencepost_report::sanitise::Sanitised;
 use super::errors::spec_errors;
 use super::invocation::invocation;
 use super::output::{emit, emit_report, emit_stderr, for_stdout, painted, wants_color};
+use super::overwrite::Inputs;
 use super::{CliError, write};
 use crate::LoadError;
 
@@ -135,10 +135,12 @@ impl Outputs {
         {
             return Err(stdout_conflict(alone.format));
         }
-        for (index, output) in outputs.iter().enumerate() {
-            let clashes = |it: &Output| it == output || it.file.is_some() && it.file == output.file;
-            if outputs[..index].iter().any(clashes) {
-                return Err(duplicate_output(output));
+        for (index, output) in on_stdout.iter().enumerate() {
+            if on_stdout[..index].contains(output) {
+                return Err(conflict(format!(
+                    "`--format {}` was given twice; give one of them a file with --out",
+                    name(output.format)
+                )));
             }
         }
         Ok(Outputs(outputs))
@@ -181,26 +183,13 @@ impl Outputs {
         }
     }
 
-    /// Checks, before a long search, that each file is writable and is neither an input nor another report.
-    pub(super) fn check_files(
-        &self,
-        inputs: impl IntoIterator<Item = impl AsRef<Path>>,
-    ) -> Result<(), CliError> {
-        let mut taken: Vec<_> = inputs.into_iter().map(|it| place(it.as_ref())).collect();
-        for file in self.0.iter().filter_map(|output| output.file.as_deref()) {
-            // First, because it creates the directories through which the path may lead.
-            write::check_file(file)?;
-            let place = place(file);
-            if taken.contains(&place) {
-                return Err(CliError::invalid(format!(
-                    "--out {} would overwrite a model that is checked, or another report; give \
-                     it another name",
-                    write::shown(file)
-                )));
-            }
-            taken.push(place);
-        }
-        Ok(())
+    pub(super) fn files(&self) -> impl Iterator<Item = &Path> {
+        self.0.iter().filter_map(|output| output.file.as_deref())
+    }
+
+    /// Checks the files before a long search.
+    pub(super) fn check_files(&self, inputs: &Inputs) -> Result<(), CliError> {
+        inputs.check_reports(self.files())
     }
 
     /// Writes the reports of a check. The text report on standard output has been streamed already and only
@@ -224,16 +213,14 @@ impl Outputs {
 
     /// Reports the inputs that could not be loaded, and returns the error that ends the command.
     ///
-    /// `loaded` are the other inputs, which no report may replace either. JSON has no form for these errors.
-    pub(super) fn load_errors(&self, failures: &[LoadError], loaded: &[&str]) -> CliError {
+    /// JSON has no form for these errors.
+    pub(super) fn load_errors(&self, failures: &[LoadError], inputs: &Inputs) -> CliError {
         let errors = failures.iter().flat_map(|it| &it.errors);
         let errors: Vec<_> = errors.cloned().collect();
         let message = rendered(&errors, false) + "\n";
         let annotations = github::load_errors(failures, &base());
         let report = |()| self.write_error(&message, &junit::load_suites(failures), &annotations);
-        let failed = failures.iter().map(|it| it.origin.as_str());
-        let writable = self.check_files(failed.chain(loaded.iter().copied()));
-        match writable.and_then(report) {
+        match self.check_files(inputs).and_then(report) {
             Ok(()) => spec_errors(errors),
             Err(error) => {
                 emit_stderr(&message);
@@ -386,14 +373,4 @@ fn stdout_conflict(format: Format) -> clap::Error {
         "`--format {format}` cannot share standard output with another format\n  give it a file: \
          --format {format} --out FILE"
     ))
-}
-
-fn duplicate_output(output: &Output) -> clap::Error {
-    match &output.file {
-        Some(file) => conflict(format!("two reports would go to {}", write::shown(file))),
-        None => conflict(format!(
-            "`--format {}` was given twice; give one of them a file with --out",
-            name(output.format)
-        )),
-    }
 }

@@ -11,6 +11,7 @@ use super::errors::{spec_error, spec_errors};
 use super::invocation::{invocation, report_options};
 use super::model_args::{OverrideArgs, warn_about_limits};
 use super::outputs::SingleOutput;
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use crate::PropertyId;
 
@@ -65,9 +66,8 @@ impl Run {
         if !self.property.is_empty() {
             execution.model = execution.model.requiring(&self.property);
         }
-        self.output
-            .outputs()
-            .check_files([&self.schedule, &file.model.origin])?;
+        let inputs = Inputs::of_models(&[&file.model.origin], &overrides).with([&self.schedule]);
+        self.output.outputs().check_files(&inputs)?;
         let search =
             report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
         let text = |color| {

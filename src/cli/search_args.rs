@@ -55,7 +55,7 @@ pub(super) struct SearchArgs {
 
     /// Search on a cluster: a file with one host:port per line (see docs/guides/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process", hide = true)]
-    hosts: Option<PathBuf>,
+    pub(super) hosts: Option<PathBuf>,
 
     /// Index of this process in --hosts, from 0; process 0 writes the report
     #[arg(long, value_name = "I", requires = "hosts", hide = true)]

@@ -1,5 +1,6 @@
 //! `fencepost sweep`: checks a grid of parameter values and writes it as text, images or tables.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -15,10 +16,10 @@ use super::errors::{plan_error, spec_error};
 use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_picture};
 use super::outputs::SingleOutput;
+use super::overwrite::Inputs;
 use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
-use super::sweep_target::Target;
-use super::{CliError, CliResult, ctrl_c, progress};
+use super::{CliError, CliResult, ctrl_c, progress, write};
 
 const STOPPING: &str = "note: stopping; finished cells will be reported";
 
@@ -96,8 +97,12 @@ enum Format {
     Json,
 }
 
+/// A file, or `None` for standard output, and its format.
+type Target<'a> = (Option<&'a Path>, Format);
+
 impl Format {
-    fn write(self, result: &SweepReport, target: &Target) -> Result<(), CliError> {
+    /// `file` is `None` for standard output.
+    fn write(self, result: &SweepReport, file: Option<&Path>) -> Result<(), CliError> {
         let grid = &result.grid;
         let text = match self {
             Format::Svg => Sanitised::plain(&picture::svg(grid).map_err(CliError::internal)?),
@@ -105,15 +110,15 @@ impl Format {
             Format::Json => Sanitised::json(&sweep::json(result).map_err(CliError::internal)?),
             Format::Png => {
                 let pixels = picture::png(grid).map_err(CliError::internal)?;
-                return match target {
-                    Target::Standard => emit_picture(&pixels),
-                    Target::File(_) => target.write(&pixels).map_err(unwritable),
+                return match file {
+                    None => emit_picture(&pixels),
+                    Some(file) => write::replace(&[(file.to_path_buf(), pixels)]),
                 };
             }
         };
-        match target {
-            Target::Standard => emit(text),
-            Target::File(_) => target.write(text.as_str().as_bytes()).map_err(unwritable),
+        match file {
+            None => emit(text),
+            Some(file) => write::replace(&[(file.to_path_buf(), text.as_str())]),
         }
     }
 }
@@ -123,7 +128,7 @@ impl Sweep {
         let stop = ctrl_c::register(Some(STOPPING));
         let cells = self.search.cells(&stop)?;
         let targets = self.targets()?;
-        let plan = self.plan(&cells.limits)?;
+        let plan = self.plan(&cells.limits, &targets)?;
         if plan.is_timed() {
             self.search.check_timed("the model")?;
         }
@@ -131,10 +136,10 @@ impl Sweep {
         let prediction = self.formula.as_deref().map(predict);
         let prediction = prediction.transpose().map_err(spec_error)?;
         let result = self.compute(&plan, prediction.as_ref(), cells, &stop)?;
-        for (target, format) in &targets {
-            format.write(&result, target)?;
+        for (file, format) in &targets {
+            format.write(&result, *file)?;
         }
-        let is_shown = targets.iter().any(|it| it.0 == Target::Standard);
+        let is_shown = targets.iter().any(|(file, _)| file.is_none());
         if !is_shown || self.output.has_file() {
             self.output.write(
                 |color| sweep::report(&result, color),
@@ -144,7 +149,7 @@ impl Sweep {
         Ok(result.conclusion().exit_code())
     }
 
-    fn plan(&self, limits: &Limits) -> Result<Plan, CliError> {
+    fn plan(&self, limits: &Limits, targets: &[Target<'_>]) -> Result<Plan, CliError> {
         let (axes, models): (Vec<_>, Vec<_>) =
             self.arguments.iter().partition(|word| Axis::is_meant(word));
         let file = match models.as_slice() {
@@ -157,20 +162,20 @@ impl Sweep {
                 )));
             }
         };
-        let others = [&self.svg, &self.png, &self.csv, &self.json];
-        self.output
-            .outputs()
-            .check_files(others.into_iter().flatten().chain([&file.origin]))?;
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.fixed_overrides(&file)?;
+        let outputs = self.output.outputs();
+        let files = || targets.iter().filter_map(|(file, _)| *file);
+        let inputs = Inputs::of_models(&[&file.origin], &overrides);
+        inputs.check_reports(files().chain(outputs.files()))?;
+        files().try_for_each(write::check_editable)?;
         let variant = self.model_args.variant.as_deref();
         Plan::for_properties(&file, variant, &overrides, axes, &self.property, limits)
             .map_err(plan_error)
     }
 
-    /// Checks that the destinations are writable before any cell is computed.
-    fn targets(&self) -> Result<Vec<(Target, Format)>, CliError> {
+    fn targets(&self) -> Result<Vec<Target<'_>>, CliError> {
         let formats = [
             (&self.svg, Format::Svg),
             (&self.png, Format::Png),
@@ -179,12 +184,15 @@ impl Sweep {
         ];
         let asked = formats
             .into_iter()
-            .filter_map(|(word, format)| Some((Target::named(word.as_ref()?), format)));
+            .filter_map(|(word, format)| Some((write::file_named(word.as_ref()?), format)));
         let targets: Vec<_> = asked.collect();
-        let report =
-            (self.output.is_given() && !self.output.has_file()).then_some(&Target::Standard);
-        Target::all_apart(targets.iter().map(|(target, _)| target).chain(report))
-            .map_err(unwritable)?;
+        let prints_report = self.output.is_given() && !self.output.has_file();
+        let printed = targets.iter().filter(|(file, _)| file.is_none()).count();
+        if printed + usize::from(prints_report) > 1 {
+            return Err(CliError::invalid(
+                "two outputs would go to standard output; give one of them a file",
+            ));
+        }
         Ok(targets)
     }
 
@@ -218,8 +226,4 @@ fn failed(error: &CellFailure) -> CliError {
         CliError::Internal(message) => CliError::Internal(in_cell(message)),
         other @ CliError::Diagnostic(_) => other,
     }
-}
-
-fn unwritable(error: impl std::fmt::Display) -> CliError {
-    CliError::InvalidInput(error.to_string())
 }

@@ -7,13 +7,14 @@ use clap::Args;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use fencepost_harness::{Options, Report};
 use fencepost_harness_report::{self as real_code, Case};
-use fencepost_report::formats::files::place;
 use fencepost_report::sanitise::Sanitised;
 
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, as_markdown, base, junit_xml};
+use super::overwrite::Inputs;
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, invocation, write};
+use crate::resolve::file_kind::{EXPECTATIONS, HISTORY};
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
@@ -161,24 +162,14 @@ impl Test {
     }
 
     fn check_files(&self) -> Result<(), CliError> {
-        let saved: Vec<_> = self.save_expect.iter().chain(&self.history).collect();
-        for file in &saved {
-            if self.worker_files().any(|it| place(it) == place(file)) {
-                return Err(CliError::invalid(format!(
-                    "{} is part of the {}; write to another file",
-                    write::shown(file),
-                    self.application
-                        .as_ref()
-                        .map_or("worker", |_| "application")
-                )));
-            }
-            write::check_file(file)?;
-        }
-        self.save_expect
-            .as_deref()
-            .map_or(Ok(()), write::check_editable)?;
-        let others = saved.into_iter().chain(&self.options.expect);
-        (self.outputs).check_files(self.worker_files().chain(others.map(PathBuf::as_path)))
+        // `--save-expect` may renew the file of `--expect`.
+        let expect = (self.options.expect.as_deref()).filter(|_| self.save_expect.is_none());
+        let saved = [(&self.save_expect, EXPECTATIONS), (&self.history, HISTORY)];
+        let saved = saved.map(|(file, kind)| Some((file.as_deref()?, Some(kind))));
+        let reports = self.outputs.files().map(|file| (file, None));
+        let inputs = Inputs::default().with(self.worker_files()).with(expect);
+        inputs.check_outputs(saved.into_iter().flatten().chain(reports))?;
+        (self.save_expect.as_deref()).map_or(Ok(()), write::check_editable)
     }
 
     fn write_files(&self, report: &Report) -> Result<(), CliError> {

@@ -1,18 +1,22 @@
 //! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes counterexamples.
 
+use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost_check::{CheckResult, Conclusion};
+use fencepost_check::{CheckPlan, CheckResult, Conclusion};
 use fencepost_report::formats::{files, schedules};
 use fencepost_report::sanitise::Sanitised;
 use fencepost_report::{Invocation, TraceFormat};
+use fencepost_semantics::property::Property;
 
 use super::output::{emit, emit_stderr};
-use super::sweep_target::Target;
+use super::overwrite::Inputs;
 use super::{CliError, write};
 use crate::atomic_file::directory_of;
+use crate::resolve::file_kind::SCHEDULE;
 
 #[derive(Args)]
 #[command(next_help_heading = "Counterexample output")]
@@ -103,7 +107,8 @@ impl Format {
 
 /// Output destinations, validated before the search starts.
 pub(super) struct Destinations {
-    trace: Option<(Format, Target)>,
+    /// The format, and the file or `None` for standard output.
+    trace: Option<(Format, Option<PathBuf>)>,
     report: Option<PathBuf>,
     itf_dialect: ItfDialect,
 }
@@ -112,8 +117,10 @@ impl TraceArgs {
     pub(super) fn destinations(&self) -> Result<Destinations, CliError> {
         let trace = match (self.trace_out.as_deref(), self.format()) {
             (None, None) => None,
-            (None, Some(format)) => Some((format, Target::Standard)),
-            (Some(file), Some(format)) => Some((format, Target::named(file))),
+            (None, Some(format)) => Some((format, None)),
+            (Some(file), Some(format)) => {
+                Some((format, write::file_named(file).map(Path::to_path_buf)))
+            }
             (Some(file), None) => return Err(unknown_format(file)),
         };
         let report = self.report.clone();
@@ -137,14 +144,38 @@ impl TraceArgs {
 }
 
 impl Destinations {
-    /// Checks, before a long search, that they are writable.
-    pub(super) fn check_files(&self) -> Result<(), CliError> {
-        if let Some((_, Target::File(file))) = &self.trace {
-            write::check_file(file)?;
+    /// Checks the files before a long search. Those of counterexamples have no names yet, so it checks each existing
+    /// file whose name one could get.
+    pub(super) fn check_files(
+        &self,
+        plans: &[Arc<CheckPlan>],
+        inputs: &Inputs,
+    ) -> Result<(), CliError> {
+        let planned = plans.iter().flat_map(|plan| &plan.properties);
+        let properties = planned.map(ToString::to_string);
+        let properties = Vec::from_iter(
+            properties.chain(Property::ALL.map(|property| property.name().to_owned())),
+        );
+        if let Some((format, Some(file))) = &self.trace {
+            let purpose = (*format == Format::Schedule).then_some(SCHEDULE);
+            let (start, end) = around_stem(*format, file);
+            let others = counterexamples_in(directory_of(file), &start, &end, &properties);
+            inputs.check_outputs([(file, purpose)])?;
+            inputs.check_outputs(others.iter().map(|other| (other, purpose)))?;
         }
-        self.report
-            .as_deref()
-            .map_or(Ok(()), write::check_directory)
+        (self.report.as_deref()).map_or(Ok(()), write::check_directory)?;
+        if let Some(directory) = self.report.as_ref().filter(|directory| directory.exists()) {
+            inputs.check_reports([files::PAGE, files::REPORT].map(|name| directory.join(name)))?;
+            for format in TraceFormat::ALL {
+                inputs.check_reports(counterexamples_in(
+                    directory,
+                    "",
+                    format.extension(),
+                    &properties,
+                ))?;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -157,7 +188,7 @@ impl Destinations {
     }
 
     pub(super) fn take_standard_output(&self) -> bool {
-        matches!(self.trace, Some((_, Target::Standard)))
+        matches!(self.trace, Some((_, None)))
     }
 
     /// `is_one` means that the options allow at most one counterexample.
@@ -169,10 +200,7 @@ impl Destinations {
         invocation: &Invocation,
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
-            let directory = match target {
-                Target::Standard => Path::new("."),
-                Target::File(file) => directory_of(file),
-            };
+            let directory = target.as_deref().map_or(Path::new("."), directory_of);
             let drawn = match *format {
                 Format::Trace(format) => {
                     files::in_form(format, checks, invocation).map_err(CliError::internal)?
@@ -183,8 +211,8 @@ impl Destinations {
             };
             let drawn = self.itf_dialect.apply(drawn).map_err(CliError::internal)?;
             match target {
-                Target::Standard => print(*format, &drawn)?,
-                Target::File(file) => write_files(*format, file, is_one, drawn, checks)?,
+                None => print(*format, &drawn)?,
+                Some(file) => write_files(*format, file, is_one, drawn)?,
             }
         }
         if let Some(directory) = &self.report {
@@ -224,7 +252,6 @@ fn write_files(
     file: &Path,
     is_one: bool,
     drawn: Vec<files::File>,
-    checks: &[CheckResult],
 ) -> Result<(), CliError> {
     if drawn.is_empty() {
         emit_stderr(&format!(
@@ -234,23 +261,16 @@ fn write_files(
     }
     let exact_name = format == Format::HTML || is_one;
     let stems = stems(format, &drawn);
-    let name = |stem: &String| match exact_name {
-        true => file.to_path_buf(),
-        false => with_suffix(format, file, stem),
-    };
-    let names: Vec<_> = stems.iter().map(name).collect();
-    let models: Vec<_> = checks
-        .iter()
-        .map(|it| files::place(Path::new(&it.plan().origin)))
-        .collect();
-    if let Some(name) = names.iter().find(|it| models.contains(&files::place(it))) {
-        return Err(CliError::invalid(format!(
-            "--trace-out would overwrite {}, a model that is checked; give it another name",
-            name.display()
-        )));
-    }
+    let (start, end) = around_stem(format, file);
+    let names = stems.iter().map(|stem| {
+        if exact_name {
+            file.to_path_buf()
+        } else {
+            file.with_file_name(format!("{start}{stem}{end}"))
+        }
+    });
     let contents = drawn.into_iter().map(|file| file.content);
-    write::replace(&names.into_iter().zip(contents).collect::<Vec<_>>())
+    write::replace(&names.zip(contents).collect::<Vec<_>>())
 }
 
 fn stems(format: Format, files: &[files::File]) -> Vec<String> {
@@ -258,15 +278,36 @@ fn stems(format: Format, files: &[files::File]) -> Vec<String> {
     files.iter().map(stem).collect()
 }
 
-/// `cex.svg` for `lost-update`: `cex-lost-update.svg`.
-fn with_suffix(format: Format, file: &Path, stem: &str) -> PathBuf {
+/// The parts of a counterexample's name before and after its stem: `cex-` and `.svg` for `cex.svg`.
+fn around_stem(format: Format, file: &Path) -> (String, String) {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let end = if name.to_ascii_lowercase().ends_with(format.extension()) {
         name.len() - format.extension().len()
     } else {
         name.rfind('.').filter(|dot| *dot > 0).unwrap_or(name.len())
     };
-    file.with_file_name(format!("{}-{stem}{}", &name[..end], &name[end..]))
+    (format!("{}-", &name[..end]), name[end..].to_owned())
+}
+
+/// The files with one of the properties between this start and end of their names. Some file systems ignore case.
+fn counterexamples_in(
+    directory: &Path,
+    start: &str,
+    end: &str,
+    properties: &[String],
+) -> Vec<PathBuf> {
+    let fits = |entry: &fs::DirEntry| {
+        let name = entry.file_name().to_string_lossy().to_lowercase();
+        let rest = name.strip_prefix(&start.to_lowercase());
+        let stem = rest.and_then(|rest| rest.strip_suffix(&end.to_lowercase()));
+        stem.is_some_and(|stem| {
+            properties
+                .iter()
+                .any(|name| stem.contains(&name.to_lowercase()))
+        })
+    };
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.filter(fits).map(|entry| entry.path()).collect()
 }
 
 fn unknown_format(file: &str) -> CliError {

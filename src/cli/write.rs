@@ -9,14 +9,19 @@ use fencepost_trace::escape::printable;
 use super::CliError;
 use crate::atomic_file::{self, directory_of};
 
+/// The file that an option names. `None` for `-`, which is standard output.
+pub(super) fn file_named(word: &str) -> Option<&Path> {
+    (word != "-").then(|| Path::new(word))
+}
+
 /// Creates the directory of the file, and checks as far as possible that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     let directory = directory_of(file);
     if file.is_dir() {
-        return Err(write_error(file, "it is a directory"));
+        return Err(error(file, "it is a directory"));
     }
-    fs::create_dir_all(directory).map_err(|error| {
-        let cause = match error.kind() {
+    fs::create_dir_all(directory).map_err(|cause| {
+        let cause = match cause.kind() {
             io::ErrorKind::AlreadyExists | io::ErrorKind::NotADirectory => {
                 "a file is in the way".to_owned()
             }
@@ -26,19 +31,19 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
             "the directory {} cannot be created: {cause}",
             shown(directory)
         );
-        write_error(file, &why)
+        error(file, &why)
     })?;
-    atomic_file::probe(file).map_err(|error| write_error(file, &error.to_string()))
+    atomic_file::probe(file).map_err(|cause| error(file, &cause.to_string()))
 }
 
 /// Refuses a read-only file that the user maintains. Replacing it would need only the right to write to its directory.
 pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
     match fs::metadata(file).ok().filter(fs::Metadata::is_file) {
         Some(old) if old.permissions().readonly() => {
-            Err(write_error(file, "it is read-only; make it writable first"))
+            Err(error(file, "it is read-only; make it writable first"))
         }
         Some(_) => (fs::File::options().write(true).open(file).map(drop))
-            .map_err(|error| write_error(file, &error.to_string())),
+            .map_err(|cause| error(file, &cause.to_string())),
         None => Ok(()),
     }
 }
@@ -48,10 +53,10 @@ pub(super) fn check_directory(directory: &Path) -> Result<(), CliError> {
     let entries = match fs::read_dir(directory) {
         Ok(mut entries) => entries.next().is_some(),
         Err(error) if error.kind() == io::ErrorKind::NotFound => false,
-        Err(error) => return Err(write_error(directory, &error.to_string())),
+        Err(cause) => return Err(error(directory, &cause.to_string())),
     };
     if entries && !has_report(directory) {
-        return Err(write_error(
+        return Err(error(
             directory,
             "it is not empty and holds no fencepost report; name a new or an empty directory",
         ));
@@ -77,7 +82,7 @@ struct ReportHeader {
 /// For a directory that passed [`check_directory`] before the search. Other reports may be in it by now.
 pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), CliError> {
     let is_new = !directory.exists();
-    fs::create_dir_all(directory).map_err(|error| write_error(directory, &error.to_string()))?;
+    fs::create_dir_all(directory).map_err(|cause| error(directory, &cause.to_string()))?;
     let path = |file: &File| (directory.join(&file.name), file.content.clone());
     let files: Vec<_> = files.iter().map(path).collect();
     replace(&files).inspect_err(|_| {
@@ -93,12 +98,12 @@ pub(super) fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), CliEr
     let mut staged = Vec::new();
     for (path, content) in files {
         let file = atomic_file::stage(path, content.as_ref())
-            .map_err(|error| write_error(path, &error.to_string()))?;
+            .map_err(|cause| error(path, &cause.to_string()))?;
         staged.extend(file.map(|file| (file, path)));
     }
     for (file, path) in staged {
         file.commit()
-            .map_err(|error| write_error(path, &error.to_string()))?;
+            .map_err(|cause| error(path, &cause.to_string()))?;
     }
     Ok(())
 }
@@ -108,6 +113,6 @@ pub(super) fn shown(path: &Path) -> String {
     printable(&path.display().to_string())
 }
 
-fn write_error(path: &Path, why: &str) -> CliError {
+pub(super) fn error(path: &Path, why: &str) -> CliError {
     CliError::invalid(format!("cannot write {}: {why}", shown(path)))
 }

@@ -81,7 +81,6 @@ pub mod study {
 }
 
 pub mod sweep {
-    pub use crate::cli::sweep_target::{Target, TargetError};
     pub use fencepost_analyses::sweep::{
         Axis, Cell, CellFailure, Comparison, DEFAULT_MODEL, FORMAT, Formula, Grid, Kind,
         MOST_CELLS, Plan, Prediction, SweepOptions, SweepOptions as Effort, SweepReport,

@@ -8,7 +8,7 @@ use fencepost_document::SpecError;
 use fencepost_document::wording::{counted, for_a_shell, joined};
 use fencepost_trace::escape::printable;
 
-use super::file_kind::{FileKind, is_hidden};
+use super::file_kind::{FileKind, SCHEDULE, is_hidden};
 use super::unreadable;
 
 /// The `.toml` files of a directory and the subdirectories that were not entered, in the order of their paths.
@@ -92,9 +92,7 @@ impl Skipped {
             let error = SpecError::new("the directory has no models")
                 .in_file(directory.display().to_string())
                 .note("a model is a `.toml` file with a lock and its clients");
-            let schedule = files
-                .iter()
-                .find(|(_, kind)| **kind == FileKind::Other("schedule"));
+            let schedule = files.iter().find(|(_, kind)| **kind == SCHEDULE);
             let error = error.help(schedule.map(|(path, _)| {
                 format!(
                     "run a schedule with `fencepost run {}`",

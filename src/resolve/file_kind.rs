@@ -1,7 +1,10 @@
-//! Tells the models in a directory from its other TOML files. In doubt a file is a model, so a broken one is reported.
+//! Tells the kinds of file that Fencepost reads apart. In doubt a TOML file is a model, so a broken one is reported and kept.
 
+use std::fs::File;
+use std::io::BufReader;
 use std::path::Path;
 
+use fencepost_audit::Content;
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::{SourceText, read, toml};
 use fencepost_harness::is_expectations;
@@ -22,9 +25,13 @@ const MODEL_TABLES: [&str; 9] = [
 /// What `test --save-expect` writes first.
 const EXPECTATIONS_HEADER: &str = "# The findings that `fencepost test --expect` accepts";
 
-/// What a `.toml` file is for.
+pub(crate) const SCHEDULE: FileKind = FileKind::Other("schedule");
+pub(crate) const EXPECTATIONS: FileKind = FileKind::Other("expectations file");
+pub(crate) const HISTORY: FileKind = FileKind::Other("history");
+
+/// What a file is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum FileKind {
+pub(crate) enum FileKind {
     Model,
     /// The input of another command, with its noun.
     Other(&'static str),
@@ -41,15 +48,56 @@ impl FileKind {
         }
     }
 
+    /// For a `.toml` file.
     pub(super) fn of_content(path: &Path) -> FileKind {
         // Reading a pipe would drain it.
-        let text = path
-            .is_file()
-            .then(|| read::long_text(path, "the file").ok());
-        let text = text.flatten().map(|it| SourceText::file("", it));
-        match text.and_then(|it| toml::parse(&it).ok()) {
-            Some(root) => FileKind::of_document(&root),
-            None => FileKind::Model,
+        let text = path.is_file().then(|| read::long_text(path, "the file"));
+        let text = text.and_then(Result::ok).unwrap_or_default();
+        match toml::parse(&SourceText::file("", &text)) {
+            Ok(root) => FileKind::of_document(&root),
+            Err(_) if text.starts_with(EXPECTATIONS_HEADER) => EXPECTATIONS,
+            Err(_) => FileKind::Model,
+        }
+    }
+
+    /// For a file with any name. `None` if it is missing, empty or a pipe, or if Fencepost reads no such file.
+    pub(crate) fn of_existing(path: &Path) -> Option<FileKind> {
+        (path.metadata().ok()).filter(|file| file.is_file() && file.len() > 0)?;
+        if has_extension(path, "lock") {
+            return Some(FileKind::Other("`.lock` file"));
+        }
+        if has_extension(path, "toml") {
+            return Some(FileKind::of_content(path));
+        }
+        let text = read::text(path, "the file").unwrap_or_default();
+        match toml::parse(&SourceText::file("", text)) {
+            Ok(root) if !children(&root).is_empty() => match FileKind::of_document(&root) {
+                FileKind::Unrelated => FileKind::of_events(path),
+                kind => Some(kind),
+            },
+            _ => FileKind::of_events(path),
+        }
+    }
+
+    fn of_events(path: &Path) -> Option<FileKind> {
+        let open = || File::open(path).map(BufReader::new).ok();
+        // `audit` would read the events that a JSON report quotes.
+        if serde_json::from_reader::<_, JsonReport>(open()?).is_ok() {
+            return None;
+        }
+        Some(match Content::of(open()?)? {
+            Content::Events => HISTORY,
+            Content::Jepsen => FileKind::Other("Jepsen history"),
+            Content::Log => FileKind::Other("log"),
+        })
+    }
+
+    pub(crate) fn with_article(self) -> String {
+        match self {
+            FileKind::Model => "a model".to_owned(),
+            FileKind::Other(noun) if noun.starts_with(['a', 'e']) => format!("an {noun}"),
+            FileKind::Other(noun) => format!("a {noun}"),
+            FileKind::Unrelated | FileKind::Hidden => "the TOML of another tool".to_owned(),
         }
     }
 
@@ -69,11 +117,11 @@ impl FileKind {
         let mut tables = entries.iter().flat_map(|it| children(&it.node));
         // A blank file may be a model that has lost its text.
         if is_expectations(root) && !root.place.text().content.trim().is_empty() {
-            FileKind::Other("expectations file")
+            EXPECTATIONS
         } else if has_table(&MODEL_TABLES) || tables.any(|it| it.node.entry("code").is_some()) {
             FileKind::Model
         } else if has_text("model") && has_any(&["client", "path"]) && !has_any(&["name"]) {
-            FileKind::Other("schedule")
+            SCHEDULE
         } else if has_table(&["client"]) {
             FileKind::Model
         } else if root
@@ -86,7 +134,7 @@ impl FileKind {
         } else if has_text("start") {
             FileKind::Other("server file")
         } else if resembles_expectations(root) && !has_any(&["require", "bound"]) {
-            FileKind::Other("expectations file")
+            EXPECTATIONS
         } else if entries.is_empty()
             || has_any(&["name", "format", "summary"])
             || has_any(&MODEL_TABLES)
@@ -96,6 +144,20 @@ impl FileKind {
             FileKind::Unrelated
         }
     }
+}
+
+/// The field that the JSON reports of all commands have.
+#[derive(serde::Deserialize)]
+struct JsonReport {
+    #[serde(rename = "format")]
+    _format: u32,
+}
+
+/// Whether the name, or that of the file to which it links, has the extension in any letter case.
+pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
+    let target = path.canonicalize().ok();
+    let names = std::iter::once(path).chain(target.as_deref());
+    (names.filter_map(Path::extension)).any(|own| own.eq_ignore_ascii_case(extension))
 }
 
 /// Whether it has nothing but lists, after the header or a `format`. Its errors are for `test` to report.

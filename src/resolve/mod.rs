@@ -1,7 +1,7 @@
 //! Resolves a MODEL argument to a file, a directory of files or a built-in model.
 
 mod directory;
-mod file_kind;
+pub(crate) mod file_kind;
 
 use std::fs;
 use std::io::ErrorKind;

@@ -18,7 +18,10 @@ fn the_options_of_workers_are_refused_for_an_application() {
         ("job.toml -- worker", "cannot be used with"),
         ("job.toml --kinds isolate", "only for workers"),
         ("job.toml --schedule short,short", "is one of workers"),
-        ("job.toml --save-expect job.toml", "part of the application"),
+        (
+            "job.toml --save-expect job.toml",
+            "would overwrite an application file",
+        ),
         ("model.toml", "not an application file"),
         ("missing.toml", "cannot be read"),
         ("worker.py", "follows `--`"),

@@ -588,7 +588,7 @@ fn an_invalid_export_is_an_error_and_writes_nothing() {
         (&["no-expiry", "--out", "."], &["a directory"]),
         (
             &["mine.toml", "--out", "./mine.toml"],
-            &["would overwrite the model"],
+            &["would overwrite a model"],
         ),
     ];
     for (arguments, fragments) in cases {

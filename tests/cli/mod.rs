@@ -45,6 +45,7 @@ mod margin_remedies;
 mod messages;
 mod model_directories;
 mod options;
+mod overwriting;
 mod pace;
 mod parameter_limits;
 mod passing;

@@ -18,26 +18,30 @@ fn mode_of(file: &Path) -> u32 {
 #[test]
 fn a_rewritten_file_keeps_its_mode() {
     let directory = tempfile::tempdir().unwrap();
-    let file = directory.path().join("file.toml");
-    symlink(&file, directory.path().join("link")).unwrap();
+    symlink("report", directory.path().join("link")).unwrap();
     let log = include_str!("../../docs/examples/paused-holder.jsonl");
     fs::write(directory.path().join("log.jsonl"), log).unwrap();
-    for line in [
-        "fmt file.toml",
-        "audit log.jsonl --format json --out file.toml",
-        "audit log.jsonl --format json --out link",
-        "sweep ttl=3..4 --max-states 10 --csv file.toml",
+    for (line, name, old) in [
+        ("fmt file.toml", "file.toml", UNFORMATTED),
+        (
+            "audit log.jsonl --format json --out report",
+            "report",
+            "old",
+        ),
+        ("audit log.jsonl --format json --out link", "report", "old"),
+        (
+            "sweep ttl=3..4 --max-states 10 --csv report",
+            "report",
+            "old",
+        ),
     ] {
+        let file = directory.path().join(name);
         // The usual umask would narrow the second.
         for mode in [0o600, 0o776] {
-            fs::write(&file, UNFORMATTED).unwrap();
+            fs::write(&file, old).unwrap();
             fs::set_permissions(&file, PermissionsExt::from_mode(mode)).unwrap();
             let errors = stderr(&run_in(&directory, line));
-            assert_ne!(
-                fs::read_to_string(&file).unwrap(),
-                UNFORMATTED,
-                "{line}: {errors}"
-            );
+            assert_ne!(fs::read_to_string(&file).unwrap(), old, "{line}: {errors}");
             assert_eq!(mode_of(&file), mode, "{line}");
         }
     }

@@ -206,13 +206,6 @@ fn a_read_only_file_is_refused_and_no_other_changes() {
         [text(&directory), fs::read_to_string(path).unwrap()],
         [MODEL; 2]
     );
-    // A report replaces it.
-    #[cfg(unix)]
-    shows(
-        &run_in(&directory, "check a.toml --format json --out b.toml"),
-        0,
-        &[],
-    );
 }
 
 #[cfg(unix)]

@@ -173,7 +173,7 @@ fn the_model_is_not_overwritten() {
         text(&file),
     ]);
     assert!(
-        stderr(&output).contains("a model that is checked"),
+        stderr(&output).contains("would overwrite a model"),
         "{}",
         stderr(&output)
     );

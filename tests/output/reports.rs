@@ -397,7 +397,7 @@ fn conflicting_formats_are_errors() {
             &[
                 "--format", "junit", "--out", "a", "--format", "json", "--out", "a",
             ],
-            "would go to a",
+            "would overwrite another output",
         ),
         (&["--format", "human", "--format", "human"], "given twice"),
     ];

@@ -52,7 +52,7 @@ pub use event::{Event, Op, Outcome};
 pub use history::History;
 pub use place::Place;
 pub use property::Property;
-pub use read::{Alias, Dialect, Profile, Reader, Restart};
+pub use read::{Alias, Content, Dialect, Profile, Reader, Restart};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
 pub use time::{FOREVER, Nanos, show as show_duration};

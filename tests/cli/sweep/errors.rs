@@ -131,11 +131,8 @@ fn a_file_that_cannot_be_written_is_named_before_anything_is_computed() {
     // Computing this sweep would take hours.
     let axes = ["sweep", "ttl=1..10000", "study-guide"];
     for (file, fragment) in [
-        (
-            "/no/such/directory/a.csv",
-            "there is no directory `/no/such/directory`\n  make it first: mkdir -p /no/such/directory\n",
-        ),
-        (".", "cannot be written"),
+        ("Cargo.toml/a.csv", "cannot write Cargo.toml/a.csv"),
+        (".", "it is a directory"),
     ] {
         for option in ["--csv", "--json", "--svg", "--png"] {
             let output = fencepost(&[&axes[..], &[option, file]].concat());

@@ -47,6 +47,39 @@ pub struct Reader {
     files: usize,
     /// The file, if it is a Jepsen history.
     jepsen: Option<String>,
+    /// Whether it only looks for the first line about a lock.
+    is_probing: bool,
+}
+
+/// What a file has that an audit reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// Events with an `op`.
+    Events,
+    /// The operations of a Jepsen test.
+    Jepsen,
+    /// Lines that a built-in profile reads.
+    Log,
+}
+
+impl Content {
+    /// `None` if no line is about a lock. Indented lines and markup do not count, because reports quote logs in them.
+    pub fn of(input: impl BufRead) -> Option<Content> {
+        let mut reader = Reader {
+            is_probing: true,
+            ..Reader::default()
+        };
+        let input = encoding::decoded(input, &mut reader.events.history.memory).ok()?;
+        // A file with a bad line, or with times that need an option, is still a history.
+        let _ = reader.read_text("", input);
+        if reader.jepsen.is_some() {
+            Some(Content::Jepsen)
+        } else if reader.events.import.has_lines() {
+            Some(Content::Log)
+        } else {
+            reader.events.has_lines().then_some(Content::Events)
+        }
+    }
 }
 
 impl Reader {
@@ -134,7 +167,10 @@ impl Reader {
                 str::from_utf8(&bytes).map_or_else(|_| self.lossy(&bytes).into(), Cow::Borrowed);
             let buffer = unwrap::without_colours(&decoded);
             let text = buffer.trim_start_matches(BYTE_ORDER_MARK).trim();
-            if text.is_empty() {
+            if self.is_probing && self.events.has_lines() {
+                break;
+            }
+            if text.is_empty() || self.is_probing && buffer.starts_with([' ', '<', ':']) {
                 continue;
             }
             if line == 1 && !buffer.ends_with('\n') && text.contains('\r') {

@@ -1,0 +1,272 @@
+//! No output replaces a file that Fencepost reads, and each replaces its own earlier file.
+
+use std::fs;
+
+use tempfile::TempDir;
+
+use crate::process::{directory_with, outcome, run_in, shows, stdout};
+
+const MODEL: &str = "name = 'm'\n[service.lock]\nfile = 'code'\n\
+    [client.a]\ncopies = 2\ncode = '''\nacquire: retry lock.acquire\nhold\nwait 3\n'''\n";
+const CODE: &str = "state\n  owner: grant\noperation acquire\n  \
+    refuse unless owner is nobody\n  owner = caller for 2\n";
+const SCHEDULE: &str = "model = 'study-guide'\n[[client]]\nname = 'A'\nsteps = ['0 acquire']\n";
+const HISTORY: &str = include_str!("../../docs/examples/paused-holder.jsonl");
+const LOG: &str = include_str!("../../docs/examples/pod-a.log");
+const JEPSEN: &str = "{:process 0, :type :invoke, :f :acquire, :time 1}\n";
+
+/// A name, its content, and what the refusal calls it.
+const KEPT: [(&str, &str, &str); 15] = [
+    ("m.toml", MODEL, "a model"),
+    ("BROKEN.TOML", "name = ", "a model"),
+    ("model.txt", MODEL, "a model"),
+    ("cell.Lock", CODE, "a `.lock` file"),
+    ("story.toml", SCHEDULE, "a schedule"),
+    (
+        "found.toml",
+        "format = 6\ndefects = []",
+        "an expectations file",
+    ),
+    ("job.toml", "run = 'job'", "an application file"),
+    ("server.toml", "start = 'server'", "a server file"),
+    ("rules.toml", "[[rule]]\nmatch = 'x'", "a log profile"),
+    ("Cargo.toml", "[package]", "the TOML of another tool"),
+    ("run.jsonl", HISTORY, "a history"),
+    ("run.csv", "op,client,start\nhold,a,1\n", "a history"),
+    ("history.edn", JEPSEN, "a Jepsen history"),
+    ("pod-a.log", LOG, "a log"),
+    (
+        "pod-b.txt",
+        include_str!("../../docs/examples/pod-b.log"),
+        "a log",
+    ),
+];
+
+/// Each option that names a file, and the kind that it may replace.
+const OPTIONS: [(&str, &str); 14] = [
+    ("check m.toml --format json --out", ""),
+    (
+        "check m.toml --property belief-overlap --trace-format svg --trace-out",
+        "",
+    ),
+    (
+        "check m.toml --property belief-overlap --trace-format schedule --trace-out",
+        "a schedule",
+    ),
+    ("sweep pause=1..2 --svg", ""),
+    ("sweep pause=1..2 --png", ""),
+    ("sweep pause=1..2 --csv", ""),
+    ("sweep pause=1..2 --json", ""),
+    ("sweep pause=1..2 --out", ""),
+    ("margin pause-against-lease pause --to 2 --out", ""),
+    ("run story.toml --out", ""),
+    ("export m.toml --format promela --out", ""),
+    ("audit run.jsonl --format json --out", ""),
+    ("test job.toml --format junit --out", ""),
+    ("test job.toml --save-expect", "an expectations file"),
+];
+
+fn workspace() -> TempDir {
+    let files = KEPT.map(|(name, content, _)| (name, content));
+    directory_with(&[&files[..], &[("code", CODE)]].concat())
+}
+
+/// Asserts that the command stops before it reports anything, and leaves the file as it is.
+#[track_caller]
+fn assert_refused(directory: &TempDir, line: &str, file: &str, cause: &str) {
+    let content = || fs::read(directory.path().join(file)).ok();
+    let (before, output) = (content(), run_in(directory, line));
+    let (code, text) = outcome(&output);
+    assert!(code == 2 && text.contains(cause), "{line}: {text}");
+    assert_eq!(stdout(&output), "", "{line}");
+    assert_eq!(content(), before, "{line}");
+}
+
+#[test]
+fn no_option_replaces_a_file_of_another_kind() {
+    let directory = workspace();
+    for (file, _, kind) in KEPT {
+        let cause = format!("cannot write {file}: that would overwrite {kind};");
+        for (option, _) in OPTIONS.iter().filter(|(_, purpose)| *purpose != kind) {
+            assert_refused(&directory, &format!("{option} {file}"), file, &cause);
+        }
+        if kind != "a history" {
+            let line = format!("test --schedule short,short --history {file} -- worker");
+            assert_refused(&directory, &line, file, &cause);
+        }
+    }
+}
+
+#[test]
+fn an_input_is_kept_whatever_its_name_and_content() {
+    let directory = workspace();
+    for file in ["notes", "other"] {
+        fs::write(directory.path().join(file), CODE).unwrap();
+    }
+    for (line, file) in [
+        ("check m.toml --format json --out code", "code"),
+        ("check m.toml --trace-format html --trace-out code", "code"),
+        (
+            "check m.toml --set service.lock.file=other --format json --out other",
+            "other",
+        ),
+        (
+            "check m.toml --hosts notes --process 0 --format json --out notes",
+            "notes",
+        ),
+        ("check notes --format junit --out notes", "notes"),
+        ("export m.toml --format promela --out code", "code"),
+        ("sweep m.toml client.a.copies=1..2 --png code", "code"),
+        ("margin m.toml client.a.copies --out code", "code"),
+        ("audit notes --format json --out ./notes", "notes"),
+        (
+            "audit run.jsonl --profile notes --format json --out notes",
+            "notes",
+        ),
+        ("test --save-expect notes -- python3 notes", "notes"),
+        (
+            "test --expect notes --format json --out notes -- worker",
+            "notes",
+        ),
+    ] {
+        assert_refused(&directory, line, file, "an input of this command");
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn links_do_not_hide_a_file() {
+    use std::os::unix::fs::symlink;
+
+    let directory = workspace();
+    let path = |name| directory.path().join(name);
+    fs::hard_link(path("code"), path("hard")).unwrap();
+    let line = "check m.toml --format json --out hard";
+    assert_refused(&directory, line, "code", "an input of this command");
+
+    run_in(&directory, "check m.toml --report report");
+    for (line, link) in [
+        ("sweep pause=1..2 --csv soft", "soft"),
+        ("check m.toml --report report", "report/index.html"),
+        ("check m.toml --report report", "report/belief-overlap.svg"),
+        ("man --dir .", "fencepost-check.1"),
+        ("models --pages .", "README.md"),
+    ] {
+        let _ = fs::remove_file(path(link));
+        symlink(path("cell.Lock"), path(link)).unwrap();
+        assert_refused(&directory, line, "cell.Lock", "a `.lock` file");
+        fs::remove_file(path(link)).unwrap();
+    }
+}
+
+#[test]
+fn the_name_of_each_counterexample_is_checked_before_the_search() {
+    let directory = workspace();
+    let line = "check m.toml --trace-out bug.toml";
+    fs::write(directory.path().join("bug-model.toml"), MODEL).unwrap();
+    for _ in 0..2 {
+        shows(&run_in(&directory, line), 1, &["belief-overlap"]);
+    }
+    let file = "bug-belief-overlap.toml";
+    assert!(directory.path().join(file).is_file());
+    fs::write(directory.path().join(file), MODEL).unwrap();
+    assert_refused(&directory, line, file, "would overwrite a model");
+}
+
+#[test]
+fn a_report_cannot_take_the_name_of_an_input_or_of_another_output() {
+    let directory = workspace();
+    for (line, file, cause) in [
+        (
+            "sweep --json new.toml pause=1..2",
+            "new.toml",
+            "kept for inputs",
+        ),
+        (
+            "test job.toml --save-expect new.lock",
+            "new.lock",
+            "kept for inputs",
+        ),
+        ("sweep pause=1..2 --csv a --out ./a", "a", "another output"),
+        (
+            "test job.toml --save-expect a --format json --out a",
+            "a",
+            "another output",
+        ),
+        ("new m", "m.toml", "already exists"),
+    ] {
+        assert_refused(&directory, line, file, cause);
+    }
+}
+
+#[test]
+fn each_command_replaces_its_own_earlier_output() {
+    let directory = workspace();
+    let options = OPTIONS.iter().map(|(option, _)| option.to_string());
+    // Those of `test` need servers.
+    let mut options = Vec::from_iter(options.filter(|option| !option.starts_with("test")));
+    for format in ["human", "json", "junit", "github", "html", "markdown"] {
+        for command in [
+            "check m.toml -v",
+            "audit run.jsonl -v",
+            "audit pod-a.log pod-b.txt -v",
+        ] {
+            options.push(format!("{command} --format {format} --out"));
+        }
+    }
+    for format in ["timeline", "html", "mermaid", "itf", "json"] {
+        let check = "check m.toml --property belief-overlap";
+        options.push(format!("{check} --trace-format {format} --trace-out"));
+    }
+    options.extend(
+        [
+            "run story.toml --format json --out",
+            "check m.toml --report",
+            "man --dir",
+        ]
+        .map(String::from),
+    );
+    for (index, option) in options.iter().enumerate() {
+        let file = format!("{index}.log");
+        for _ in 0..2 {
+            let (code, text) = outcome(&run_in(&directory, &format!("{option} {file}")));
+            assert!(code < 2, "{option}: {text}");
+            assert!(directory.path().join(&file).exists(), "{option}");
+        }
+    }
+}
+
+#[test]
+fn a_report_that_quotes_a_log_is_no_log() {
+    let quoted = String::from_iter(LOG.lines().map(|line| format!("  | {line}\n")));
+    let directory = directory_with(&[("report.log", &format!("error: A has exited\n{quoted}"))]);
+    shows(
+        &run_in(&directory, "sweep pause=1..2 --csv report.log"),
+        0,
+        &[],
+    );
+}
+
+/// The error about the missing application or worker shows that the output was accepted.
+#[test]
+fn a_test_may_replace_expectations_and_a_history() {
+    let directory = workspace();
+    let conflict = "# The findings that `fencepost test --expect` accepts\n<<<<<<< HEAD\n";
+    fs::write(directory.path().join("merged.toml"), conflict).unwrap();
+    for (line, error) in [
+        (
+            "test missing.toml --expect found.toml --save-expect found.toml",
+            "cannot be read",
+        ),
+        (
+            "test missing.toml --save-expect merged.toml",
+            "cannot be read",
+        ),
+        (
+            "test --schedule short,short --history run.jsonl --nodes 2 --server etcd -- worker",
+            "--nodes",
+        ),
+    ] {
+        shows(&run_in(&directory, line), 2, &[error]);
+    }
+}
