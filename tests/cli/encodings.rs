@@ -45,7 +45,7 @@ fn utf16(text: &str, bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
     text.encode_utf16().flat_map(bytes).collect()
 }
 
-const ENCODINGS: [(&str, Encode); 6] = [
+const ENCODINGS: [(&str, Encode); 5] = [
     ("UTF-8 with a mark", |it| format!("\u{feff}{it}").into()),
     ("CRLF", |it| it.replace('\n', "\r\n").into()),
     ("CR", |it| it.replace('\n', "\r").into()),
@@ -56,7 +56,6 @@ const ENCODINGS: [(&str, Encode); 6] = [
     ("UTF-16BE", |it| {
         utf16(&format!("\u{feff}{it}"), u16::to_be_bytes)
     }),
-    ("UTF-16LE without a mark", |it| utf16(it, u16::to_le_bytes)),
 ];
 
 /// The counterexample of the model, and the run of the schedule.
@@ -110,8 +109,9 @@ fn another_encoding_is_named_and_left_alone() {
     let path = directory.path().join("m.toml");
     for (bytes, cause) in [
         (&b"# Gr\xf6\xdfe\n"[..], "is not UTF-8"),
-        (b"\xff\xfe#\0\n", "is not valid UTF-16"),
-        (b"\xff\xfe\0\0#\0\0\0", "is UTF-32"),
+        (b"\xff\xfe#\0\n", "is not UTF-16LE"),
+        (b"#\0\n\0", "UTF-16 without a byte order mark"),
+        (b"\xff\xfe\0\0#\0\0\0", "UTF-32"),
     ] {
         fs::write(&path, bytes).unwrap();
         for subcommand in ["check", "run", "fmt"] {

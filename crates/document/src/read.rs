@@ -5,8 +5,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use crate::SpecError;
-use crate::encoding::{DecodeError, Encoding, decode};
-use crate::text::{Location, SourceText};
+use crate::encoding::{Encoding, decode};
 
 /// Keeps a wrong path, such as a disk image, from exhausting memory.
 const MAX_FILE_BYTES: u64 = 1 << 20;
@@ -17,7 +16,7 @@ pub const STANDARD_INPUT: &str = "standard input";
 /// Reads a whole file; `what` is what messages call it, "the model file" or the like.
 ///
 /// # Errors
-/// If the file cannot be read, is longer than 1 MiB, or is neither UTF-8 nor UTF-16.
+/// If the file cannot be read, is longer than 1 MiB, or is neither UTF-8 nor UTF-16 with a byte order mark.
 pub fn text(path: &Path, what: &str) -> Result<String, SpecError> {
     text_and_encoding(path, what).map(|(text, _)| text)
 }
@@ -38,7 +37,7 @@ pub fn long_text(path: &Path, what: &str) -> Result<String, SpecError> {
     let origin = path.display().to_string();
     let is_text = |start: &[u8]| !start.contains(&0);
     let bytes = bytes(File::open(path), &origin, what, is_text)?;
-    decoded(&bytes, &origin, what).map(|(text, _)| text)
+    decode(&bytes, &origin, what).map(|(text, _)| text)
 }
 
 /// Checks that [`text`] could read a file back with this content.
@@ -71,24 +70,16 @@ pub fn standard_input_and_encoding() -> Result<(String, Encoding), SpecError> {
     text_of(Ok(io::stdin()), STANDARD_INPUT, "the text")
 }
 
-fn text_of(
+/// As [`text`], for a stream that was just opened.
+///
+/// # Errors
+/// As [`text`].
+pub fn text_of(
     from: io::Result<impl Read>,
     origin: &str,
     what: &str,
 ) -> Result<(String, Encoding), SpecError> {
-    decoded(&bytes(from, origin, what, |_| false)?, origin, what)
-}
-
-fn decoded(bytes: &[u8], origin: &str, what: &str) -> Result<(String, Encoding), SpecError> {
-    decode(bytes).map_err(|error| {
-        let whole = |cause| SpecError::new(format!("{what} is {cause}")).in_file(origin);
-        let error = match error {
-            DecodeError::Utf8(offset) => not_utf8(origin, what, bytes, offset),
-            DecodeError::Utf16 => whole("not valid UTF-16"),
-            DecodeError::Utf32 => whole("UTF-32"),
-        };
-        error.help(["save it as UTF-8"])
-    })
+    decode(&bytes(from, origin, what, |_| false)?, origin, what)
 }
 
 fn bytes(
@@ -115,19 +106,6 @@ fn bytes(
             .map_err(unreadable)?;
     }
     Ok(bytes)
-}
-
-/// Points at the first invalid byte.
-fn not_utf8(origin: &str, what: &str, bytes: &[u8], good: usize) -> SpecError {
-    let text = SourceText::file(origin, String::from_utf8_lossy(bytes));
-    let byte = bytes.get(good).copied().unwrap_or_default();
-    let length = char::REPLACEMENT_CHARACTER.len_utf8();
-    let place = Location::new(&text, good..good + length);
-    SpecError::at(
-        &place,
-        format!("{what} is not UTF-8"),
-        format!("this was the byte 0x{byte:02x}"),
-    )
 }
 
 #[cfg(test)]

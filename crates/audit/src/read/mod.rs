@@ -1,8 +1,8 @@
 //! Reads files into a history, and tells their formats apart by content.
 
 mod clojure;
+mod compression;
 mod dialect;
-mod encoding;
 mod entries;
 mod events;
 mod fields;
@@ -19,7 +19,7 @@ mod unclear_zones;
 mod unwrap;
 
 use std::borrow::Cow;
-use std::io::{BufRead, Read};
+use std::io::BufRead;
 
 use crate::error::Error;
 use crate::history::History;
@@ -33,6 +33,7 @@ use lines::Lines;
 pub use profile::{Profile, Restart};
 use syntax::Values;
 
+/// Files that were joined have one in the middle.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// What is wrong with a line, and its number.
@@ -69,7 +70,7 @@ impl Content {
             is_probing: true,
             ..Reader::default()
         };
-        let input = encoding::decoded(input, &mut reader.events.history.memory).ok()?;
+        let input = input::text(input).ok()?;
         // A file with a bad line, or with times that need an option, is still a history.
         let _ = reader.read_text("", input);
         if reader.jepsen.is_some() {
@@ -128,7 +129,7 @@ impl Reader {
     pub fn read_part(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
         self.files += 1;
         self.events.history.begin_file(name);
-        let input = encoding::decoded(input, &mut self.events.history.memory);
+        let input = input::text(input);
         let input = input.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
         let default_zone = self.dialect.zone;
         self.dialect.zone = self.dialect.file_zones.get(name).copied().or(default_zone);
@@ -163,19 +164,13 @@ impl Reader {
             .read(&mut input, &mut bytes, &mut self.events.history.memory)
             .map_err(|it| (lines.count, it))?
         {
-            let decoded =
-                str::from_utf8(&bytes).map_or_else(|_| self.lossy(&bytes).into(), Cow::Borrowed);
-            let buffer = unwrap::without_colours(&decoded);
+            let buffer = self.plain(&bytes);
             let text = buffer.trim_start_matches(BYTE_ORDER_MARK).trim();
             if self.is_probing && self.events.has_lines() {
                 break;
             }
             if text.is_empty() || self.is_probing && buffer.starts_with([' ', '<', ':']) {
                 continue;
-            }
-            if line == 1 && !buffer.ends_with('\n') && text.contains('\r') {
-                // This is the whole file, and its lines end with a carriage return alone.
-                return self.read_text(name, buffer.replace('\r', "\n").as_bytes());
             }
             let is_undecided = !self.events.has_lines();
             if is_first && syntax::begins_document(text) {
@@ -210,23 +205,29 @@ impl Reader {
     fn read_rest(
         &mut self,
         first: &str,
-        mut input: impl Read,
-        line: u32,
+        mut input: impl BufRead,
+        mut line: u32,
     ) -> Result<String, BadLine> {
-        let mut bytes = Vec::from(first.trim_start_matches(BYTE_ORDER_MARK));
-        input::rest(&mut input, &mut bytes, &mut self.events.history.memory)
-            .map_err(|it| (line, it))?;
-        let text = String::from_utf8(bytes).unwrap_or_else(|it| self.lossy(it.as_bytes()));
-        Ok(match unwrap::without_colours(&text) {
-            Cow::Owned(plain) => plain,
-            Cow::Borrowed(_) => text,
-        })
+        let mut text = first.trim_start_matches(BYTE_ORDER_MARK).to_owned();
+        let mut bytes = Vec::new();
+        loop {
+            line = line.saturating_add(1);
+            let memory = &mut self.events.history.memory;
+            let room = memory.require(text.len().saturating_mul(4));
+            room.and_then(|()| input::line(&mut input, &mut bytes, memory))
+                .map_err(|why| (line, why))?;
+            if bytes.is_empty() {
+                return Ok(text);
+            }
+            text += &self.plain(&bytes);
+        }
     }
 
-    /// Bytes that are not UTF-8 are an error only in the fields of an event.
-    fn lossy(&mut self, bytes: &[u8]) -> String {
-        self.events.is_lossy = true;
-        String::from_utf8_lossy(bytes).into_owned()
+    /// The text of a line without its colours.
+    fn plain<'a>(&mut self, line: &'a [u8]) -> Cow<'a, str> {
+        let text = input::as_str(line);
+        self.events.is_lossy |= !text.is_ascii() && text.contains(char::REPLACEMENT_CHARACTER);
+        unwrap::without_colours(text)
     }
 
     fn read_document(&mut self, name: &str, text: &str, line: u32) -> Result<(), BadLine> {

@@ -47,10 +47,10 @@ pub(super) fn rows(
     {
         // The reader's own line numbers point at the line breaks before a row.
         let to = usize::try_from(reader.position().byte()).unwrap_or(text.len());
-        let written = text[from..to].trim_start_matches(['\r', '\n']);
+        let written = text[from..to].trim_start_matches('\n');
         let first = line_after(line, &text.as_bytes()[from..to - written.len()]);
         (line, from) = (line_after(first, written.as_bytes()), to);
-        if written.trim_end().contains(['\r', '\n']) && written.matches('"').count() % 2 == 1 {
+        if written.trim_end().contains('\n') && written.matches('"').count() % 2 == 1 {
             return Err((first, "a cell is missing its closing quote".to_owned()));
         }
         let header = header.get_or_insert_with(|| row.clone());

@@ -61,7 +61,8 @@ fn every_format_gives_the_same_events() {
         CSV.to_owned() + CSV.lines().next().unwrap(),
     ] {
         assert_same(read(&text), &text);
-        let utf16 = Vec::from_iter(text.encode_utf16().flat_map(u16::to_be_bytes));
+        let marked = format!("\u{feff}{text}");
+        let utf16 = Vec::from_iter(marked.encode_utf16().flat_map(u16::to_be_bytes));
         assert_same(read(utf16), &text);
         // Joined archives, from a slow pipe.
         let joined = [gzip(&text[..20]), gzip(&text[20..])].concat();

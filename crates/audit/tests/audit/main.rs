@@ -4,6 +4,7 @@
 
 mod collectors;
 mod elections;
+mod encodings;
 mod ends;
 mod formats;
 mod jepsen;

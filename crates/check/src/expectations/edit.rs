@@ -1,7 +1,6 @@
 //! Edits the `expect` tables in the text of a model file, and leaves every other byte as it is.
 //!
-//! A library that prints the whole document again would change its line endings, and reject the no-break spaces that
-//! the loader accepts.
+//! A library that prints the whole document again would reject the no-break spaces that the loader accepts.
 
 use std::ops::Range;
 
@@ -56,7 +55,7 @@ impl Document {
             end = self.after_spaces(end + 1);
         }
         let span = if text[..before].ends_with('\n') && end == self.line_end(end) {
-            text[..before - 1].trim_end_matches('\r').len()..end
+            before - 1..end
         } else if text[..before].ends_with(',') && !has_comma {
             before - 1..value
         } else {
@@ -148,18 +147,17 @@ impl Document {
         Edit(at..at, format!("format = {number}\n"))
     }
 
-    /// Makes edits that do not overlap, and parses the text again. Their newlines become those of the file.
+    /// Makes edits that do not overlap, and parses the text again.
     pub(super) fn with(
         &self,
         edits: impl IntoIterator<Item = Edit>,
     ) -> Result<Document, SpecError> {
         let mut edits = Vec::from_iter(edits);
         edits.order_by(|it| it.0.start);
-        let is_crlf = self.text()[self.line_end(0)..].starts_with('\r');
         let (mut text, mut end) = (String::new(), 0);
         for Edit(span, new) in edits {
             text += &self.text()[end..span.start];
-            text += &new.replace('\n', if is_crlf { "\r\n" } else { "\n" });
+            text += &new;
             end = span.end;
         }
         Document::new(text + &self.text()[end..])
@@ -195,14 +193,14 @@ impl Document {
             .unwrap_or_default()
     }
 
-    /// Where the line of this offset ends, before its carriage return.
+    /// Where the line of this offset ends.
     fn line_end(&self, offset: usize) -> usize {
         let rest = &self.text()[offset..];
-        offset + rest.find(['\r', '\n']).unwrap_or(rest.len())
+        offset + rest.find('\n').unwrap_or(rest.len())
     }
 
     fn after_spaces(&self, offset: usize) -> usize {
-        let is_space = |it: char| it.is_whitespace() && !matches!(it, '\r' | '\n');
+        let is_space = |it: char| it.is_whitespace() && it != '\n';
         self.text().len() - self.text()[offset..].trim_start_matches(is_space).len()
     }
 }
@@ -225,19 +223,20 @@ fn end_of_entries(table: &Node) -> usize {
 mod tests {
     use super::*;
 
-    /// Edits the first variant, with both kinds of line ending.
+    /// Edits the first variant.
     #[track_caller]
     fn assert_edit(before: &str, edit: impl Fn(&Document) -> Option<Edit>, after: &str) {
-        for newline in ["\n", "\r\n"] {
-            let file = |text: &str| match text.starts_with("variant") {
-                true => text.replace('\n', newline),
-                false => format!("[[variant]]\nname = 'v'\n{text}").replace('\n', newline),
-            };
-            let document = Document::new(file(before)).unwrap();
-            let document = document.with(document.add_table(0)).unwrap();
-            let document = document.with(edit(&document)).unwrap();
-            assert_eq!(document.text(), file(after));
-        }
+        let file = |text: &str| {
+            if text.starts_with("variant") {
+                text.to_owned()
+            } else {
+                format!("[[variant]]\nname = 'v'\n{text}")
+            }
+        };
+        let document = Document::new(file(before)).unwrap();
+        let document = document.with(document.add_table(0)).unwrap();
+        let document = document.with(edit(&document)).unwrap();
+        assert_eq!(document.text(), file(after));
     }
 
     #[test]

@@ -26,7 +26,7 @@ const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
 
 pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
-    let root = toml::parse(&SourceText::file(file, text.trim_start_matches('\u{feff}')))?;
+    let root = toml::parse(&SourceText::file(file, text))?;
     let mut profile = Definition {
         name: file.to_owned(),
         ..Definition::default()

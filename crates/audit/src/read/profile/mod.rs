@@ -21,19 +21,19 @@ mod times;
 mod unread;
 
 use std::borrow::Cow;
-use std::io::{BufReader, Read};
+use std::fs::File;
+use std::io::BufReader;
 use std::path::Path;
 use std::sync::Arc;
 
-use fencepost_document::SpecError;
+use fencepost_document::{SpecError, read};
 use regex::{Captures, Regex, RegexSet};
 
 use self::log::Shows;
-use super::encoding;
+use super::compression;
 use super::names::index_of;
 use crate::error::Error;
 use crate::event::Op;
-use crate::memory::Memory;
 use crate::time::Nanos;
 
 pub(super) use line::Line;
@@ -41,7 +41,6 @@ pub use pattern::Restart;
 
 /// The group of a pattern that has the time at which a lease expires.
 const EXPIRY: &str = "expiry";
-const LARGEST_FILE: u64 = 1 << 20;
 
 /// How to read the log of one library. `docs/reference/audit.md` gives the format of its file.
 #[derive(Clone, Debug)]
@@ -154,21 +153,11 @@ impl Profile {
         {
             return Ok(profile.clone());
         }
-        // Like a log, a profile may be compressed.
-        let read = || {
-            let file = BufReader::new(std::fs::File::open(path)?);
-            let mut input = encoding::decoded(file, &mut Memory::default())?.take(LARGEST_FILE);
-            let text = std::io::read_to_string(&mut input)?;
-            (input.limit() > 0)
-                .then_some(text)
-                .ok_or(std::io::Error::other("it is larger than 1 MiB"))
-        };
         let name = path.display().to_string();
-        let text = read().map_err(|why| {
-            SpecError::new(format!(
-                "cannot read the profile {name}: {why}; the built-in profiles are {}",
-                builtin_names()
-            ))
+        // Like a log, a profile may be compressed.
+        let input = File::open(path).and_then(|file| compression::unpacked(BufReader::new(file)));
+        let (text, _) = read::text_of(input, &name, "the profile").map_err(|error| {
+            error.note(format!("the built-in profiles are {}", builtin_names()))
         })?;
         file::parse(&name, &text)
     }
